@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use parlor_dialect::llm::decide::Decider;
 use parlor_dialect::llm::model::{Model, ModelRequest, PromptTurn, ReplySink, TurnRole};
-use parlor_dialect::llm::{Client, ClientOptions, ModelSpec, ProviderKeys};
+use parlor_dialect::llm::{ClientOptions, Clients, ModelSpec, ProviderKeys};
 use parlor_model::{Dice, SystemClock};
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
 
@@ -50,8 +50,8 @@ fn model(spec: &str) -> Result<Arc<dyn Model>, String> {
     let keys =
         ProviderKeys::from_lookup(|name| std::env::var(name).ok()).map_err(|e| e.to_string())?;
     let dice = Dice::new(1, uuid::Uuid::nil());
-    let options = ClientOptions::default();
-    Client::build(&spec, &keys, &options, Arc::new(SystemClock), dice).map_err(|e| e.to_string())
+    let clients = Clients::new(keys, ClientOptions::default(), Arc::new(SystemClock), dice);
+    clients.get(&spec).map_err(|e| e.to_string())
 }
 
 async fn ask(model: &dyn Model, text: &str, stream: bool) -> Result<(), String> {

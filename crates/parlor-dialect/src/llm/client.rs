@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use metrics::{counter, histogram};
+use metrics::{Label, counter, histogram};
 use parlor_model::{Clock, Dice, Roll};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use parlor_ports::{exemplar, metric};
@@ -25,135 +25,122 @@ use parlor_ports::{exemplar, metric};
 use super::gate::Gate;
 use super::keys::ProviderKeys;
 use super::options::ClientOptions;
-use super::spec::{ModelSpec, NamedModel};
+use super::spec::NamedModel;
 use super::tokens::estimate;
 use super::transport::{AttemptError, NextAttempt, Reply, Transport};
 
+/// What all clients of a process are built from.
+pub(super) struct ClientSetup {
+    pub(super) keys: ProviderKeys,
+    pub(super) options: ClientOptions,
+    pub(super) clock: Arc<dyn Clock>,
+    /// Adds jitter to the waits between attempts.
+    pub(super) dice: Dice,
+}
+
 /// A [`Model`] behind a provider's API.
-pub struct Client {
-    transport: Transport,
+pub(super) struct Client {
+    pub(super) transport: Transport,
     gate: Arc<Gate>,
-    options: ClientOptions,
-    clock: Arc<dyn Clock>,
-    dice: Dice,
+    setup: Arc<ClientSetup>,
     /// Counts calls, so that each gets its own dice.
     calls: AtomicU64,
 }
 
 impl Client {
-    /// Creates a client for `spec` with its own breaker and slots. `dice` adds jitter to the waits between attempts.
-    ///
-    /// For several models behind one endpoint use [`super::Clients`], which lets them share both.
-    ///
-    /// # Errors
-    /// Fails if there is no model or no key, or if the HTTP client can't be created.
-    pub fn build(
-        spec: &ModelSpec,
-        keys: &ProviderKeys,
-        options: &ClientOptions,
-        clock: Arc<dyn Clock>,
-        dice: Dice,
-    ) -> Result<Arc<dyn Model>, ClientBuildError> {
-        let named = spec.named().ok_or(ClientBuildError::NoModel)?;
-        let gate = Arc::new(Gate::new(named, options, Arc::clone(&clock)));
-        Self::behind(gate, named, keys, options, clock, dice)
-    }
-
-    pub(super) fn behind(
-        gate: Arc<Gate>,
+    /// Fails if the model needs a key and there is none, or if the HTTP client can't be created.
+    pub(super) fn new(
         named: &NamedModel,
-        keys: &ProviderKeys,
-        options: &ClientOptions,
-        clock: Arc<dyn Clock>,
-        dice: Dice,
-    ) -> Result<Arc<dyn Model>, ClientBuildError> {
-        let key = keys.get(named.provider());
+        gate: &Arc<Gate>,
+        setup: &Arc<ClientSetup>,
+    ) -> Result<Self, ClientBuildError> {
+        let key = setup.keys.get(named.provider());
         if key.is_none() && named.is_official() {
             return Err(ClientBuildError::NoKey {
                 model: named.name(),
                 variable: named.provider().key_variable(),
             });
         }
-        Ok(Arc::new(Self {
-            transport: Transport::new(named.clone(), key, options)?,
-            gate,
-            options: options.clone(),
-            clock,
-            dice,
+        Ok(Self {
+            transport: Transport::new(named.clone(), key, &setup.options)?,
+            gate: Arc::clone(gate),
+            setup: Arc::clone(setup),
             calls: AtomicU64::new(0),
-        }))
+        })
+    }
+
+    /// A client for another model at the same endpoint.
+    pub(super) fn sibling(&self, named: &NamedModel) -> Result<Self, ClientBuildError> {
+        Self::new(named, &self.gate, &self.setup)
     }
 
     fn error(&self, kind: ModelFault, what: &str) -> ModelError {
-        self.transport.errors(self.clock.now()).error(kind, what)
+        self.transport
+            .errors(self.setup.clock.now())
+            .error(kind, what)
+    }
+
+    /// The labels of a metric: provider, model, and `more`.
+    fn labels(&self, more: &[(&'static str, &'static str)]) -> Vec<Label> {
+        let named = &self.transport.model;
+        let provider = Label::new("provider", named.provider().as_str());
+        let model = Label::new("model", named.model().to_owned());
+        let more = more.iter().map(|(key, value)| Label::new(*key, *value));
+        [provider, model].into_iter().chain(more).collect()
     }
 
     /// Records a call's outcome in the metrics.
     fn count(&self, result: &Result<Completion, ModelError>, elapsed: Duration) {
-        let provider = self.transport.provider().as_str();
-        let model = self.transport.model().to_owned();
         let outcome = match result {
             Ok(_) => "ok",
             Err(error) => error.kind.as_str(),
         };
-        counter!(
-            metric::MODEL_CALLS,
-            "provider" => provider, "model" => model.clone(), "outcome" => outcome
-        )
-        .increment(1);
-        exemplar::here(|| {
-            histogram!(metric::MODEL_SECONDS, "provider" => provider, "model" => model.clone())
-                .record(elapsed);
-        });
-        if let Ok(completion) = result {
-            for (direction, tokens) in
-                [("in", completion.tokens_in), ("out", completion.tokens_out)]
-            {
-                counter!(
-                    metric::MODEL_TOKENS,
-                    "provider" => provider, "model" => model.clone(), "direction" => direction
-                )
-                .increment(tokens);
+        counter!(metric::MODEL_CALLS, self.labels(&[("outcome", outcome)])).increment(1);
+        exemplar::here(|| histogram!(metric::MODEL_SECONDS, self.labels(&[])).record(elapsed));
+        if let Ok(reply) = result {
+            for (direction, tokens) in [("in", reply.tokens_in), ("out", reply.tokens_out)] {
+                let labels = self.labels(&[("direction", direction)]);
+                counter!(metric::MODEL_TOKENS, labels).increment(tokens);
             }
         }
-    }
-
-    fn count_retry(&self, fault: ModelFault) {
-        counter!(
-            metric::MODEL_RETRIES,
-            "provider" => self.transport.provider().as_str(),
-            "model" => self.transport.model().to_owned(),
-            "fault" => fault.as_str()
-        )
-        .increment(1);
     }
 }
 
 #[async_trait]
 impl Model for Client {
     fn name(&self) -> &str {
-        self.transport.name()
+        &self.transport.name
     }
 
     /// One more than configured, because a model may need a second request with a higher token limit.
     fn attempts_max(&self) -> u32 {
-        self.options.attempts_max.saturating_add(1)
+        self.setup.options.attempts_max.saturating_add(1)
     }
 
     fn refused_settings(&self) -> Vec<&'static str> {
-        self.transport.refused_settings()
+        self.transport
+            .accepted
+            .lock()
+            .refused(self.transport.model.provider())
     }
 
     fn has_untried_settings(&self) -> bool {
-        self.transport.has_untried_settings()
+        self.transport.accepted.lock().has_untried()
     }
 
     fn thinks_aloud(&self) -> ThinksAloud {
-        self.transport.thinks_aloud()
+        let is_official = self.transport.model.is_official();
+        self.transport.accepted.lock().thinks_aloud(is_official)
     }
 
     async fn context_tokens(&self) -> Option<u32> {
-        self.transport.context_tokens().await
+        let Transport {
+            context,
+            model,
+            http,
+            ..
+        } = &self.transport;
+        context.of(model, http).await
     }
 
     async fn complete(
@@ -168,7 +155,7 @@ impl Model for Client {
             request,
             started: Instant::now(),
             requests: 0,
-            waits: self.dice.roll(&format!("waits of call {number}")),
+            waits: self.setup.dice.roll(&format!("waits of call {number}")),
         };
         let result = call.run(sink).await;
         let requests = call.requests;
@@ -176,7 +163,7 @@ impl Model for Client {
         let took = call.started.elapsed();
         self.count(&result, took);
         if let Some(span) = span {
-            span.end(&self.transport, &result, took);
+            span.end(&self.transport.model, &result, took);
         }
         result
     }
@@ -202,13 +189,13 @@ impl CallSpan {
         })
     }
 
-    fn end(self, transport: &Transport, result: &Result<Completion, ModelError>, took: Duration) {
-        let model = transport.model();
+    fn end(self, named: &NamedModel, result: &Result<Completion, ModelError>, took: Duration) {
+        let model = named.model();
         let id = trace::within_id(self.place.span, self.number);
         let span = Span::new(self.place, id, SpanKind::Client, format!("chat {model}"))
             .at(self.began, took)
             .with("gen_ai.operation.name", "chat")
-            .with("gen_ai.provider.name", transport.provider().convention())
+            .with("gen_ai.provider.name", named.provider().convention())
             .with("gen_ai.request.model", model);
         let span = match result {
             Ok(reply) => span
@@ -240,7 +227,7 @@ impl ModelCall<'_> {
             return Err(self.client.error(ModelFault::BadRequest, what));
         }
         let requests_max = self.request.attempts_max.unwrap_or(u32::MAX);
-        let attempts_max = self.client.options.attempts_max.min(requests_max);
+        let attempts_max = self.client.setup.options.attempts_max.min(requests_max);
         let mut attempts = 0;
         loop {
             let failure = match self.attempt(reborrowed(&mut sink)).await {
@@ -266,7 +253,8 @@ impl ModelCall<'_> {
                 return Err(error);
             }
             if failure.next != NextAttempt::WithoutSetting {
-                self.client.count_retry(error.kind);
+                let labels = self.client.labels(&[("fault", error.kind.as_str())]);
+                counter!(metric::MODEL_RETRIES, labels).increment(1);
             }
             tokio::time::sleep(wait).await;
         }
@@ -287,7 +275,7 @@ impl ModelCall<'_> {
         self.requests += 1;
         let result = client
             .transport
-            .send(self.request, sink, self.left(), client.clock.now())
+            .send(self.request, sink, self.left(), client.setup.clock.now())
             .await;
         admission.settle(is_up(&result));
         gate.show();
@@ -308,7 +296,7 @@ impl ModelCall<'_> {
         if !error.is_retryable() || in_vain.contains(&error.kind) {
             return None;
         }
-        let options = &self.client.options;
+        let options = &self.client.setup.options;
         let doubled = 2_u32.saturating_pow(attempts.saturating_sub(1));
         let bound = options.backoff_first.saturating_mul(doubled);
         let spread = |bound: Duration, roll: &mut Roll| bound.mul_f64(roll.unit());
@@ -321,7 +309,7 @@ impl ModelCall<'_> {
     }
 
     fn left(&self) -> Duration {
-        let options = &self.client.options;
+        let options = &self.client.setup.options;
         options.deadline.saturating_sub(self.started.elapsed())
     }
 

@@ -2,8 +2,8 @@
 //!
 //! - [`model`]: the interface of a model: request, completion, error;
 //! - [`ModelSpec`]: a model as people name it; [`ProviderKeys`]: the API keys;
-//! - [`Client`]: a model behind a provider's API, with deadline, retries, breaker, slots and what it has learned
-//!   about the model (`settings`); [`Clients`]: one client for each model of a process;
+//! - [`Clients`]: one client for each model of a process, with deadline, retries, breaker, slots and what it has
+//!   learned about the model (`settings`);
 //! - [`UsageMeter`]: counts usage and enforces the worlds' budgets;
 //! - [`decide`]: decisions validated against a schema;
 //! - [`prompt`]: builds the request for a line; [`clean`]: extracts the line from the reply;
@@ -46,9 +46,7 @@ mod transport;
 mod wire;
 
 pub use breaker::BreakerOptions;
-pub use client::Client;
-pub use http::ClientBuildError;
-pub use http::install_tls;
+pub use http::{ClientBuildError, install_tls};
 pub use keys::{KeyError, ProviderKey, ProviderKeys};
 pub use meter::UsageMeter;
 pub use models::{ModelRefusal, Models, Wrap};

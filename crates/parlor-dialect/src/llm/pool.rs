@@ -7,12 +7,12 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use parlor_model::{Clock, Dice};
 
-use super::client::Client;
+use super::client::{Client, ClientSetup};
 use super::gate::Gate;
 use super::keys::ProviderKeys;
 use super::model::Model;
 use super::options::ClientOptions;
-use super::spec::{ModelSpec, NamedModel};
+use super::spec::ModelSpec;
 use super::successor::ModelWithSuccessor;
 
 /// Maximum number of distinct models per process.
@@ -20,10 +20,7 @@ pub const MODELS_MAX: usize = 256;
 
 /// A process's clients, created on first use. Models behind the same endpoint share its slots and its breaker.
 pub struct Clients {
-    keys: ProviderKeys,
-    options: ClientOptions,
-    clock: Arc<dyn Clock>,
-    dice: Dice,
+    setup: Arc<ClientSetup>,
     cache: Mutex<ClientCache>,
 }
 
@@ -34,6 +31,7 @@ struct ClientCache {
 }
 
 impl Clients {
+    /// `dice` adds jitter to the waits between attempts.
     #[must_use]
     pub fn new(
         keys: ProviderKeys,
@@ -41,19 +39,21 @@ impl Clients {
         clock: Arc<dyn Clock>,
         dice: Dice,
     ) -> Self {
-        Self {
+        let setup = Arc::new(ClientSetup {
             keys,
             options,
             clock,
             dice,
-            cache: Mutex::default(),
-        }
+        });
+        let cache = Mutex::default();
+        Self { setup, cache }
     }
 
     /// The client for `spec`; the same one each time.
     ///
     /// # Errors
-    /// As [`Client::build`], or there are [`MODELS_MAX`] already.
+    /// Fails if there is no model or no key, if the HTTP client can't be created, or if there are [`MODELS_MAX`]
+    /// clients already.
     pub fn get(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         let named = spec.named().ok_or(ClientBuildError::NoModel)?;
         let mut cache = self.cache.lock();
@@ -64,31 +64,19 @@ impl Clients {
             return Err(ClientBuildError::TooMany(MODELS_MAX));
         }
         let endpoint = format!("{} {}", named.provider(), named.base());
+        let ClientSetup { options, clock, .. } = &*self.setup;
         let gate = match cache.gates.get(&endpoint) {
             Some(gate) => Arc::clone(gate),
-            None => Arc::new(Gate::new(named, &self.options, Arc::clone(&self.clock))),
+            None => Arc::new(Gate::new(named, options, Arc::clone(clock))),
         };
-        let client = self.client(named, &gate)?;
+        let client = Client::new(named, &gate, &self.setup)?;
+        let client: Arc<dyn Model> = if ModelWithSuccessor::is_for(named) {
+            Arc::new(ModelWithSuccessor::new(client))
+        } else {
+            Arc::new(client)
+        };
         cache.gates.insert(endpoint, gate);
         cache.clients.insert(spec.clone(), Arc::clone(&client));
         Ok(client)
-    }
-
-    fn client(
-        &self,
-        model: &NamedModel,
-        gate: &Arc<Gate>,
-    ) -> Result<Arc<dyn Model>, ClientBuildError> {
-        let (gate, clock, dice) = (Arc::clone(gate), Arc::clone(&self.clock), self.dice);
-        let (keys, options) = (self.keys.clone(), self.options.clone());
-        let build = move |model: &NamedModel| {
-            Client::behind(gate.clone(), model, &keys, &options, clock.clone(), dice)
-        };
-        if !ModelWithSuccessor::is_for(model) {
-            return build(model);
-        }
-        let (keys, options) = (self.keys.clone(), self.options.clone());
-        let lasting = ModelWithSuccessor::new(model.clone(), keys, options, Box::new(build))?;
-        Ok(Arc::new(lasting))
     }
 }

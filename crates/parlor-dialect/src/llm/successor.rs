@@ -1,18 +1,15 @@
 //! The default model, and its replacement once the provider retires it: programs outlive models.
 
-use super::http::ClientBuildError;
 use super::model::{
     Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed,
 };
-use std::sync::Arc;
 
 use async_trait::async_trait;
 use serde::Deserialize;
 use tokio::sync::OnceCell;
 
+use super::client::Client;
 use super::http;
-use super::keys::ProviderKeys;
-use super::options::ClientOptions;
 use super::spec::NamedModel;
 
 /// Used when a Gemini key is set and no model is named: stable, fast, and cheap enough for chat.
@@ -26,19 +23,11 @@ const LIST_BYTES_MAX: usize = 4 << 20;
 /// Aliases that Google keeps pointed at a current model of this kind, preferred one first.
 const STANDING_NAMES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
 
-/// Makes a client for another model of the same provider.
-type BuildClient =
-    Box<dyn Fn(&NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> + Send + Sync>;
-
 /// A model that is replaced by the newest of its kind when the provider says that it does not exist.
 pub(super) struct ModelWithSuccessor {
-    first: Arc<dyn Model>,
-    named: NamedModel,
-    keys: ProviderKeys,
-    options: ClientOptions,
-    build: BuildClient,
+    first: Client,
     /// Set once the model list has been read. Holds `None` if no listed model is suitable.
-    successor: OnceCell<Option<Arc<dyn Model>>>,
+    successor: OnceCell<Option<Client>>,
 }
 
 impl ModelWithSuccessor {
@@ -47,29 +36,18 @@ impl ModelWithSuccessor {
         [DEFAULT_MODEL, OLD_DEFAULT_MODEL].contains(&model.name().as_str())
     }
 
-    pub(super) fn new(
-        named: NamedModel,
-        keys: ProviderKeys,
-        options: ClientOptions,
-        build: BuildClient,
-    ) -> Result<Self, ClientBuildError> {
-        Ok(Self {
-            first: build(&named)?,
-            named,
-            keys,
-            options,
-            build,
-            successor: OnceCell::new(),
-        })
+    pub(super) fn new(first: Client) -> Self {
+        let successor = OnceCell::new();
+        Self { first, successor }
     }
 
-    fn speaking(&self) -> &Arc<dyn Model> {
+    fn speaking(&self) -> &Client {
         let successor = self.successor.get().and_then(Option::as_ref);
         successor.unwrap_or(&self.first)
     }
 
     /// The successor, looked up once. If the list can't be fetched, the next call tries again.
-    async fn succeeded(&self) -> Option<&Arc<dyn Model>> {
+    async fn succeeded(&self) -> Option<&Client> {
         match self.successor.get_or_try_init(|| self.find()).await {
             Ok(found) => found.as_ref(),
             Err(error) => {
@@ -83,10 +61,10 @@ impl ModelWithSuccessor {
         }
     }
 
-    async fn find(&self) -> Result<Option<Arc<dyn Model>>, String> {
-        let listed = self.listed().await?;
-        let newest = newest(&listed, self.named.model()).and_then(|name| self.named.renamed(name));
-        let successor = newest.map(|named| (self.build)(&named)).transpose();
+    async fn find(&self) -> Result<Option<Client>, String> {
+        let (listed, retired) = (self.listed().await?, &self.first.transport.model);
+        let newest = newest(&listed, retired.model()).and_then(|name| retired.renamed(name));
+        let successor = newest.map(|named| self.first.sibling(&named)).transpose();
         let successor = successor.map_err(|error| error.to_string())?;
         match &successor {
             Some(model) => tracing::warn!(
@@ -103,10 +81,9 @@ impl ModelWithSuccessor {
     }
 
     async fn listed(&self) -> Result<Vec<GeminiModel>, String> {
-        let key = self.keys.get(self.named.provider());
-        let http = http::client(&self.named, key, &self.options).map_err(|e| e.to_string())?;
-        let url = format!("{}/models?pageSize=1000", self.named.base());
-        let request = http.get(url).timeout(self.options.timeout);
+        let transport = &self.first.transport;
+        let url = format!("{}/models?pageSize=1000", transport.model.base());
+        let request = transport.http.get(url).timeout(transport.options.timeout);
         let list: GeminiModelList = http::json(request, LIST_BYTES_MAX).await?;
         Ok(list.models)
     }
@@ -146,7 +123,7 @@ impl Model for ModelWithSuccessor {
         let speaking = self.speaking();
         let done = speaking.complete(request, reborrowed(&mut sink)).await;
         let is_gone = |error: &ModelError| error.kind == ModelFault::UnknownModel;
-        if !done.as_ref().is_err_and(is_gone) || !Arc::ptr_eq(speaking, &self.first) {
+        if !done.as_ref().is_err_and(is_gone) || !std::ptr::eq(speaking, &self.first) {
             return done;
         }
         match self.succeeded().await {

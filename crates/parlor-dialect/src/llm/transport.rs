@@ -4,7 +4,7 @@
 //! choice of settings are handled here.
 
 use super::http::ClientBuildError;
-use super::model::{ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed};
+use super::model::{ModelError, ModelFault, ModelRequest, ReplySink, reborrowed};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
@@ -99,17 +99,18 @@ impl From<ModelError> for Miss {
 
 /// The connection to one model.
 pub(super) struct Transport {
-    model: NamedModel,
-    name: String,
+    pub(super) model: NamedModel,
+    /// Provider and model.
+    pub(super) name: String,
     host: String,
     key: Option<ProviderKey>,
-    http: reqwest::Client,
+    pub(super) http: reqwest::Client,
     genai: genai::Client,
     plain: ServiceTarget,
     streamed: ServiceTarget,
-    accepted: Mutex<AcceptedSettings>,
-    context: ReportedContext,
-    options: ClientOptions,
+    pub(super) accepted: Mutex<AcceptedSettings>,
+    pub(super) context: ReportedContext,
+    pub(super) options: ClientOptions,
 }
 
 impl Transport {
@@ -137,39 +138,6 @@ impl Transport {
             options: options.clone(),
             model,
         })
-    }
-
-    /// Provider and model.
-    pub(super) fn name(&self) -> &str {
-        &self.name
-    }
-
-    /// The model, as the provider knows it.
-    pub(super) fn model(&self) -> &str {
-        self.model.model()
-    }
-
-    pub(super) fn provider(&self) -> Provider {
-        self.model.provider()
-    }
-
-    /// How many tokens the model can read and write in one call, if its provider reports that.
-    pub(super) async fn context_tokens(&self) -> Option<u32> {
-        self.context.of(&self.model, &self.http).await
-    }
-
-    pub(super) fn refused_settings(&self) -> Vec<&'static str> {
-        self.accepted.lock().refused(self.provider())
-    }
-
-    /// True if the next request includes a setting that no earlier request had.
-    pub(super) fn has_untried_settings(&self) -> bool {
-        self.accepted.lock().has_untried()
-    }
-
-    /// Whether the model's replies may start with reasoning.
-    pub(super) fn thinks_aloud(&self) -> ThinksAloud {
-        self.accepted.lock().thinks_aloud(self.model.is_official())
     }
 
     /// Sends one request, bounded by the attempt timeout and by the call's remaining time `left`. The library runs
@@ -223,7 +191,7 @@ impl Transport {
             }
             Err(miss) => miss,
         };
-        let provider = self.provider();
+        let provider = self.model.provider();
         let next = match miss.clue {
             Some(Clue::Complaint(complaint)) => {
                 match accepted.refuse(&complaint, settings, provider) {
@@ -274,7 +242,7 @@ struct ModelAttempt<'a> {
 
 impl ModelAttempt<'_> {
     async fn run(&self, sink: Option<&mut dyn ReplySink>) -> Result<Reply, Miss> {
-        if self.transport.provider() == Provider::Ollama {
+        if self.transport.model.provider() == Provider::Ollama {
             return self.ask_ollama(sink).await;
         }
         let Some(sink) = sink else {
@@ -363,7 +331,7 @@ impl ModelAttempt<'_> {
         let (stop, refused) = (end.captured_stop_reason.as_ref(), frames.is_refused());
         // If a stream has no end marker, the library synthesizes one when the connection closes. With Gemini, the
         // stop reason is then missing.
-        if self.transport.provider() == Provider::Gemini && stop.is_none() && !refused {
+        if self.transport.model.provider() == Provider::Gemini && stop.is_none() && !refused {
             return Err(self.broken_off(frames));
         }
         let usage = end.captured_usage.clone().unwrap_or_default();
@@ -450,7 +418,12 @@ impl ModelAttempt<'_> {
         let transport = self.transport;
         let needed = ollama::context_tokens(self.request, self.settings);
         let context = transport.accepted.lock().context(needed);
-        let body = ollama::body(self.request, transport.model(), self.settings, context);
+        let body = ollama::body(
+            self.request,
+            transport.model.model(),
+            self.settings,
+            context,
+        );
         let (url, _) = wire::addresses(&transport.model);
         let sent = transport.http.post(url).json(&body).send().await;
         let response = sent.map_err(|error| self.errors.connection(&error))?;

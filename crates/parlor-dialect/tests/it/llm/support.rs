@@ -8,7 +8,7 @@ use parlor_dialect::llm::model::{
     Completion, Model, ModelError, ModelRequest, PromptTurn, ReplySink, TurnRole,
 };
 use parlor_dialect::llm::{
-    BreakerOptions, Client, ClientOptions, ModelSpec, Provider, ProviderKeys,
+    BreakerOptions, ClientOptions, Clients, ModelSpec, Provider, ProviderKeys,
 };
 use parlor_dialect::testkit::FakeProvider;
 use parlor_model::{Clock, Dice, SystemClock};
@@ -48,7 +48,8 @@ pub(crate) fn client_of(
     clock: Arc<dyn Clock>,
 ) -> Arc<dyn Model> {
     let dice = Dice::new(7, Uuid::nil());
-    Client::build(spec, keys, options, clock, dice).unwrap()
+    let clients = Clients::new(keys.clone(), options.clone(), clock, dice);
+    clients.get(spec).unwrap()
 }
 
 pub(crate) fn turn(role: TurnRole, text: &str) -> PromptTurn {
