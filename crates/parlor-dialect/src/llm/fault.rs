@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use super::keys::ProviderKey;
 use super::model::{ModelError, ModelFault};
-use super::provider_error::{self, ProviderError, retry_after};
+use super::provider_error::{ProviderError, complaint, retry_after};
 
 // The endings of messages that more than one place gives.
 pub(super) const UNREADABLE: &str = "sent a reply that can't be read";
@@ -22,6 +22,27 @@ pub(super) const NOT_JSON: &str = "sent something other than JSON; is it the rig
 pub(super) const TOO_SLOW: &str = "did not answer in time";
 pub(super) const FELL_SILENT: &str = "fell silent half-way through its reply";
 pub(super) const FILTERED: &str = "withheld its reply (content filter)";
+
+/// A failure, and what it reveals about the model.
+pub(super) struct Miss {
+    pub(super) error: ModelError,
+    pub(super) clue: Option<Clue>,
+}
+
+pub(super) enum Clue {
+    /// What the provider says is wrong with the request.
+    Complaint(String),
+    /// The tokens ran out before anything was said.
+    RanOut,
+    /// A streamed response had no events.
+    NoEvents,
+}
+
+impl From<ModelError> for Miss {
+    fn from(error: ModelError) -> Self {
+        Self { error, clue: None }
+    }
+}
 
 /// Which model an error is about, and when it happened.
 pub(super) struct ErrorContext<'a> {
@@ -41,17 +62,20 @@ impl ErrorContext<'_> {
         ModelError::new(kind, format!("{} at {} {what}", self.name, self.host))
     }
 
-    pub(super) fn fault(&self, error: &genai::Error) -> ModelError {
-        match error {
+    pub(super) fn fault(&self, error: &genai::Error) -> Miss {
+        let error = match error {
             genai::Error::HttpError {
                 status,
                 body,
                 headers,
                 ..
-            } => self.status(*status, body, headers),
+            } => return self.rejection(*status, body, headers),
             genai::Error::WebModelCall { webc_error, .. }
-            | genai::Error::WebAdapterCall { webc_error, .. } => self.web(webc_error),
-            genai::Error::WebStream { error, .. } => self.stream(error.as_ref()),
+            | genai::Error::WebAdapterCall { webc_error, .. } => return self.web(webc_error),
+            genai::Error::WebStream { error, .. } => match error.downcast_ref::<genai::Error>() {
+                Some(inner) => return self.fault(inner),
+                None => self.stream(error.as_ref()),
+            },
             genai::Error::ChatResponse { body, .. } => self.refusal_or(body),
             genai::Error::ChatResponseGeneration { response_body, .. } => {
                 self.refusal_or(response_body)
@@ -62,28 +86,27 @@ impl ErrorContext<'_> {
             | genai::Error::JsonValueExt(_)
             | genai::Error::SerdeJson(_) => self.error(ModelFault::Garbage, UNREADABLE),
             _ => self.error(ModelFault::BadRequest, "does not support this request"),
-        }
+        };
+        error.into()
     }
 
-    fn web(&self, error: &webc::Error) -> ModelError {
-        match error {
+    fn web(&self, error: &webc::Error) -> Miss {
+        let error = match error {
             webc::Error::ResponseFailedStatus {
                 status,
                 body,
                 headers,
-            } => self.status(*status, body, headers),
+            } => return self.rejection(*status, body, headers),
             webc::Error::Reqwest(error) => self.connection(error),
             webc::Error::ResponseFailedNotJson { .. } => self.error(ModelFault::Garbage, NOT_JSON),
             webc::Error::ResponseFailedInvalidJson { .. } | webc::Error::JsonValueExt(_) => {
                 self.error(ModelFault::Garbage, "sent broken JSON")
             }
-        }
+        };
+        error.into()
     }
 
     fn stream(&self, error: &(dyn std::error::Error + Send + Sync + 'static)) -> ModelError {
-        if let Some(error) = error.downcast_ref::<genai::Error>() {
-            return self.fault(error);
-        }
         if let Some(error) = error.downcast_ref::<reqwest::Error>() {
             return self.connection(error);
         }
@@ -110,7 +133,16 @@ impl ErrorContext<'_> {
         self.error(ModelFault::Unreachable, &what)
     }
 
-    pub(super) fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
+    /// An HTTP error status, with the provider's complaint if it rejected the request as invalid.
+    pub(super) fn rejection(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> Miss {
+        let error = self.status(status, body, headers);
+        let is_invalid =
+            matches!(status.as_u16(), 400 | 422) && error.kind == ModelFault::BadRequest;
+        let clue = is_invalid.then(|| Clue::Complaint(complaint(body)));
+        Miss { error, clue }
+    }
+
+    fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
         let said = ProviderError::read(body);
         let kind = kind_of(status, &said);
         let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
@@ -131,29 +163,6 @@ impl ErrorContext<'_> {
         self.error(kind, "sent an error in place of a reply")
             .with_retry_after(said.retry_delay)
     }
-}
-
-/// The provider's explanation for rejecting a request as invalid.
-pub(super) fn complaint(error: &genai::Error) -> Option<String> {
-    let (status, body) = match error {
-        genai::Error::HttpError { status, body, .. } => (*status, body),
-        genai::Error::WebModelCall { webc_error, .. }
-        | genai::Error::WebAdapterCall { webc_error, .. } => match webc_error {
-            webc::Error::ResponseFailedStatus { status, body, .. } => (*status, body),
-            _ => return None,
-        },
-        genai::Error::WebStream { error, .. } => {
-            return complaint(error.downcast_ref::<genai::Error>()?);
-        }
-        _ => return None,
-    };
-    complaint_of(status, body)
-}
-
-/// Like `complaint`, from the response's status and body.
-pub(super) fn complaint_of(status: StatusCode, body: &str) -> Option<String> {
-    let is_about_it = matches!(status.as_u16(), 400 | 422);
-    is_about_it.then(|| provider_error::complaint(body))
 }
 
 /// True when a reply says that a filter withheld it.

@@ -20,7 +20,9 @@ use tracing::subscriber::NoSubscriber;
 
 use super::clean::{is_all_thought, thoughts_of};
 use super::context::ReportedContext;
-use super::fault::{self, ErrorContext, FELL_SILENT, FILTERED, NOT_JSON, TOO_SLOW, UNREADABLE};
+use super::fault::{
+    self, Clue, ErrorContext, FELL_SILENT, FILTERED, Miss, NOT_JSON, TOO_SLOW, UNREADABLE,
+};
 use super::frames::{StreamState, StreamTimeout};
 use super::http;
 use super::keys::ProviderKey;
@@ -74,27 +76,6 @@ pub(super) enum NextAttempt {
     WithRoom,
     /// Don't retry: it would fail again and cost as much.
     Never,
-}
-
-/// A failure, and what it reveals about the model.
-struct Miss {
-    error: ModelError,
-    clue: Option<Clue>,
-}
-
-enum Clue {
-    /// What the provider says is wrong with the request.
-    Complaint(String),
-    /// The tokens ran out before anything was said.
-    RanOut,
-    /// A streamed response had no events.
-    NoEvents,
-}
-
-impl From<ModelError> for Miss {
-    fn from(error: ModelError) -> Self {
-        Self { error, clue: None }
-    }
 }
 
 /// The connection to one model.
@@ -269,7 +250,7 @@ impl ModelAttempt<'_> {
             wire::chat_options(self.request, model, self.settings).with_capture_raw_body(true);
         let chat = wire::chat_request(self.request);
         let response = genai.exec_chat(plain.clone(), chat, Some(&options)).await;
-        let response = response.map_err(|error| self.failed(&error))?;
+        let response = response.map_err(|error| self.errors.fault(&error))?;
         let body = response.captured_raw_body.as_ref();
         let refused = body.is_some_and(fault::is_refusal);
         let (stop, usage) = (response.stop_reason.clone(), response.usage.clone());
@@ -287,7 +268,10 @@ impl ModelAttempt<'_> {
         let response = transport
             .genai
             .exec_chat_stream(target, chat, Some(&options));
-        let mut stream = response.await.map_err(|error| self.failed(&error))?.stream;
+        let mut stream = response
+            .await
+            .map_err(|error| self.errors.fault(&error))?
+            .stream;
         let (mut text, mut thoughts) = (String::new(), String::new());
         // A model may think before its first words. After that, pieces should arrive quickly.
         let mut patience = StreamTimeout::new(limits.timeout);
@@ -298,7 +282,7 @@ impl ModelAttempt<'_> {
                 () = patience.ends() => return Err(self.miss(ModelFault::Timeout, FELL_SILENT)),
             };
             let Some(event) = event else { break };
-            match event.map_err(|error| self.failed(&error))? {
+            match event.map_err(|error| self.errors.fault(&error))? {
                 ChatStreamEvent::Chunk(chunk) => {
                     text.push_str(&chunk.content);
                     patience.renew(limits.idle);
@@ -436,16 +420,11 @@ impl ModelAttempt<'_> {
             };
         }
         let body = response.text().await.unwrap_or_default();
-        let error = self.errors.status(status, &body, &headers);
-        Err(rejection(error, fault::complaint_of(status, &body)))
+        Err(self.errors.rejection(status, &body, &headers))
     }
 
     fn miss(&self, kind: ModelFault, what: &str) -> Miss {
         self.errors.error(kind, what).into()
-    }
-
-    fn failed(&self, error: &genai::Error) -> Miss {
-        rejection(self.errors.fault(error), fault::complaint(error))
     }
 
     fn broken_off(&self, frames: &StreamState) -> Miss {
@@ -454,13 +433,6 @@ impl ModelAttempt<'_> {
             clue: (!frames.has_events()).then_some(Clue::NoEvents),
         }
     }
-}
-
-/// A provider's complaint counts only if it rejected the request as invalid.
-fn rejection(error: ModelError, complaint: Option<String>) -> Miss {
-    let complaint = complaint.filter(|_| error.kind == ModelFault::BadRequest);
-    let clue = complaint.map(Clue::Complaint);
-    Miss { error, clue }
 }
 
 /// A reply that the sink stopped early. Its usage is what the provider has reported, or an estimate from the text
