@@ -65,8 +65,10 @@ fn unknown_modifiers(node: &RuleNode) -> impl Iterator<Item = String> {
         let modifier::Modifier::Unknown(name) = modifier else {
             return None;
         };
-        let known = modifier::NAMES.join(", ");
-        Some(format!("there is no modifier '{name}' (there are {known})"))
+        let known = modifier::PLAIN.map(|(name, _)| name).join(", ");
+        Some(format!(
+            "there is no modifier '{name}' (there are {known}, replace)"
+        ))
     })
 }
 

@@ -5,77 +5,49 @@ use parlor_model::text::LINE_CHARS_MAX;
 /// Maximum bytes in a line, at up to four per character.
 pub(super) const BYTES_MAX: usize = 4 * LINE_CHARS_MAX;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+type TextChange = fn(&str) -> String;
+
+/// The modifiers without parameters.
+pub(super) const PLAIN: [(&str, TextChange); 10] = [
+    ("capitalize", capitalize),
+    ("capitalizeAll", capitalize_all),
+    ("a", with_article),
+    ("s", plural),
+    ("ed", past),
+    ("firstS", first_plural),
+    ("uppercase", str::to_uppercase),
+    ("lowercase", str::to_lowercase),
+    ("inQuotes", |text| format!("\"{text}\"")),
+    ("comma", with_comma),
+];
+
+#[derive(Debug, Clone)]
 pub(super) enum Modifier {
-    Capitalize,
-    CapitalizeAll,
-    /// `a` or `an` before it.
-    Article,
-    Plural,
-    Past,
-    FirstPlural,
-    Uppercase,
-    Lowercase,
-    InQuotes,
-    /// A comma after it, unless it ends with punctuation.
-    Comma,
+    Plain(TextChange),
     /// Each `.0` becomes `.1`.
     Replace(Box<str>, Box<str>),
     /// An unknown modifier. It is printed in the text, as Tracery does.
     Unknown(Box<str>),
 }
 
-pub(super) const NAMES: [&str; 11] = [
-    "capitalize",
-    "capitalizeAll",
-    "a",
-    "s",
-    "ed",
-    "firstS",
-    "uppercase",
-    "lowercase",
-    "inQuotes",
-    "comma",
-    "replace",
-];
-
 impl Modifier {
     pub(super) fn new(name: &str, parameters: &[String]) -> Result<Self, String> {
-        Ok(match name {
-            "capitalize" => Self::Capitalize,
-            "capitalizeAll" => Self::CapitalizeAll,
-            "a" => Self::Article,
-            "s" => Self::Plural,
-            "ed" => Self::Past,
-            "firstS" => Self::FirstPlural,
-            "uppercase" => Self::Uppercase,
-            "lowercase" => Self::Lowercase,
-            "inQuotes" => Self::InQuotes,
-            "comma" => Self::Comma,
-            "replace" => match parameters {
-                [old, new] if !old.is_empty() => {
-                    Self::Replace(old.as_str().into(), new.as_str().into())
-                }
-                _ => return Err("replace takes two texts: write replace(old,new)".to_owned()),
-            },
-            _ => Self::Unknown(name.into()),
-        })
+        if let Some((_, change)) = PLAIN.iter().find(|(known, _)| *known == name) {
+            return Ok(Self::Plain(*change));
+        }
+        match (name, parameters) {
+            ("replace", [old, new]) if !old.is_empty() => {
+                Ok(Self::Replace(old.as_str().into(), new.as_str().into()))
+            }
+            ("replace", _) => Err("replace takes two texts: write replace(old,new)".to_owned()),
+            _ => Ok(Self::Unknown(name.into())),
+        }
     }
 
     /// Applies the modifier. Neither `text` nor the result is longer than a line.
     pub(super) fn apply(&self, text: &str) -> String {
         let mut words = match self {
-            Self::Capitalize => capitalize(text),
-            Self::CapitalizeAll => capitalize_all(text),
-            Self::Article => with_article(text),
-            Self::Plural => plural(text),
-            Self::Past => past(text),
-            Self::FirstPlural => first_plural(text),
-            Self::Uppercase => text.to_uppercase(),
-            Self::Lowercase => text.to_lowercase(),
-            Self::InQuotes => format!("\"{text}\""),
-            Self::Comma if text.ends_with([',', '.', '?', '!']) => text.to_owned(),
-            Self::Comma => format!("{text},"),
+            Self::Plain(change) => change(text),
             Self::Replace(old, new) => replace(text, old, new),
             Self::Unknown(name) => {
                 let mut words = format!("{text}((.");
@@ -106,6 +78,11 @@ fn replace(text: &str, old: &str, new: &str) -> String {
         add(&mut words, part);
     }
     words
+}
+
+fn with_comma(text: &str) -> String {
+    let is_closed = text.ends_with([',', '.', '?', '!']);
+    format!("{text}{}", if is_closed { "" } else { "," })
 }
 
 fn is_vowel(c: char) -> bool {

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct SymbolId(pub(super) u32);
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub(super) enum RuleNode {
     Text(Box<str>),
     /// `#symbol#`.
@@ -39,7 +39,7 @@ impl RuleNode {
 pub(super) type Rule = Box<[RuleNode]>;
 
 /// A tag with actions before its symbol or modifiers after it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub(super) struct Tag {
     /// In effect while the symbol is expanded.
     pub(super) actions: Vec<Action>,
@@ -50,7 +50,7 @@ pub(super) struct Tag {
 }
 
 /// An action in square brackets.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub(super) enum Action {
     /// `[key:rule,rule]`: expands the rules now, and from here on the symbol is one of the results.
     Push(SymbolId, Vec<Rule>),
@@ -339,6 +339,6 @@ mod tests {
     #[test]
     fn an_escaped_hash_or_bracket_is_text() {
         let rule = parse(r"\#1 \[x\] \\").unwrap();
-        assert_eq!(&*rule, &[RuleNode::Text(r"#1 [x] \".into())]);
+        assert!(matches!(&*rule, [RuleNode::Text(text)] if &**text == r"#1 [x] \"));
     }
 }
