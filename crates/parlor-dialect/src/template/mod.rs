@@ -36,7 +36,7 @@ pub use sheet::{InvalidTemplates, looks_like_templates};
 use async_trait::async_trait;
 use line::{HoleValues, LineTemplate};
 use parlor_model::dice::Roll;
-use parlor_model::{Mood, Prompt, Purpose};
+use parlor_model::{Mood, Prompt, Purpose, SpeechAct};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use sheet::TemplateSheet;
@@ -99,7 +99,8 @@ impl Templates {
     /// The best-matching lines: those of the stance and mood, else of the stance, else of a noncommittal stance,
     /// else all.
     fn lines(&self, stance: Stance, mood: Mood) -> Vec<&LineTemplate> {
-        for stance in [stance, Stance::Neutral, Stance::Opening] {
+        let [neutral, opening] = [SpeechAct::Neutral, SpeechAct::Opening].map(Stance::Act);
+        for stance in [stance, neutral, opening] {
             for mood in [mood, Mood::Neutral] {
                 let lines = self.sheet.lines(stance, mood);
                 if !lines.is_empty() {

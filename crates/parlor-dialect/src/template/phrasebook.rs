@@ -3,7 +3,7 @@
 use super::line::{HoleValues, LineTemplate};
 use super::stance::{STANCES, Stance};
 use super::{SILENCE, Templates};
-use parlor_model::{Mood as Tone, Roll};
+use parlor_model::{Mood as Tone, Roll, SpeechAct};
 use parlor_ports::dialect::{PhraseRequest, Phrasing};
 
 /// The tones, in the order of the groups.
@@ -50,7 +50,7 @@ impl Phrasing for Phrasebook {
     fn say(&self, phrase: &PhraseRequest<'_>, used: &[u32], roll: &mut Roll) -> (u32, String) {
         let stance = STANCES
             .iter()
-            .position(|(_, s)| *s == Stance::of_act(phrase.act));
+            .position(|(_, s)| *s == Stance::Act(phrase.act));
         let tone = TONES.iter().position(|tone| *tone == phrase.tone);
         let group = stance.unwrap_or(0) * TONES.len() + tone.unwrap_or(0);
         let lines: &[u32] = self.groups.get(group).map_or(&[], Vec::as_slice);
@@ -71,21 +71,21 @@ impl Phrasing for Phrasebook {
 /// The stance to use, falling back to a similar one if the file has no lines for `stance`.
 fn instead(templates: &Templates, stance: Stance) -> Stance {
     let has = |stance| !templates.sheet.all_of(stance).is_empty();
-    let others: &[Stance] = match stance {
-        Stance::Answer | Stance::Friend => &[Stance::Agree],
-        Stance::Rival => &[Stance::Disagree],
-        Stance::Missing => &[Stance::Opening],
-        Stance::Again => &[Stance::Answer, Stance::Agree],
+    let others: &[SpeechAct] = match stance {
+        Stance::Act(SpeechAct::Answer | SpeechAct::Friend) => &[SpeechAct::Agree],
+        Stance::Act(SpeechAct::Rival) => &[SpeechAct::Disagree],
+        Stance::Act(SpeechAct::Missing) => &[SpeechAct::Opening],
+        Stance::Act(SpeechAct::Again) => &[SpeechAct::Answer, SpeechAct::Agree],
         _ => &[],
     };
-    let mut all = std::iter::once(stance).chain(others.iter().copied());
+    let mut all = std::iter::once(stance).chain(others.iter().copied().map(Stance::Act));
     all.find(|stance| has(*stance)).unwrap_or(stance)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_model::{Dice, SpeechAct};
+    use parlor_model::Dice;
     use uuid::Uuid;
 
     fn book() -> Phrasebook {

@@ -17,55 +17,26 @@ const WAVERING: f64 = 0.2;
 /// A group of lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stance {
-    Agree,
-    Disagree,
-    Neutral,
-    Question,
-    Opening,
-    Closing,
-    Answer,
-    Friend,
-    Rival,
-    Missing,
-    Again,
+    Act(SpeechAct),
     /// Passes on what somebody said.
     Gossip,
     /// Answers a person.
     Person,
 }
 
-impl Stance {
-    /// The stance of a line that is decided already.
-    pub(super) fn of_act(act: SpeechAct) -> Self {
-        match act {
-            SpeechAct::Opening => Self::Opening,
-            SpeechAct::Answer => Self::Answer,
-            SpeechAct::Agree => Self::Agree,
-            SpeechAct::Disagree => Self::Disagree,
-            SpeechAct::Neutral => Self::Neutral,
-            SpeechAct::Question => Self::Question,
-            SpeechAct::Closing => Self::Closing,
-            SpeechAct::Friend => Self::Friend,
-            SpeechAct::Rival => Self::Rival,
-            SpeechAct::Missing => Self::Missing,
-            SpeechAct::Again => Self::Again,
-        }
-    }
-}
-
 /// The stances' names in a file.
 pub(super) const STANCES: [(&str, Stance); 13] = [
-    ("agree", Stance::Agree),
-    ("disagree", Stance::Disagree),
-    ("neutral", Stance::Neutral),
-    ("question", Stance::Question),
-    ("opening", Stance::Opening),
-    ("closing", Stance::Closing),
-    ("answer", Stance::Answer),
-    ("friend", Stance::Friend),
-    ("rival", Stance::Rival),
-    ("missing", Stance::Missing),
-    ("again", Stance::Again),
+    ("agree", Stance::Act(SpeechAct::Agree)),
+    ("disagree", Stance::Act(SpeechAct::Disagree)),
+    ("neutral", Stance::Act(SpeechAct::Neutral)),
+    ("question", Stance::Act(SpeechAct::Question)),
+    ("opening", Stance::Act(SpeechAct::Opening)),
+    ("closing", Stance::Act(SpeechAct::Closing)),
+    ("answer", Stance::Act(SpeechAct::Answer)),
+    ("friend", Stance::Act(SpeechAct::Friend)),
+    ("rival", Stance::Act(SpeechAct::Rival)),
+    ("missing", Stance::Act(SpeechAct::Missing)),
+    ("again", Stance::Act(SpeechAct::Again)),
     ("gossip", Stance::Gossip),
     ("person", Stance::Person),
 ];
@@ -90,8 +61,8 @@ pub(super) fn tone(prompt: &Prompt) -> Mood {
 /// The stance of a line. `feeling` is how most people feel about the topic, -1 to 1.
 pub(super) fn of(prompt: &Prompt, feeling: Option<f64>, roll: &mut Roll) -> Stance {
     match prompt.purpose {
-        Purpose::Open | Purpose::Gossip(_) => return Stance::Opening,
-        Purpose::Reply | Purpose::Aside if prompt.last => return Stance::Closing,
+        Purpose::Open | Purpose::Gossip(_) => return Stance::Act(SpeechAct::Opening),
+        Purpose::Reply | Purpose::Aside if prompt.last => return Stance::Act(SpeechAct::Closing),
         Purpose::Reply | Purpose::Aside => {}
     }
     let lively = trait_of(prompt, "extraversion");
@@ -99,12 +70,12 @@ pub(super) fn of(prompt: &Prompt, feeling: Option<f64>, roll: &mut Roll) -> Stan
     let asks = roll.chance(quiet + (most - quiet) * lively);
     let wavering = WAVERING * (2.0 * roll.unit() - 1.0);
     if asks && matches!(prompt.purpose, Purpose::Reply) {
-        return Stance::Question;
+        return Stance::Act(SpeechAct::Question);
     }
     match opinion(prompt, feeling) + wavering {
-        firm if firm >= FIRM_OPINION => Stance::Agree,
-        firm if firm <= -FIRM_OPINION => Stance::Disagree,
-        _ => Stance::Neutral,
+        firm if firm >= FIRM_OPINION => Stance::Act(SpeechAct::Agree),
+        firm if firm <= -FIRM_OPINION => Stance::Act(SpeechAct::Disagree),
+        _ => Stance::Act(SpeechAct::Neutral),
     }
 }
 
