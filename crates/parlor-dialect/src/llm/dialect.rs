@@ -1,6 +1,6 @@
 //! The dialect that asks a language model.
 
-use super::clean::{self, CastNames, Speakers};
+use super::clean::{self, CastNames, Speakers, Stream};
 use super::draft::LineDraft;
 use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
 use super::models::{ModelRefusal, Models};
@@ -150,9 +150,8 @@ impl LlmDialect {
         for asked in 1..=ASKED_MAX {
             // The second attempt is not streamed, because the first may already have shown text.
             let watcher = pieces.filter(|_| asked == 1);
-            let thinks = model.thinks_aloud();
-            let chars_max = self.line_chars_max(prompt);
-            let mut draft = LineDraft::new(&speakers, chars_max, thinks, &before, watcher);
+            let stream = Stream::new(&speakers, self.line_chars_max(prompt), model.thinks_aloud());
+            let mut draft = LineDraft::new(stream, &before, watcher);
             let reply = match (model.complete(&request, Some(&mut draft)).await, again) {
                 (Ok(reply), _) => reply,
                 (Err(_), Some(line)) => return Ok(Utterance::new(line)),
@@ -340,7 +339,8 @@ pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>,
     let mut asked = 0;
     loop {
         let chars_max = limits.line_chars_max as usize;
-        let mut draft = LineDraft::new(&speakers, chars_max, model.thinks_aloud(), &before, None);
+        let stream = Stream::new(&speakers, chars_max, model.thinks_aloud());
+        let mut draft = LineDraft::new(stream, &before, None);
         let reply = model.complete(&request, Some(&mut draft)).await?;
         asked += 1;
         if asked == ASKED_MAX || !model.has_untried_settings() {

@@ -1,8 +1,8 @@
 //! A line that a model is still writing: cleaned as it grows, streamed to a watcher, and ended as soon as it can't
 //! get any longer.
 
-use super::clean::{Speakers, Stream, broken_off, clean};
-use super::model::{Completion, ReplySink, ThinksAloud};
+use super::clean::Stream;
+use super::model::{Completion, ReplySink};
 use super::repeats::SaidBefore;
 use std::ops::ControlFlow;
 use tokio::sync::mpsc;
@@ -10,9 +10,6 @@ use tokio::sync::mpsc::error::TrySendError;
 
 /// Builds a line from a streaming reply.
 pub(super) struct LineDraft<'a> {
-    speakers: &'a Speakers,
-    chars_max: usize,
-    thinks: ThinksAloud,
     before: &'a SaidBefore,
     stream: Stream<'a>,
     /// The watcher, and the text that did not fit in its channel yet. A slow watcher gets larger pieces.
@@ -23,18 +20,13 @@ pub(super) struct LineDraft<'a> {
 
 impl<'a> LineDraft<'a> {
     pub(super) fn new(
-        speakers: &'a Speakers,
-        chars_max: usize,
-        thinks: ThinksAloud,
+        stream: Stream<'a>,
         before: &'a SaidBefore,
         watcher: Option<&'a mpsc::Sender<String>>,
     ) -> Self {
         Self {
-            speakers,
-            chars_max,
-            thinks,
             before,
-            stream: Stream::new(speakers, chars_max, thinks),
+            stream,
             watcher,
             unsent: String::new(),
             line: None,
@@ -45,9 +37,9 @@ impl<'a> LineDraft<'a> {
     pub(super) fn finish(mut self, reply: &Completion) -> Option<String> {
         let line = self.line.take();
         let line = line.or_else(|| {
-            let line = clean(&reply.text, self.speakers, self.chars_max)?;
+            let line = self.stream.clean(&reply.text)?;
             Some(if reply.is_cut {
-                broken_off(&line, self.stream.shown(), self.chars_max)
+                self.stream.broken_off(&line)
             } else {
                 line
             })
@@ -67,8 +59,7 @@ impl<'a> LineDraft<'a> {
     /// The part of a failed reply that the watcher has seen, as a truncated line.
     pub(super) fn seen(&self) -> Option<String> {
         let shown = self.stream.shown();
-        self.is_seen()
-            .then(|| broken_off(shown, shown, self.chars_max))
+        self.is_seen().then(|| self.stream.broken_off(shown))
     }
 
     fn is_seen(&self) -> bool {
@@ -104,7 +95,7 @@ impl ReplySink for LineDraft<'_> {
         if self.is_seen() {
             return false;
         }
-        self.stream = Stream::new(self.speakers, self.chars_max, self.thinks);
+        self.stream.restart();
         self.unsent.clear();
         true
     }

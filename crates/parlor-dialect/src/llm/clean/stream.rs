@@ -1,7 +1,7 @@
 //! Shows a reply while it streams in, for as long as more of it can be shown.
 
 use super::thoughts::{HINT_BYTES_MAX, Splitter, may_be_thought};
-use super::{Speakers, clean, narration, roleplay, shape};
+use super::{Speakers, broken_off, clean, narration, roleplay, shape};
 use crate::llm::model::ThinksAloud;
 
 /// How many bytes beyond the maximum line length are processed while streaming, to allow for text that cleaning
@@ -63,6 +63,21 @@ impl<'s> Stream<'s> {
         }
     }
 
+    /// Forgets the reply so far, because it is requested again.
+    pub(in crate::llm) fn restart(&mut self) {
+        *self = Self::new(self.speakers, self.chars_max, self.thinks);
+    }
+
+    /// The line in `text`, by this stream's speaker and limit.
+    pub(in crate::llm) fn clean(&self, text: &str) -> Option<String> {
+        clean(text, self.speakers, self.chars_max)
+    }
+
+    /// Gives an ending to the line of a truncated reply. The result still starts with what was shown.
+    pub(in crate::llm) fn broken_off(&self, line: &str) -> String {
+        broken_off(line, &self.shown, self.chars_max)
+    }
+
     /// Adds the next piece of the reply and returns any new text that can be shown.
     pub fn feed(&mut self, piece: &str) -> Option<String> {
         self.splitter.feed(piece);
@@ -82,7 +97,7 @@ impl<'s> Stream<'s> {
         }
         self.cleaned = settled;
         let settled = &said[..settled];
-        let line = clean(settled, self.speakers, self.chars_max)?;
+        let line = self.clean(settled)?;
         if self.may_think(&line) {
             return None;
         }
@@ -106,7 +121,7 @@ impl<'s> Stream<'s> {
     pub fn ended(&mut self) -> Option<String> {
         let said = self.splitter.said();
         if self.splitter.is_over() {
-            return clean(said, self.speakers, self.chars_max);
+            return self.clean(said);
         }
         let is_doubtful = self.thinks != ThinksAloud::No
             && !self.splitter.has_markers()
@@ -126,14 +141,11 @@ impl<'s> Stream<'s> {
         if !may_be_over {
             return None;
         }
-        let line = clean(text, self.speakers, self.chars_max)?;
+        let line = self.clean(text)?;
         if self.may_think(&line) {
             return None;
         }
-        let is_longer = |more: &&str| {
-            let longer = format!("{text}{more}");
-            clean(&longer, self.speakers, self.chars_max).as_ref() != Some(&line)
-        };
+        let is_longer = |more: &&str| self.clean(&format!("{text}{more}")).as_ref() != Some(&line);
         (!MORE.iter().any(is_longer)).then_some(line)
     }
 
