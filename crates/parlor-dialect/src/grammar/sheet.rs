@@ -1,6 +1,7 @@
 //! Parses a grammar's JSON so that errors keep their position.
 
 use super::InvalidGrammar;
+use serde::de::value::SeqAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use std::collections::HashSet;
 use std::fmt;
@@ -9,38 +10,31 @@ use std::fmt;
 pub(super) type Sheet = Vec<(String, Vec<String>)>;
 
 pub(super) fn read(json: &str) -> Result<Sheet, InvalidGrammar> {
-    let raw: Symbols =
-        serde_json::from_str(json.trim_start_matches('\u{feff}')).map_err(invalid)?;
-    Ok(raw.0)
+    let mut json = serde_json::Deserializer::from_str(json.trim_start_matches('\u{feff}'));
+    let sheet = json.deserialize_map(SymbolsVisitor).map_err(invalid)?;
+    json.end().map_err(invalid)?;
+    Ok(sheet)
 }
 
 /// Reads rules written inline in a world file.
 pub(super) fn from_value(rules: &serde_json::Value) -> Result<Sheet, InvalidGrammar> {
-    Ok(Symbols::deserialize(rules).map_err(invalid)?.0)
+    rules.deserialize_map(SymbolsVisitor).map_err(invalid)
 }
 
 fn invalid(error: impl fmt::Display) -> InvalidGrammar {
     InvalidGrammar(vec![format!("not a grammar: {error}")])
 }
 
-struct Symbols(Sheet);
-
-impl<'de> Deserialize<'de> for Symbols {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(SymbolsVisitor)
-    }
-}
-
 struct SymbolsVisitor;
 
 impl<'de> Visitor<'de> for SymbolsVisitor {
-    type Value = Symbols;
+    type Value = Sheet;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("an object of symbols, each with a rule or a list of rules")
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Symbols, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Sheet, A::Error> {
         let mut seen = HashSet::new();
         let mut sheet = Vec::new();
         while let Some(name) = map.next_key::<String>()? {
@@ -52,7 +46,7 @@ impl<'de> Visitor<'de> for SymbolsVisitor {
             let SymbolRules(rules) = map.next_value()?;
             sheet.push((name, rules));
         }
-        Ok(Symbols(sheet))
+        Ok(sheet)
     }
 }
 
@@ -77,11 +71,7 @@ impl<'de> Visitor<'de> for RulesVisitor {
         Ok(SymbolRules(vec![rule.to_owned()]))
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<SymbolRules, A::Error> {
-        let mut rules = Vec::new();
-        while let Some(rule) = list.next_element()? {
-            rules.push(rule);
-        }
-        Ok(SymbolRules(rules))
+    fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<SymbolRules, A::Error> {
+        Vec::deserialize(SeqAccessDeserializer::new(list)).map(SymbolRules)
     }
 }

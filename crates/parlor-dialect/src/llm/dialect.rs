@@ -102,13 +102,6 @@ impl LlmDialect {
         }
     }
 
-    #[must_use]
-    pub fn has_models(&self) -> bool {
-        std::iter::once(&self.choice)
-            .chain(self.own.values())
-            .any(|choice| matches!(choice, ModelChoice::Model(_)))
-    }
-
     fn choice_for(&self, character: &Character) -> &ModelChoice {
         let own = character.model.as_deref().and_then(|m| self.own.get(m));
         own.unwrap_or(&self.choice)
@@ -142,7 +135,7 @@ impl LlmDialect {
         prompt: &Prompt,
         pieces: Option<&mpsc::Sender<String>>,
     ) -> Result<Utterance, ModelError> {
-        let mut request = self.request(prompt, &self.limits(prompt).await);
+        let mut request = self.request(prompt).await;
         let speakers = self.speakers(prompt);
         let before = SaidBefore::of(prompt, &speakers);
         let name = prompt::data::name(&prompt.speaker.name);
@@ -201,8 +194,8 @@ impl LlmDialect {
         limits
     }
 
-    fn request(&self, prompt: &Prompt, limits: &PromptLimits) -> ModelRequest {
-        let built = prompt::build(prompt, limits);
+    async fn request(&self, prompt: &Prompt) -> ModelRequest {
+        let built = prompt::build(prompt, &self.limits(prompt).await);
         if built.report.persona_cut {
             self.warn_once(prompt, built.report.tokens);
         }
@@ -304,7 +297,8 @@ impl Dialect for LlmDialect {
     }
 
     fn is_slow(&self) -> bool {
-        self.has_models()
+        let mut choices = std::iter::once(&self.choice).chain(self.own.values());
+        choices.any(|choice| matches!(choice, ModelChoice::Model(_)))
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {

@@ -150,6 +150,10 @@ struct MeteredModel {
 }
 
 impl MeteredModel {
+    fn today(&self) -> chrono::NaiveDate {
+        self.meter.clock.now().date_naive()
+    }
+
     fn count(&self, day: chrono::NaiveDate, change: impl FnOnce(&mut Usage)) {
         let of = BudgetDay {
             world: self.world.clone(),
@@ -165,7 +169,7 @@ impl MeteredModel {
         calls: u32,
         tokens_in: u64,
     ) -> Result<(Ticket, Option<PersonCall>), ModelError> {
-        let (people, day) = (&self.meter.people, self.meter.clock.now().date_naive());
+        let (people, day) = (&self.meter.people, self.today());
         let expected = people.rules.spending(self.name(), 1, tokens_in, 0);
         let person = match request.payer {
             Some(account) => Some(people.admit(account, day, expected).await?),
@@ -175,10 +179,10 @@ impl MeteredModel {
         Ok((self.budget.admit(calls.into(), tokens).await?, person))
     }
 
-    fn failed(&self, day: chrono::NaiveDate, kind: ModelFault, calls: u64) {
+    fn failed(&self, day: chrono::NaiveDate, kind: &str, calls: u64) {
         self.count(day, |usage| {
             usage.calls += calls;
-            *usage.failures.entry(kind.as_str().to_owned()).or_default() += 1;
+            *usage.failures.entry(kind.to_owned()).or_default() += 1;
         });
     }
 }
@@ -221,7 +225,7 @@ impl Model for MeteredModel {
         let (ticket, person) = match self.admit(request, calls, tokens_in).await {
             Ok(admitted) => admitted,
             Err(error) => {
-                self.failed(self.meter.clock.now().date_naive(), error.kind, 0);
+                self.failed(self.today(), error.kind.as_str(), 0);
                 return Err(error);
             }
         };
@@ -255,9 +259,7 @@ impl Model for MeteredModel {
     }
 
     fn fell_back(&self) {
-        self.count(self.meter.clock.now().date_naive(), |usage| {
-            usage.fallbacks += 1;
-        });
+        self.count(self.today(), |usage| usage.fallbacks += 1);
         counter!(metric::MODEL_FALLBACKS, "world" => self.world.to_string()).increment(1);
     }
 }
@@ -314,7 +316,7 @@ impl MeteredCall<'_> {
             Ok(completion) => self.answered(&ticket, completion),
             Err(error) => {
                 let calls = u64::from(error.requests).min(ticket.calls);
-                self.metered.failed(ticket.day, error.kind, calls);
+                self.metered.failed(ticket.day, error.kind.as_str(), calls);
                 (calls, self.read_in_vain(error.kind) * calls)
             }
         };
@@ -373,8 +375,6 @@ impl Drop for MeteredCall<'_> {
         let budget = &self.metered.budget;
         budget.settle(&ticket, spent_calls, spent_tokens);
         self.spend(&ticket, calls, tokens_in, tokens_out);
-        self.metered.count(ticket.day, |usage| {
-            *usage.failures.entry("given_up".to_owned()).or_default() += 1;
-        });
+        self.metered.failed(ticket.day, "given_up", 0);
     }
 }

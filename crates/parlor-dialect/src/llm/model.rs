@@ -345,27 +345,14 @@ impl From<ModelError> for PortError {
 /// Collapses control characters and runs of whitespace into single spaces, and truncates at [`MESSAGE_CHARS_MAX`]
 /// characters.
 fn one_line(text: &str) -> String {
-    let mut line = String::new();
-    let mut count = 0;
-    let words = text
-        .split(|c: char| c.is_control() || c.is_whitespace())
-        .filter(|word| !word.is_empty());
-    for word in words {
-        let blank = usize::from(!line.is_empty());
-        if blank == 1 {
-            line.push(' ');
-        }
-        for c in word.chars() {
-            if count + blank + 1 >= MESSAGE_CHARS_MAX {
-                line.push('…');
-                return line;
-            }
-            line.push(c);
-            count += 1;
-        }
-        count += blank;
+    let words = text.split(|c: char| c.is_control() || c.is_whitespace());
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    let line = words.join(" ");
+    let mut excess = line.char_indices().skip(MESSAGE_CHARS_MAX - 1);
+    match excess.find(|(_, c)| *c != ' ') {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line,
     }
-    line
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use genai::chat::{StopReason, Usage};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::model::{ModelRequest, TurnRole};
+use super::model::ModelRequest;
 use super::settings::{RequestSetting, reply_tokens};
 
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
@@ -40,21 +40,15 @@ pub(super) fn body(
     if has(RequestSetting::Stop) {
         options["stop"] = json!(request.stop);
     }
-    let system = (!request.system.is_empty()).then_some(("system", request.system.clone()));
-    let turns = request.alternating().into_iter().map(|turn| {
-        let role = match turn.role {
-            TurnRole::User => "user",
-            TurnRole::Assistant => "assistant",
-        };
-        (role, turn.text)
-    });
-    let messages = system.into_iter().chain(turns);
-    let messages = messages.map(|(role, content)| json!({ "role": role, "content": content }));
+    let system = (!request.system.is_empty())
+        .then(|| json!({ "role": "system", "content": request.system }));
+    let turns = request.alternating().into_iter();
+    let turns = turns.map(|turn| json!({ "role": turn.role, "content": turn.text }));
     let mut body = json!({
         "model": model,
         "stream": has(RequestSetting::Stream),
         "options": options,
-        "messages": messages.collect::<Vec<_>>(),
+        "messages": system.into_iter().chain(turns).collect::<Vec<_>>(),
     });
     if has(RequestSetting::Effort) {
         body["think"] = json!(false);

@@ -6,7 +6,7 @@
 //! from the previous sibling's, and its count. A space before a token is stored as its first character.
 
 use super::Markov;
-use super::ngram::{EDGE, NGram, WORDS_MAX};
+use super::ngram::{EDGE, MarkovOrder, NGram, WORDS_MAX};
 use super::tokens::TOKEN_BYTES_MAX;
 use super::trie::Trie;
 use flate2::Compression;
@@ -117,9 +117,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Markov, InvalidModel> {
     if version != VERSION {
         return Err(InvalidModel::Version(version));
     }
-    if !(1..=4).contains(&order) {
-        return Err(InvalidModel::Order(order));
-    }
+    let order = MarkovOrder::new(order).ok_or(InvalidModel::Order(order))?;
     match form {
         PLAIN => read_plain(bytes, order),
         PACKED => read_plain(&unpack(bytes)?, order),
@@ -162,19 +160,19 @@ fn unpack(packed: &[u8]) -> Result<Vec<u8>, InvalidModel> {
     }
 }
 
-fn read_plain(bytes: &[u8], order: u8) -> Result<Markov, InvalidModel> {
+fn read_plain(bytes: &[u8], order: MarkovOrder) -> Result<Markov, InvalidModel> {
     let mut reader = ModelFileReader {
         bytes,
         at: HEAD_BYTES,
     };
     let (text, ends) = reader.words()?;
-    let forward = reader.trie(order, ends.len())?;
-    let backward = reader.trie(order.saturating_sub(1).max(1), ends.len())?;
+    let forward = reader.trie(order.get(), ends.len())?;
+    let backward = reader.trie(order.backward(), ends.len())?;
     if reader.at != bytes.len() {
         return Err(reader.damaged("there is data after its end"));
     }
     Ok(Markov {
-        order,
+        order: order.get(),
         text,
         ends,
         by_word: HashMap::new(),

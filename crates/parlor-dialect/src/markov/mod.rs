@@ -17,7 +17,8 @@ mod train;
 mod trie;
 
 pub use file::{InvalidModel, pack};
-pub use train::{MarkovOrder, TrainError, Trainer, TrainingStats};
+pub use ngram::MarkovOrder;
+pub use train::{TrainError, Trainer, TrainingStats};
 
 use crate::phrases::{heard, tail};
 use async_trait::async_trait;
@@ -116,9 +117,8 @@ impl Markov {
         let mut line = String::new();
         for draw in 0..DRAWS_MAX {
             // After two draws, give up on the seed word.
-            let start = Some(&seeds)
-                .filter(|seeds| !seeds.is_empty() && draw < 2 && roll.chance(ANSWERS))
-                .and_then(|seeds| roll.pick(seeds).copied());
+            let is_seeded = !seeds.is_empty() && draw < 2 && roll.chance(ANSWERS);
+            let start = is_seeded.then(|| roll.pick(&seeds).copied()).flatten();
             let (tokens, ended) = self.sentence(start, &mut roll);
             line = self.written(&tokens, ended);
             if ended && !prompt.memory.iter().any(|said| said.text == line) {

@@ -9,6 +9,28 @@ pub(super) const EDGE: u32 = 0;
 /// Bits of a token in a key. Five tokens fit.
 const TOKEN_BITS: u32 = 24;
 
+/// How many tokens the next one depends on: 1 to 4.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct MarkovOrder(pub(super) u8);
+
+impl MarkovOrder {
+    /// `None` outside 1 to 4.
+    #[must_use]
+    pub fn new(order: u8) -> Option<Self> {
+        (1..=4).contains(&order).then_some(Self(order))
+    }
+
+    #[must_use]
+    pub fn get(self) -> u8 {
+        self.0
+    }
+
+    /// The order of the backward chain: one less, since it only has to reach a possible sentence start.
+    pub(super) fn backward(self) -> u8 {
+        self.0.saturating_sub(1).max(1)
+    }
+}
+
 /// Up to five tokens in 24-bit fields, the first in the highest. Positions after the end of a sentence hold
 /// [`EDGE`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,7 @@
 //! Training: counts which tokens follow which, in bounded memory, and writes the model file.
 
 use super::file::{self, MAGIC, PLAIN, VERSION};
-use super::ngram::{EDGE, NGram, WORDS_MAX};
+use super::ngram::{EDGE, MarkovOrder, NGram, WORDS_MAX};
 use super::tokens::{TOKEN_BYTES_MAX, is_unspaced, sentences, tokens};
 use std::collections::HashMap;
 
@@ -13,28 +13,6 @@ const SENTENCE_TOKENS_MAX: usize = 60;
 const GRAMS_MAX: usize = 1 << 20;
 /// How many n-grams are buffered before they are sorted and counted.
 const CHUNK: usize = 1 << 18;
-
-/// How many tokens the next one depends on: 1 to 4.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct MarkovOrder(u8);
-
-impl MarkovOrder {
-    /// `None` outside 1 to 4.
-    #[must_use]
-    pub fn new(order: u8) -> Option<Self> {
-        (1..=4).contains(&order).then_some(Self(order))
-    }
-
-    #[must_use]
-    pub fn get(self) -> u8 {
-        self.0
-    }
-
-    /// The order of the backward chain: one less, since it only has to reach a possible sentence start.
-    fn backward(self) -> u8 {
-        self.0.saturating_sub(1).max(1)
-    }
-}
 
 /// Statistics of a training run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

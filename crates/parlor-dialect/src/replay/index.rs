@@ -60,14 +60,12 @@ impl LineIndex {
     }
 
     fn id(&mut self, term: &str) -> u32 {
-        let next = self.terms.len() as u32;
-        match self.terms.get(term) {
-            Some(id) => *id,
-            None => {
-                self.terms.insert(term.into(), next);
-                next
-            }
+        if let Some(id) = self.terms.get(term) {
+            return *id;
         }
+        let next = self.terms.len() as u32;
+        self.terms.insert(term.into(), next);
+        next
     }
 
     /// Counting sort by term. It is stable, so each term's lines stay in order.
@@ -152,10 +150,8 @@ fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
         if room == 0 {
             break;
         }
-        let start = match lines.len().checked_sub(room) {
-            Some(spare) => roll.below(spare + 1),
-            None => 0,
-        };
+        let spare = lines.len().checked_sub(room);
+        let start = spare.map_or(0, |spare| roll.below(spare + 1));
         candidates.extend(lines[start..].iter().take(room));
     }
     candidates.sort_unstable();

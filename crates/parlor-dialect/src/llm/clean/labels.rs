@@ -1,5 +1,6 @@
 //! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
+use crate::llm::prompt::data::is_colon;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -19,10 +20,9 @@ impl CastNames {
             .filter(|name| !name.is_empty())
             .collect();
         let longest = names.iter().map(|name| name.chars().count()).max();
-        let longest_chars = longest.unwrap_or(0);
         Self {
+            longest_chars: longest.unwrap_or(0),
             names,
-            longest_chars,
         }
     }
 }
@@ -217,9 +217,8 @@ fn next_sentence(text: &str) -> Option<usize> {
 fn without_list_mark(line: &str) -> &str {
     let bare = line.trim_start_matches(['#', '>']).trim_start();
     let marks = ["- ", "* ", "• ", "— ", "– "];
-    let bare = marks.iter().find_map(|mark| bare.strip_prefix(mark));
-    bare.unwrap_or_else(|| line.trim_start_matches(['#', '>']))
-        .trim_start()
+    let item = marks.iter().find_map(|mark| bare.strip_prefix(mark));
+    item.unwrap_or(bare).trim_start()
 }
 
 /// `[Ross] hello`.
@@ -237,10 +236,6 @@ fn after_label<'t>(label: &str, mut rest: &'t str) -> &'t str {
         rest = rest.strip_prefix(['*', '_']).unwrap_or(rest);
     }
     rest.trim_start()
-}
-
-fn is_colon(c: char) -> bool {
-    matches!(c, ':' | '：')
 }
 
 /// Whether `c` can surround a name in a label.

@@ -172,10 +172,7 @@ impl<'a> ChatLayout<'a> {
 
     /// What the person is called in sentences about them.
     fn whom(&self) -> String {
-        match self.prompt.to.first().map(|name| name.as_str()) {
-            None | Some(NAMELESS) => "the person".to_owned(),
-            Some(name) => data::name(name),
-        }
+        data::addressee(self.prompt, "the person")
     }
 
     /// The system text, without the memories.

@@ -4,6 +4,7 @@
 //! a colon. Nothing from a person, a model, a card or a world file may look like that structure, or like the markers
 //! that chat templates use to separate turns.
 
+use parlor_model::nameless::NAMELESS;
 use parlor_model::text::is_invisible;
 use parlor_model::{Name, Prompt};
 use std::collections::HashSet;
@@ -59,6 +60,14 @@ pub(in crate::llm) fn name(name: &str) -> String {
     name.trim().chars().take(NAME_CHARS_MAX).collect()
 }
 
+/// The name of the first addressee, or `nameless` if there is none or they have not given one.
+pub(super) fn addressee(prompt: &Prompt, nameless: &str) -> String {
+    match prompt.to.first().map(Name::as_str) {
+        None | Some(NAMELESS) => nameless.to_owned(),
+        Some(known) => name(known),
+    }
+}
+
 /// Rewrites speech so that none of its lines looks like another speaker's turn: "Ross: no" said by Rachel becomes
 /// "Ross, no".
 pub(super) fn said(text: &str, names: &SpeakerNames) -> String {
@@ -102,7 +111,7 @@ fn without_labels(line: &str, names: &SpeakerNames) -> String {
     plain
 }
 
-fn is_colon(c: char) -> bool {
+pub(in crate::llm) fn is_colon(c: char) -> bool {
     matches!(c, ':' | '：')
 }
 

@@ -4,7 +4,6 @@ use super::data::{self, SpeakerNames};
 use super::{NOTES_TOKENS, PromptLimits};
 use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
-use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
 
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
@@ -22,10 +21,7 @@ pub(in crate::llm) fn summary_request(
     lines: &[PromptLine],
 ) -> ModelRequest {
     let (names, me) = (SpeakerNames::of(prompt), data::name(&prompt.speaker.name));
-    let whom = match prompt.to.first().map(|name| name.as_str()) {
-        None | Some(NAMELESS) => "the user".to_owned(),
-        Some(name) => data::name(name),
-    };
+    let whom = data::addressee(prompt, "the user");
     let room =
         (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
     let mut room = room.min(LINES_TOKENS_MAX);
