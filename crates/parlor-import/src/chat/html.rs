@@ -105,22 +105,14 @@ impl<R: Read> HtmlReader<R> {
         }
     }
 
-    fn fault(&self, what: impl std::fmt::Display) -> ImportError {
-        ImportError::Malformed {
-            line: self.reader.get_ref().line(),
-            what: format!("malformed page: {what}"),
-        }
-    }
-
     /// Processes one parser event; returns false at the end of the page.
     fn step(&mut self, skips: &mut Skips) -> Result<bool, ImportError> {
         let mut buffer = std::mem::take(&mut self.buffer);
         buffer.clear();
         self.reader.get_mut().begin();
-        let event = match self.reader.read_event_into(&mut buffer) {
-            Ok(event) => event,
-            Err(error) => return Err(self.fault(error)),
-        };
+        let event = self.reader.read_event_into(&mut buffer);
+        let input = self.reader.get_ref();
+        let event = event.map_err(|error| input.fault(format!("malformed page: {error}")))?;
         let mut raw_until = None;
         let mut is_over = false;
         match event {

@@ -1,6 +1,6 @@
 //! Readers for lines of bounded length, and for bytes with their line number.
 
-use super::Skips;
+use super::{ImportError, Skips};
 use parlor_model::encoding::Utf8Reader;
 use std::io::{self, BufRead, Read};
 
@@ -97,29 +97,16 @@ impl<R: Read> LineReader<R> {
 /// Lines shorter than this many bytes are assumed not to be wrapped.
 const BROKEN_BYTES_MIN: usize = 40;
 
-pub(super) struct Paragraphs<R> {
-    lines: LineReader<R>,
-    next: Option<String>,
-}
-
-impl<R: Read> Paragraphs<R> {
-    pub(super) fn new(input: R) -> Self {
-        Self {
-            lines: LineReader::new(Utf8Reader::new(input)),
-            next: None,
-        }
-    }
-}
-
-impl<R: Read> Iterator for Paragraphs<R> {
-    type Item = io::Result<String>;
-
-    fn next(&mut self) -> Option<Self::Item> {
-        let mut skips = Skips::default();
-        let mut paragraph = self.next.take();
+/// The paragraphs of a text that is not an export, each on one line. A line that breaks in the middle of a sentence
+/// is joined with the next.
+pub fn paragraphs(input: impl Read) -> impl Iterator<Item = io::Result<String>> {
+    let mut lines = LineReader::new(Utf8Reader::new(input));
+    let mut next_line: Option<String> = None;
+    std::iter::from_fn(move || {
+        let mut paragraph = next_line.take();
         loop {
             let mut line = String::new();
-            match self.lines.read(&mut line, &mut skips) {
+            match lines.read(&mut line, &mut Skips::default()) {
                 Ok(true) => {}
                 Ok(false) => return paragraph.map(Ok),
                 Err(error) => return Some(Err(error)),
@@ -131,12 +118,12 @@ impl<R: Read> Iterator for Paragraphs<R> {
                     open.push_str(line.trim_start());
                 }
                 Some(_) => {
-                    self.next = Some(line);
+                    next_line = Some(line);
                     return paragraph.map(Ok);
                 }
             }
         }
-    }
+    })
 }
 
 /// True if a sentence continues on the next line: this line is long and has no closing punctuation, and the next
@@ -169,8 +156,10 @@ impl<R: Read> BoundedReader<R> {
         }
     }
 
-    pub(super) fn line(&self) -> u64 {
-        self.line
+    /// An error in the line that is being read.
+    pub(super) fn fault(&self, what: impl Into<String>) -> ImportError {
+        let (line, what) = (self.line, what.into());
+        ImportError::Malformed { line, what }
     }
 
     pub(super) fn input(&self) -> &Utf8Reader<R> {

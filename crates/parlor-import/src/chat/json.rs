@@ -114,23 +114,23 @@ impl<R: Read> Scanner<R> {
         if self.started && self.open.is_empty() {
             return Ok(None);
         }
-        Err(self.broken_off())
+        Err(self.fault(BROKEN_OFF))
     }
 
-    fn broken_off(&self) -> ImportError {
-        self.fault(BROKEN_OFF.to_owned())
+    /// The next byte of a string or an object, where the file must not end.
+    #[inline]
+    fn inner_byte(&mut self) -> Result<u8, ImportError> {
+        self.input.next()?.ok_or_else(|| self.fault(BROKEN_OFF))
     }
 
-    fn fault(&self, what: String) -> ImportError {
-        ImportError::Malformed {
-            line: self.input.line,
-            what,
-        }
+    fn fault(&self, what: impl Into<String>) -> ImportError {
+        let (line, what) = (self.input.line, what.into());
+        ImportError::Malformed { line, what }
     }
 
     fn begin(&mut self, what: OpenContainer) -> Result<(), ImportError> {
         if self.started && self.open.is_empty() && self.place == MessageLocation::Messages {
-            return Err(self.fault("there is more text after the end of the document".to_owned()));
+            return Err(self.fault("there is more text after the end of the document"));
         }
         if self.open.len() >= DEPTH_MAX {
             return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
@@ -169,9 +169,7 @@ impl<R: Read> Scanner<R> {
             self.key.clear();
         }
         loop {
-            let Some(byte) = self.input.next()? else {
-                return Err(self.broken_off());
-            };
+            let byte = self.inner_byte()?;
             match byte {
                 b'"' => return Ok(()),
                 b'\\' => {
@@ -190,9 +188,7 @@ impl<R: Read> Scanner<R> {
         let (mut depth, mut in_string, mut escaped) = (1usize, false, false);
         let mut is_whole = true;
         while depth > 0 {
-            let Some(byte) = self.input.next()? else {
-                return Err(self.broken_off());
-            };
+            let byte = self.inner_byte()?;
             if self.object.len() < OBJECT_BYTES_MAX {
                 self.object.push(byte);
             } else {

@@ -49,6 +49,7 @@ mod whatsapp;
 
 pub use collection::{Collection, ExportAuthor, Full};
 pub use detect::detect;
+pub use input::paragraphs;
 pub use plain::written_name;
 pub use pseudonyms::Pseudonyms;
 pub use redact::redact;
@@ -227,10 +228,10 @@ impl Default for ReadOptions {
 
 /// The messages of an export. Iteration ends after an error.
 pub struct Messages<'a> {
-    source: Option<Box<dyn FormatReader + 'a>>,
+    source: Box<dyn FormatReader + 'a>,
     format: ChatFormat,
     skips: Skips,
-    notes: Vec<String>,
+    has_ended: bool,
 }
 
 impl<'a> Messages<'a> {
@@ -251,10 +252,10 @@ impl<'a> Messages<'a> {
             None => detect::format_of(&head)?,
         };
         Ok(Self {
-            source: Some(source(input, &head, format, options)),
+            source: source(input, &head, format, options),
             format,
             skips: Skips::default(),
-            notes: Vec::new(),
+            has_ended: false,
         })
     }
 
@@ -272,8 +273,7 @@ impl<'a> Messages<'a> {
     /// Notes for the user about how the messages were read; complete after the last message.
     #[must_use]
     pub fn notes(&self) -> Vec<String> {
-        let source = self.source.as_ref();
-        source.map_or_else(|| self.notes.clone(), |source| source.notes())
+        self.source.notes()
     }
 }
 
@@ -336,25 +336,19 @@ impl Iterator for Messages<'_> {
     type Item = Result<ExportMessage, ImportError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let mut next = self.source.as_mut()?.next(&mut self.skips).transpose();
+        if self.has_ended {
+            return None;
+        }
+        let mut next = self.source.next(&mut self.skips).transpose();
         match &mut next {
             Some(Ok(message)) if message.from.is_empty() => {
                 message.from = objects::NOBODY.to_owned()
             }
             Some(Ok(_)) => {}
-            Some(Err(_)) | None => {
-                self.notes = self.notes();
-                self.source = None;
-            }
+            Some(Err(_)) | None => self.has_ended = true,
         }
         next
     }
-}
-
-/// The paragraphs of a text that is not an export, each on one line. A line that breaks in the middle of a sentence
-/// is joined with the next.
-pub fn paragraphs(input: impl Read) -> impl Iterator<Item = io::Result<String>> {
-    input::Paragraphs::new(input)
 }
 
 /// Collapses `text` to one line, truncating it if it is too long.
@@ -367,17 +361,15 @@ fn in_one_line(text: &str, skips: &mut Skips) -> String {
         if word.is_empty() {
             continue;
         }
-        if line.len() + word.len() >= TEXT_BYTES_MAX {
-            skips.cut += 1;
-            let room = TEXT_BYTES_MAX.saturating_sub(line.len() + 1);
-            if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(&word[..word.floor_char_boundary(room)]);
-            break;
-        }
+        let is_cut = line.len() + word.len() >= TEXT_BYTES_MAX;
+        let room = TEXT_BYTES_MAX.saturating_sub(line.len() + 1);
         if !line.is_empty() {
             line.push(' ');
+        }
+        if is_cut {
+            skips.cut += 1;
+            line.push_str(&word[..word.floor_char_boundary(room)]);
+            break;
         }
         line.push_str(word);
     }

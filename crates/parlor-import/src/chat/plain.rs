@@ -174,13 +174,9 @@ fn has_good_dots(word: &str) -> bool {
         let letters = part.chars().filter(|c| c.is_alphanumeric()).count();
         letters == 1 || is_title(part)
     };
-    let mut parts = behind.split('.').peekable();
     // "Dr.Okoro": the last part is the name itself.
-    let mut are_short = is_short(before);
-    while let Some(part) = parts.next() {
-        are_short &= part.is_empty() || is_short(part) || parts.peek().is_none();
-    }
-    are_short
+    let mut between = behind.rsplit('.').skip(1);
+    is_short(before) && between.all(|part| part.is_empty() || is_short(part))
 }
 
 /// Names that look like a sentence but repeatedly appear before a colon.
@@ -204,14 +200,10 @@ pub(super) fn looks_plain(head: &str) -> bool {
             .take(LOOKED_AT)
     };
     let all = lines().count();
-    let mut names = HashSet::new();
-    let fitting = lines()
-        .filter_map(|line| split(line, &unusual))
-        .inspect(|(name, _)| {
-            names.insert(*name);
-        })
-        .count();
-    fitting > 0 && fitting * 3 >= all * 2 && (names.len() < 5 || names.len() * 2 <= fitting)
+    let messages = lines().filter_map(|line| split(line, &unusual));
+    let names: Vec<&str> = messages.map(|(name, _)| name).collect();
+    let (fitting, people) = (names.len(), HashSet::<&str>::from_iter(names).len());
+    fitting > 0 && fitting * 3 >= all * 2 && (people < 5 || people * 2 <= fitting)
 }
 
 #[cfg(test)]

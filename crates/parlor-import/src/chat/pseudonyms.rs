@@ -20,7 +20,7 @@ const MIDDLES: [&str; 12] = [
 ];
 const ENDS: [&str; 6] = ["a", "o", "i", "en", "el", "is"];
 
-/// Pseudonyms for people, generated once all their names are known.
+/// Pseudonyms for people, generated once all their names are known. Not `Debug`, because it holds the real names.
 pub struct Pseudonyms {
     /// Maps each lower-case name part to its replacement.
     by_part: HashMap<String, String>,
@@ -114,15 +114,6 @@ impl Pseudonyms {
         }
         out.push_str(&text[from..]);
         out
-    }
-}
-
-impl std::fmt::Debug for Pseudonyms {
-    /// Omits the names.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Pseudonyms")
-            .field("parts", &self.by_part.len())
-            .finish_non_exhaustive()
     }
 }
 

@@ -149,10 +149,7 @@ impl<R: Read> Sms<R> {
     }
 
     fn fault(&self, what: impl Into<String>) -> ImportError {
-        ImportError::Malformed {
-            line: self.reader.get_ref().line(),
-            what: what.into(),
-        }
+        self.reader.get_ref().fault(what)
     }
 
     /// Returns the message that this element completes, if any.
