@@ -117,11 +117,11 @@ impl GraphBuilder {
         u32::try_from(place).map_err(|error| error.to_string())
     }
 
-    /// Adds a follow. Self-follows are skipped, and reported in a note.
+    /// Adds a follow, and its reverse if it is mutual. Self-follows are skipped, and reported in a note.
     fn follow(
         &mut self,
-        follower: u32,
-        followed: u32,
+        (follower, followed): (u32, u32),
+        is_mutual: bool,
         place: impl Fn() -> String,
     ) -> Result<(), String> {
         if follower == followed {
@@ -129,12 +129,14 @@ impl GraphBuilder {
             self.first_loop.get_or_insert_with(place);
             return Ok(());
         }
-        if self.follows.len() >= FOLLOWS_MAX {
+        if self.follows.len() + usize::from(is_mutual) >= FOLLOWS_MAX {
             return Err(format!(
                 "makes more than {FOLLOWS_MAX} follows, which is the limit"
             ));
         }
         self.follows.push((follower, followed));
+        self.follows
+            .extend(is_mutual.then_some((followed, follower)));
         Ok(())
     }
 
@@ -269,12 +271,9 @@ impl Nodes {
             place.ok_or_else(|| format!("an edge names '{id}', which is not a node"))
         };
         for edge in edges {
-            let (source, target) = (place(&edge.source)?, place(&edge.target)?);
+            let ends = (place(&edge.source)?, place(&edge.target)?);
             let shown = || format!("the edge of '{}'", edge.source);
-            graph.follow(source, target, shown)?;
-            if edge.is_mutual && source != target {
-                graph.follow(target, source, shown)?;
-            }
+            graph.follow(ends, edge.is_mutual, shown)?;
         }
         Ok(())
     }

@@ -66,12 +66,9 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                     place(None)?;
                 }
                 for id in followed {
-                    let other = place(Some(id))?;
+                    let ends = (follower, place(Some(id))?);
                     let shown = || format!("line {number}");
-                    graph.follow(follower, other, shown).map_err(wrong)?;
-                    if is_mutual && follower != other {
-                        graph.follow(other, follower, shown).map_err(wrong)?;
-                    }
+                    graph.follow(ends, is_mutual, shown).map_err(wrong)?;
                 }
             }
             _ => {}

@@ -46,17 +46,14 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 "has one name, but needs two: who follows, and who is followed".to_owned(),
             ));
         }
-        let follower = graph
-            .account(unquoted(follower).map_err(wrong)?)
-            .map_err(wrong)?;
-        let followed = graph
-            .account(unquoted(followed).map_err(wrong)?)
-            .map_err(wrong)?;
-        graph.follow(follower, followed, place).map_err(wrong)?;
-        let is_mutual = |column| cell(column).eq_ignore_ascii_case("undirected");
-        if plan.kind.is_some_and(is_mutual) && follower != followed {
-            graph.follow(followed, follower, place).map_err(wrong)?;
-        }
+        let mut account = |name| graph.account(unquoted(name)?);
+        let ends = (
+            account(follower).map_err(wrong)?,
+            account(followed).map_err(wrong)?,
+        );
+        let is_undirected = |column| cell(column).eq_ignore_ascii_case("undirected");
+        let is_mutual = plan.kind.is_some_and(is_undirected);
+        graph.follow(ends, is_mutual, place).map_err(wrong)?;
     }
     Ok(())
 }
@@ -289,8 +286,8 @@ impl Matrix {
                 if tie.trim_matches([' ', '0', '.', ',']).is_empty() {
                     continue;
                 }
-                let followed = graph.account(name).map_err(wrong)?;
-                graph.follow(follower, followed, place).map_err(wrong)?;
+                let ends = (follower, graph.account(name).map_err(wrong)?);
+                graph.follow(ends, false, place).map_err(wrong)?;
             }
         }
         Ok(())
