@@ -71,10 +71,8 @@ const FORMS: [ForeignFormat; 7] = [
         what: "a character of Eliza",
         key: "eliza",
         is_it: |file| {
-            file.has("bio")
-                && ["system", "lore", "messageExamples", "style", "adjectives"]
-                    .iter()
-                    .any(|key| file.has(key))
+            let marks = ["system", "lore", "messageExamples", "style", "adjectives"];
+            file.has("bio") && marks.iter().any(|key| file.has(key))
         },
         texts: &[("system_prompt", "system")],
         rest: eliza,
@@ -107,23 +105,14 @@ const FORMS: [ForeignFormat; 7] = [
             ("post_history_instructions", "post_history_instructions"),
         ],
         rest: |file, data| {
-            for (to, from) in [
-                ("alternate_greetings", "alternate_greetings"),
-                ("character_book", "embedded_lorebook"),
-            ] {
-                data.put_from(to, file, from);
-                file.remove(from);
-            }
+            move_field(file, "alternate_greetings", data, "alternate_greetings");
+            move_field(file, "embedded_lorebook", data, "character_book");
         },
     },
     ForeignFormat {
         what: "a profile",
         key: "profile",
-        is_it: |file| {
-            ["persona", "bio", "user_char"]
-                .iter()
-                .any(|key| file.has(key))
-        },
+        is_it: |file| file.has("persona") || file.has("bio") || file.has("user_char"),
         texts: &[
             ("first_mes", "greeting"),
             ("scenario", "scenario"),
@@ -248,8 +237,7 @@ impl ForeignFormat {
         }
         for shared in ["tags", "alternate_greetings", "character_book"] {
             if file.has_items(shared) && !data.has(shared) {
-                data.put_from(shared, &file, shared);
-                file.remove(shared);
+                move_field(&mut file, shared, &mut data, shared);
             }
         }
         (self.rest)(&mut file, &mut data);
@@ -330,6 +318,11 @@ fn listed(names: &[&str]) -> String {
     shown.join(", ")
 }
 
+fn move_field(file: &mut Members, from: &str, data: &mut Members, to: &str) {
+    data.put_from(to, file, from);
+    file.remove(from);
+}
+
 /// Removes the texts under `key` and returns them, one per line.
 fn lines(file: &mut Members, key: &str) -> String {
     let texts = file.text_or_texts(key, TEXTS_MAX);
@@ -353,16 +346,10 @@ fn agnai(file: &mut Members, data: &mut Members) {
     });
     data.put("description", &parts.collect::<Vec<_>>().join("\n"));
     file.remove("persona");
-    for (to, from) in [
-        ("alternate_greetings", "alternateGreetings"),
-        ("character_book", "characterBook"),
-    ] {
-        data.put_from(to, file, from);
-        file.remove(from);
-    }
+    move_field(file, "alternateGreetings", data, "alternate_greetings");
+    move_field(file, "characterBook", data, "character_book");
     let mut extensions = file.object("extensions").unwrap_or_default();
-    extensions.put_from("depth_prompt", file, "insert");
-    file.remove("insert");
+    move_field(file, "insert", &mut extensions, "depth_prompt");
     file.remove("extensions");
     data.put("extensions", &extensions);
 }
