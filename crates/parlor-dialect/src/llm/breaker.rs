@@ -100,7 +100,6 @@ impl Breaker {
         Ok(Admission {
             breaker: self,
             probe,
-            settled: false,
         })
     }
 
@@ -169,21 +168,20 @@ impl Breaker {
 /// An admitted call. If it is dropped without being settled, it counts as never made.
 pub(super) struct Admission<'a> {
     breaker: &'a Breaker,
+    /// This is the probe call, and it is not settled yet.
     probe: bool,
-    settled: bool,
 }
 
 impl Admission<'_> {
     /// Records the call's outcome. `ok` means that the provider is up, whatever it answered.
     pub(super) fn settle(mut self, ok: bool) {
-        self.settled = true;
-        self.breaker.settle(self.probe, ok);
+        self.breaker.settle(std::mem::take(&mut self.probe), ok);
     }
 }
 
 impl Drop for Admission<'_> {
     fn drop(&mut self) {
-        if self.probe && !self.settled {
+        if self.probe {
             self.breaker.abandon();
         }
     }

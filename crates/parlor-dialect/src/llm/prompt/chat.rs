@@ -61,11 +61,7 @@ pub(in crate::llm) struct ChatLayout<'a> {
 impl<'a> ChatLayout<'a> {
     pub(in crate::llm) fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
-        let lore = fitting(prompt, limits);
-        let report = PromptSize {
-            lore_dropped: prompt.lore.len() - lore.len(),
-            ..PromptSize::default()
-        };
+        let (lore, report) = fitting(prompt, limits);
         let stays = |lore: &Lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_));
         let (standing, moving_lore): (Vec<_>, Vec<_>) = lore.into_iter().partition(stays);
         let chat = prompt.chat.as_deref();

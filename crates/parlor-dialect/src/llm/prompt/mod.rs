@@ -125,11 +125,7 @@ struct PromptDraft<'a> {
 impl<'a> PromptDraft<'a> {
     fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
-        let lore = fitting(prompt, limits);
-        let report = PromptSize {
-            lore_dropped: prompt.lore.len() - lore.len(),
-            ..PromptSize::default()
-        };
+        let (lore, report) = fitting(prompt, limits);
         Self {
             prompt,
             limits,
@@ -367,8 +363,8 @@ fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, tex
     }
 }
 
-/// The lore that fits, in its original order.
-fn fitting(prompt: &Prompt, limits: &PromptLimits) -> Vec<Lore> {
+/// The lore that fits, in its original order, and a report that counts the rest.
+fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     let persona = estimate(&prompt.speaker.persona);
     let room = LoreBudget::within(limits.context_tokens_max as usize, persona);
     let wishes = prompt.lore.iter().map(|lore| TokenRequest {
@@ -384,7 +380,12 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> Vec<Lore> {
             ..lore.clone()
         })
     });
-    fitting.collect()
+    let lore: Vec<Lore> = fitting.collect();
+    let report = PromptSize {
+        lore_dropped: prompt.lore.len() - lore.len(),
+        ..PromptSize::default()
+    };
+    (lore, report)
 }
 
 /// Lore that is inserted between the lines, with its depth in lines from the end. Lore in the character's own voice
