@@ -1,7 +1,8 @@
 //! The JSON of DiscordChatExporter.
 
+use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, moment};
+use super::objects::{ObjectContent, RichText, Shape, moment, name_or};
 
 pub(super) struct Discord;
 
@@ -30,11 +31,11 @@ impl Shape for Discord {
         if !matches!(raw.kind.0.as_str(), "" | "Default" | "Reply" | "0" | "19") {
             return Ok(ObjectContent::Notice);
         }
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: array,
-            from: [raw.author.nickname.0, raw.author.name.0],
+            from: name_or(&raw.author.nickname.0, &raw.author.name.0),
             text: raw.content.0,
             at: moment(&raw.timestamp.0),
-        })
+        }))
     }
 }

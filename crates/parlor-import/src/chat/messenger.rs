@@ -3,6 +3,7 @@
 
 use super::json::MessageLocation;
 use super::objects::{ObjectContent, RichText, Shape, from_milliseconds};
+use super::{ExportMessage, clean_name};
 use unicode_normalization::UnicodeNormalization;
 
 /// Meta's JSON.
@@ -44,12 +45,12 @@ impl Shape for Messenger {
         if raw.share.is_some() && is_about_sender {
             text.clear();
         }
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: array,
-            from: [from, String::new()],
+            from: clean_name(&from),
             text,
             at: from_milliseconds(&raw.timestamp_ms.0),
-        })
+        }))
     }
 }
 

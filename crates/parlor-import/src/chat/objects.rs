@@ -13,15 +13,8 @@ use std::io::Read;
 pub(super) const NOBODY: &str = "somebody";
 
 pub(super) enum ObjectContent {
-    /// Somebody's words.
-    Words {
-        /// The index of the conversation, from 0.
-        thread: u32,
-        /// Candidate names for the author, the preferred one first.
-        from: [String; 2],
-        text: String,
-        at: Option<NaiveDateTime>,
-    },
+    /// Somebody's words. The name is clean already, the text is not.
+    Words(ExportMessage),
     /// A system message.
     Notice,
     /// Metadata about the chat.
@@ -60,25 +53,12 @@ impl<R: Read, S: Shape> FormatReader for Objects<R, S> {
                 continue;
             };
             match self.shape.read(json, object.array) {
-                Ok(ObjectContent::Words {
-                    thread,
-                    from,
-                    text,
-                    at,
-                }) => {
-                    let text = in_one_line(&text, skips);
-                    if text.is_empty() {
-                        skips.media += 1;
-                        continue;
+                Ok(ObjectContent::Words(message)) => {
+                    let text = in_one_line(&message.text, skips);
+                    if !text.is_empty() {
+                        return Ok(Some(ExportMessage { text, ..message }));
                     }
-                    let mut names = from.iter().map(|name| clean_name(name));
-                    let from = names.find(|name| !name.is_empty()).unwrap_or_default();
-                    return Ok(Some(ExportMessage {
-                        thread,
-                        from,
-                        text,
-                        at,
-                    }));
+                    skips.media += 1;
                 }
                 Ok(ObjectContent::Notice) => skips.system += 1,
                 Ok(ObjectContent::Nothing) => {}
@@ -90,6 +70,16 @@ impl<R: Read, S: Shape> FormatReader for Objects<R, S> {
 
     fn notes(&self) -> Vec<String> {
         super::notes_of(self.scanner.input())
+    }
+}
+
+/// The author's name, cleaned; the fallback if that leaves nothing.
+pub(super) fn name_or(name: &str, fallback: &str) -> String {
+    let name = clean_name(name);
+    if name.is_empty() {
+        clean_name(fallback)
+    } else {
+        name
     }
 }
 

@@ -35,12 +35,12 @@ impl Shape for ParlorJson {
             "aside" => format!("{} aside", raw.conversation_id.0),
             _ => raw.conversation_id.0,
         };
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: self.threads.number(id),
-            from: [raw.from.0, String::new()],
+            from: clean_name(&raw.from.0),
             text: raw.text.0,
             at: moment(&raw.created_at.0),
-        })
+        }))
     }
 }
 

@@ -1,7 +1,8 @@
 //! Signal's chats: the `main.jsonl` that Signal itself writes, and the `data.json` of signal-export.
 
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, Threads, from_milliseconds, moment};
+use super::objects::{ObjectContent, RichText, Shape, Threads, from_milliseconds, moment, name_or};
+use super::{ExportMessage, clean_name};
 use std::collections::HashMap;
 
 pub(super) struct Signal {
@@ -111,17 +112,13 @@ impl Shape for Signal {
             return Ok(ObjectContent::Nothing);
         }
         if let Some(RichText(sender)) = raw.sender {
-            let from = if sender == "Me" {
-                self.me.clone()
-            } else {
-                sender
-            };
-            return Ok(ObjectContent::Words {
+            let from = if sender == "Me" { &self.me } else { &sender };
+            return Ok(ObjectContent::Words(ExportMessage {
                 thread: 0,
-                from: [from, String::new()],
+                from: clean_name(from),
                 text: raw.body.0,
                 at: moment(&raw.date.0),
-            });
+            }));
         }
         let Some(item) = raw.chat_item else {
             return Ok(ObjectContent::Nothing);
@@ -130,14 +127,11 @@ impl Shape for Signal {
             return Ok(ObjectContent::Notice);
         };
         let author = item.author_id.0;
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: self.threads.number(item.chat_id.0),
-            from: [
-                self.people.get(&author).cloned().unwrap_or_default(),
-                author,
-            ],
+            from: name_or(self.people.get(&author).unwrap_or(&author), &author),
             text: message.text.body.0,
             at: from_milliseconds(&item.date_sent.0),
-        })
+        }))
     }
 }

@@ -1,8 +1,8 @@
 //! A SillyTavern chat (`.jsonl`): a header line naming the two speakers, then one message per line.
 
-use super::clean_name;
 use super::json::MessageLocation;
 use super::objects::{ObjectContent, RichText, Shape, from_milliseconds, moment};
+use super::{ExportMessage, clean_name};
 use chrono::NaiveDateTime;
 
 #[derive(Default)]
@@ -35,14 +35,14 @@ impl Shape for SillyTavern {
         if raw.is_system {
             return Ok(ObjectContent::Notice);
         }
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: 0,
-            from: [raw.name.0, String::new()],
+            from: clean_name(&raw.name.0),
             text: words
                 .replace("{{user}}", &self.user)
                 .replace("{{char}}", &self.character),
             at: sent(&raw.send_date.0),
-        })
+        }))
     }
 }
 

@@ -1,8 +1,9 @@
 //! One day of a channel in a Slack export. People appear by id; their names are attached to some messages and listed
 //! in the export's `users.json`.
 
+use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape};
+use super::objects::{ObjectContent, RichText, Shape, name_or};
 use chrono::{DateTime, NaiveDateTime};
 use std::collections::HashMap;
 
@@ -97,12 +98,12 @@ impl Shape for Slack {
         if let Some(name) = raw.user_profile.best() {
             self.names.entry(raw.user.0.clone()).or_insert(name);
         }
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: 0,
-            from: [self.name(&raw.user.0), raw.username.0],
+            from: name_or(&self.name(&raw.user.0), &raw.username.0),
             text: self.plain(&raw.text.0),
             at: seconds(&raw.ts.0),
-        })
+        }))
     }
 }
 

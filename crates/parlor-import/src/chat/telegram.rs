@@ -1,7 +1,8 @@
 //! The `result.json` of Telegram Desktop: one chat, or all chats of an account.
 
+use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, moment};
+use super::objects::{ObjectContent, RichText, Shape, moment, name_or};
 
 /// The name used for a sender whose account was deleted.
 const GONE: &str = "Deleted account";
@@ -27,16 +28,15 @@ impl Shape for Telegram {
         if raw.kind.0 != "message" {
             return Ok(ObjectContent::Notice);
         }
-        let id = if raw.from_id.0.is_empty() {
-            GONE.to_owned()
-        } else {
-            raw.from_id.0
+        let id = match raw.from_id.0.as_str() {
+            "" => GONE,
+            id => id,
         };
-        Ok(ObjectContent::Words {
+        Ok(ObjectContent::Words(ExportMessage {
             thread: array,
-            from: [raw.from.0, id],
+            from: name_or(&raw.from.0, id),
             text: raw.text.0,
             at: moment(&raw.date.0),
-        })
+        }))
     }
 }
