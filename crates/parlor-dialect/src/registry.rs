@@ -220,7 +220,7 @@ fn build_one(
         }
         DialectKind::Grammar => {
             let grammar = scripted::grammar(spec).map_err(|error| error.to_string())?;
-            warn_of_strangers(world, name, &grammar);
+            warn_of_unknown_slugs(world, name, &grammar);
             let cast = world.cast.iter().take(NAMES_MAX);
             Arc::new(grammar.with_cast(cast.map(|one| one.name.clone()).collect()))
         }
@@ -229,7 +229,7 @@ fn build_one(
 }
 
 /// Warns about lines for a character who is not in the cast. They are never said, so it is likely a typo.
-fn warn_of_strangers(world: &World, name: &str, grammar: &Grammar) {
+fn warn_of_unknown_slugs(world: &World, name: &str, grammar: &Grammar) {
     for slug in grammar.slugs() {
         let is_place = world.places.iter().any(|place| place.slug.as_str() == slug);
         let mut cast = world.cast.iter();

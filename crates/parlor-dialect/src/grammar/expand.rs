@@ -83,7 +83,7 @@ impl<'a> Expansion<'a> {
             return;
         }
         match symbol.rules.as_slice() {
-            [] => self.nothing(id),
+            [] => self.without_rules(id),
             [only] => self.rule(only, depth),
             many => {
                 let rule = &many[self.roll.below(many.len())];
@@ -93,7 +93,7 @@ impl<'a> Expansion<'a> {
     }
 
     /// A provided symbol falls back to its default words; an unknown one is printed as `((name))`.
-    fn nothing(&mut self, id: SymbolId) {
+    fn without_rules(&mut self, id: SymbolId) {
         if let Some(given) = self.grammar.symbol(id).given {
             self.say(given.default_words());
         } else {
@@ -140,14 +140,14 @@ impl<'a> Expansion<'a> {
                     if self.exhausted(depth) {
                         break;
                     }
-                    words.push(self.aside(rule, depth));
+                    words.push(self.expand_apart(rule, depth));
                 }
                 self.saved.push((*symbol, words));
                 return Some(*symbol);
             }
             Action::Pop(symbol) => self.pop(*symbol),
             Action::Run(rule) => {
-                self.aside(rule, depth);
+                self.expand_apart(rule, depth);
             }
         }
         None
@@ -160,7 +160,7 @@ impl<'a> Expansion<'a> {
     }
 
     /// Expands a rule without adding it to the line.
-    fn aside(&mut self, rule: &'a [RuleNode], depth: u32) -> String {
+    fn expand_apart(&mut self, rule: &'a [RuleNode], depth: u32) -> String {
         let start = self.out.len();
         self.rule(rule, depth);
         self.out.split_off(start)

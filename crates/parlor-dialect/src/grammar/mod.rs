@@ -70,20 +70,20 @@ const STRONG_FEELING: f64 = 0.5;
 const GRUDGE_CHANCE: f64 = 0.4;
 
 /// Cues that need no word list, in priority order.
-const BUILT_IN_CUES: [(&str, Feature); 6] = [
-    ("grudge", Feature::Grudge),
-    ("angry", Feature::Angry),
-    ("kind", Feature::Kind),
-    ("question", Feature::Question),
-    ("shout", Feature::Shout),
-    ("before", Feature::Before),
+const BUILT_IN_CUES: [(&str, BuiltInCue); 6] = [
+    ("grudge", BuiltInCue::Grudge),
+    ("angry", BuiltInCue::Angry),
+    ("kind", BuiltInCue::Kind),
+    ("question", BuiltInCue::Question),
+    ("shout", BuiltInCue::Shout),
+    ("before", BuiltInCue::Before),
 ];
 
 /// The cue that marks lines which are never brought up again.
 const GRIEF: &str = "grief";
 
 #[derive(Debug, Clone, Copy)]
-enum Feature {
+enum BuiltInCue {
     Grudge,
     Angry,
     Kind,
@@ -336,12 +336,12 @@ impl Grammar {
 /// The cues matched in the line plus all built-in ones, in priority order.
 fn with_built_in(found: &LineAnalysis) -> Vec<CueId> {
     let mut cues = found.cues.clone();
-    for (number, (_, feature)) in (0..).zip(BUILT_IN_CUES) {
+    for (number, (_, built_in)) in (0..).zip(BUILT_IN_CUES) {
         let first = usize::from(found.phrase_last);
-        let at = match feature {
-            Feature::Grudge => 0,
+        let at = match built_in {
+            BuiltInCue::Grudge => 0,
             // After the grudge.
-            Feature::Angry => first + 1,
+            BuiltInCue::Angry => first + 1,
             _ => cues.len(),
         };
         cues.insert(at, CueId(number));
@@ -354,23 +354,23 @@ fn is_alike(said: &str, line: &str) -> bool {
     said == line || (start.is_some() && said.as_bytes().get(..ALIKE_BYTES) == start)
 }
 
-fn is_on(feature: Feature, prompt: &Prompt, facts: &Facts<'_>) -> bool {
+fn is_on(built_in: BuiltInCue, prompt: &Prompt, facts: &Facts<'_>) -> bool {
     let feeling = match prompt.purpose {
         Purpose::Reply | Purpose::Aside => prompt.heard().map_or(0.0, |line| line.sentiment),
         Purpose::Open | Purpose::Gossip(_) => 0.0,
     };
     let unquoted = || Some(heard(prompt)?.trim_end_matches([' ', '"', '”', '\'', ')']));
     let ends_with = |mark| unquoted().is_some_and(|heard| heard.ends_with(mark));
-    match feature {
-        Feature::Grudge => {
+    match built_in {
+        BuiltInCue::Grudge => {
             facts.has_grudge(-STRONG_FEELING)
                 && prompt.dice.chance("dialect.grammar/grudge", GRUDGE_CHANCE)
         }
-        Feature::Angry => feeling <= -STRONG_FEELING,
-        Feature::Kind => feeling >= STRONG_FEELING,
-        Feature::Question => ends_with('?'),
-        Feature::Shout => ends_with('!'),
-        Feature::Before => matches!(prompt.purpose, Purpose::Reply) && facts.before().is_some(),
+        BuiltInCue::Angry => feeling <= -STRONG_FEELING,
+        BuiltInCue::Kind => feeling >= STRONG_FEELING,
+        BuiltInCue::Question => ends_with('?'),
+        BuiltInCue::Shout => ends_with('!'),
+        BuiltInCue::Before => matches!(prompt.purpose, Purpose::Reply) && facts.before().is_some(),
     }
 }
 

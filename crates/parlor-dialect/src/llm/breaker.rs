@@ -104,7 +104,7 @@ impl Breaker {
     }
 
     /// How much longer calls are refused, if at all. Does not use up the probe call.
-    pub(super) fn shut_for(&self) -> Option<Duration> {
+    pub(super) fn refuses_for(&self) -> Option<Duration> {
         match *self.state.lock() {
             BreakerPhase::Open { since } => Some(self.left(since)).filter(|left| !left.is_zero()),
             BreakerPhase::Closed(_) | BreakerPhase::Trying { .. } => None,
@@ -268,7 +268,7 @@ mod tests {
         drop(breaker.admit().ok().unwrap());
         breaker.admit().ok().unwrap().settle(false);
 
-        assert_eq!(breaker.shut_for(), Some(Duration::from_secs(10)));
+        assert_eq!(breaker.refuses_for(), Some(Duration::from_secs(10)));
     }
 
     #[test]

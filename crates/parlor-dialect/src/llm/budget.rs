@@ -21,9 +21,9 @@ const LEASE_SHARE: u64 = 100;
 /// A lease that is unused for this long is returned to the store.
 const LEASE_IDLE: TimeDelta = TimeDelta::seconds(10);
 /// After finding the budget spent, the store is not queried again for this long.
-const SHUT_FOR: TimeDelta = TimeDelta::seconds(1);
+const SPENT_FOR: TimeDelta = TimeDelta::seconds(1);
 /// Callers waiting on a spent budget retry after this long in case it was raised, or at midnight if that is sooner.
-const LOOK_AGAIN: Duration = Duration::from_secs(30);
+const RETRY_AFTER: Duration = Duration::from_secs(30);
 /// Maximum number of leases that one call requests.
 const LEASES_MAX: u32 = 16;
 /// How many times an unavailable store is tried before the call fails.
@@ -38,7 +38,7 @@ pub(super) struct Ticket {
     /// How many requests it may make, at least 1.
     pub(super) calls: u64,
     /// The amount reserved. Zero for any quantity that has no limit.
-    pub(super) aside: UsageAmount,
+    pub(super) reserved: UsageAmount,
 }
 
 pub(super) struct WorldBudget {
@@ -57,7 +57,7 @@ struct BudgetState {
     /// estimated.
     lease: UsageCorrection,
     used_at: DateTime<Utc>,
-    shut_until: DateTime<Utc>,
+    spent_until: DateTime<Utc>,
     /// Corrections not yet written to the store, by day.
     corrections: BTreeMap<NaiveDate, UsageCorrection>,
 }
@@ -79,7 +79,7 @@ impl WorldBudget {
                 day: now.date_naive(),
                 lease: UsageCorrection::default(),
                 used_at: now,
-                shut_until: DateTime::UNIX_EPOCH,
+                spent_until: DateTime::UNIX_EPOCH,
                 corrections: BTreeMap::new(),
             }),
             asking: tokio::sync::Mutex::new(()),
@@ -101,8 +101,8 @@ impl WorldBudget {
         // Other calls may use up the new lease first. Try a few rounds, then treat it as a refusal.
         for _ in 0..LEASES_MAX {
             let now = self.clock.now();
-            let is_shut = now < self.state.lock().shut_until;
-            if is_shut || !self.lease(calls, tokens, now.date_naive()).await? {
+            let is_spent = now < self.state.lock().spent_until;
+            if is_spent || !self.lease(calls, tokens, now.date_naive()).await? {
                 break;
             }
             if let Some(ticket) = self.take(calls, tokens) {
@@ -114,8 +114,8 @@ impl WorldBudget {
 
     /// Refunds a call's unused reservation, or charges the excess.
     pub(super) fn settle(&self, ticket: &Ticket, calls: u64, tokens: u64) {
-        let calls_back = signed(ticket.aside.calls) - signed(calls);
-        let tokens_back = signed(ticket.aside.tokens) - signed(tokens);
+        let calls_back = signed(ticket.reserved.calls) - signed(calls);
+        let tokens_back = signed(ticket.reserved.tokens) - signed(tokens);
         self.state
             .lock()
             .credit(ticket.day, calls_back, tokens_back);
@@ -157,7 +157,7 @@ impl WorldBudget {
         if state.day != now.date_naive() {
             state.queue_correction(true);
             state.day = now.date_naive();
-            state.shut_until = DateTime::UNIX_EPOCH;
+            state.spent_until = DateTime::UNIX_EPOCH;
         }
         let missing = self.missing(&state, calls, tokens);
         if missing != UsageAmount::default() {
@@ -166,17 +166,17 @@ impl WorldBudget {
         let mut ticket = Ticket {
             day: state.day,
             calls,
-            aside: UsageAmount::default(),
+            reserved: UsageAmount::default(),
         };
         if self.limits.calls_max.is_some() {
             ticket.calls = calls.min(state.lease.calls.unsigned_abs());
-            ticket.aside.calls = ticket.calls;
+            ticket.reserved.calls = ticket.calls;
         }
         if self.limits.tokens_max.is_some() {
-            ticket.aside.tokens = tokens;
+            ticket.reserved.tokens = tokens;
         }
-        state.lease.calls -= signed(ticket.aside.calls);
-        state.lease.tokens -= signed(ticket.aside.tokens);
+        state.lease.calls -= signed(ticket.reserved.calls);
+        state.lease.tokens -= signed(ticket.reserved.tokens);
         state.used_at = now;
         Some(ticket)
     }
@@ -200,7 +200,7 @@ impl WorldBudget {
     async fn lease(&self, calls: u64, tokens: u64, day: NaiveDate) -> Result<bool, ModelError> {
         let of = self.of(day);
         let missing = self.missing(&self.state.lock(), calls, tokens);
-        if self.reserve(&of, self.whole(missing, tokens)).await? {
+        if self.reserve(&of, self.full_lease(missing, tokens)).await? {
             return Ok(true);
         }
         let read = || self.store.spent(&of);
@@ -214,12 +214,12 @@ impl WorldBudget {
         if some && self.reserve(&of, rest).await? {
             return Ok(true);
         }
-        self.state.lock().shut_until = self.clock.now() + SHUT_FOR;
+        self.state.lock().spent_until = self.clock.now() + SPENT_FOR;
         Ok(false)
     }
 
     /// The shortfall, rounded up to cover several calls.
-    fn whole(&self, missing: UsageAmount, tokens: u64) -> UsageAmount {
+    fn full_lease(&self, missing: UsageAmount, tokens: u64) -> UsageAmount {
         let share = |max: Option<u64>| max.unwrap_or(u64::MAX) / LEASE_SHARE;
         let many = share(self.limits.calls_max).clamp(1, LEASE_CALLS_MAX);
         let many_tokens = tokens
@@ -270,7 +270,7 @@ impl WorldBudget {
             "the budget of '{}' is spent for today (UTC): raise calls_per_day_max or tokens_per_day_max under [llm]",
             self.world
         );
-        ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(LOOK_AGAIN)))
+        ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(RETRY_AFTER)))
     }
 }
 

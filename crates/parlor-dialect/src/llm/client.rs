@@ -263,26 +263,29 @@ impl ModelCall<'_> {
     /// One attempt: through the breaker and a slot to the provider.
     async fn attempt(&mut self, sink: Option<&mut dyn ReplySink>) -> Result<Reply, AttemptError> {
         let (client, gate) = (self.client, &self.client.gate);
-        if let Some(wait) = gate.breaker.shut_for() {
-            return Err(self.shut(wait).into());
+        if let Some(wait) = gate.breaker.refuses_for() {
+            return Err(self.breaker_open(wait).into());
         }
         let Ok(Ok(_slot)) = tokio::time::timeout(self.left(), gate.slots.acquire()).await else {
             let what = "has too many calls in flight; allow more, or ask less often";
             return Err(client.error(ModelFault::Timeout, what).into());
         };
-        let admission = gate.breaker.admit().map_err(|wait| self.shut(wait))?;
-        let _passing = gate.pass();
+        let admission = gate
+            .breaker
+            .admit()
+            .map_err(|wait| self.breaker_open(wait))?;
+        let _in_flight = gate.count_in_flight();
         self.requests += 1;
         let result = client
             .transport
             .send(self.request, sink, self.left(), client.setup.clock.now())
             .await;
         admission.settle(is_up(&result));
-        gate.show();
+        gate.report_state();
         result
     }
 
-    fn shut(&self, wait: Duration) -> ModelError {
+    fn breaker_open(&self, wait: Duration) -> ModelError {
         let what = "has failed too often and is left alone for a while";
         self.client
             .error(ModelFault::BreakerOpen, what)
@@ -292,8 +295,8 @@ impl ModelCall<'_> {
     /// How long to wait before the next attempt, or `None` to stop retrying. Unless the provider names a delay, this
     /// is "full jitter": a random time up to a bound that doubles with each attempt.
     fn wait_after(&mut self, error: &ModelError, attempts: u32) -> Option<Duration> {
-        let in_vain = [ModelFault::BreakerOpen, ModelFault::BudgetSpent];
-        if !error.is_retryable() || in_vain.contains(&error.kind) {
+        let not_worth_retrying = [ModelFault::BreakerOpen, ModelFault::BudgetSpent];
+        if !error.is_retryable() || not_worth_retrying.contains(&error.kind) {
             return None;
         }
         let options = &self.client.setup.options;

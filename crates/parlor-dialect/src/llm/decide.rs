@@ -61,7 +61,7 @@ impl DecisionModel for Decider {
         let mut wrong = String::new();
         for _ in 0..ASKED_MAX {
             let reply = self.model.complete(&request, None).await;
-            let reply = reply.map_err(unreachable)?.text;
+            let reply = reply.map_err(call_failed)?.text;
             wrong = match read(&reply, &schema, question) {
                 Ok(decision) => return Ok(decision),
                 Err(wrong) => wrong,
@@ -80,7 +80,7 @@ impl DecisionModel for Decider {
 }
 
 /// The error for a failed call. An unreadable reply is not retryable: the client has already retried.
-fn unreachable(error: ModelError) -> DecisionError {
+fn call_failed(error: ModelError) -> DecisionError {
     DecisionError {
         retryable: error.is_retryable() && error.kind != ModelFault::Garbage,
         reason: error.message,

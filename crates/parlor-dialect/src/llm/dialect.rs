@@ -243,7 +243,7 @@ impl LlmDialect {
             ModelFault::Refused | ModelFault::Garbage => AnswerState::Refused,
             _ => AnswerState::Unavailable,
         };
-        let error = if self.on_failure == OnFailure::Wait && can_be_mended(error.kind) {
+        let error = if self.on_failure == OnFailure::Wait && can_be_fixed(error.kind) {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
         } else {
@@ -361,7 +361,7 @@ fn choice(world: &World, text: Option<&str>, models: &Models) -> Result<ModelCho
     })
 }
 
-fn can_be_mended(fault: ModelFault) -> bool {
+fn can_be_fixed(fault: ModelFault) -> bool {
     match fault {
         ModelFault::BadKey
         | ModelFault::UnknownModel

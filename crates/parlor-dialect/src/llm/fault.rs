@@ -24,7 +24,7 @@ pub(super) const FELL_SILENT: &str = "fell silent half-way through its reply";
 pub(super) const FILTERED: &str = "withheld its reply (content filter)";
 
 /// A failure, and what it reveals about the model.
-pub(super) struct Miss {
+pub(super) struct RequestFailure {
     pub(super) error: ModelError,
     pub(super) clue: Option<Clue>,
 }
@@ -38,7 +38,7 @@ pub(super) enum Clue {
     NoEvents,
 }
 
-impl From<ModelError> for Miss {
+impl From<ModelError> for RequestFailure {
     fn from(error: ModelError) -> Self {
         Self { error, clue: None }
     }
@@ -62,7 +62,7 @@ impl ErrorContext<'_> {
         ModelError::new(kind, format!("{} at {} {what}", self.name, self.host))
     }
 
-    pub(super) fn fault(&self, error: &genai::Error) -> Miss {
+    pub(super) fn fault(&self, error: &genai::Error) -> RequestFailure {
         let error = match error {
             genai::Error::HttpError {
                 status,
@@ -90,7 +90,7 @@ impl ErrorContext<'_> {
         error.into()
     }
 
-    fn web(&self, error: &webc::Error) -> Miss {
+    fn web(&self, error: &webc::Error) -> RequestFailure {
         let error = match error {
             webc::Error::ResponseFailedStatus {
                 status,
@@ -134,22 +134,27 @@ impl ErrorContext<'_> {
     }
 
     /// An HTTP error status, with the provider's complaint if it rejected the request as invalid.
-    pub(super) fn rejection(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> Miss {
+    pub(super) fn rejection(
+        &self,
+        status: StatusCode,
+        body: &str,
+        headers: &HeaderMap,
+    ) -> RequestFailure {
         let error = self.status(status, body, headers);
         let is_invalid =
             matches!(status.as_u16(), 400 | 422) && error.kind == ModelFault::BadRequest;
         let clue = is_invalid.then(|| Clue::Complaint(complaint(body)));
-        Miss { error, clue }
+        RequestFailure { error, clue }
     }
 
     fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
-        let said = ProviderError::read(body);
-        let kind = kind_of(status, &said);
+        let reported = ProviderError::read(body);
+        let kind = kind_of(status, &reported);
         let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
-        let word = said.words.iter().find(is_safe);
+        let word = reported.words.iter().find(is_safe);
         let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
         let what = format!("answered {}{word}; {}", status.as_u16(), advice(kind));
-        let wait = retry_after(headers, self.now).or(said.retry_delay);
+        let wait = retry_after(headers, self.now).or(reported.retry_delay);
         self.error(kind, &what).with_retry_after(wait)
     }
 
@@ -158,10 +163,10 @@ impl ErrorContext<'_> {
         if is_refusal(body) {
             return self.error(ModelFault::Refused, FILTERED);
         }
-        let said = ProviderError::of(body);
-        let kind = said.kind().unwrap_or(ModelFault::Garbage);
+        let reported = ProviderError::of(body);
+        let kind = reported.kind().unwrap_or(ModelFault::Garbage);
         self.error(kind, "sent an error in place of a reply")
-            .with_retry_after(said.retry_delay)
+            .with_retry_after(reported.retry_delay)
     }
 }
 
@@ -173,21 +178,21 @@ pub(super) fn is_refusal(body: &Value) -> bool {
 }
 
 /// Classifies an HTTP error status. The provider's error body refines a 4xx.
-fn kind_of(status: StatusCode, said: &ProviderError) -> ModelFault {
+fn kind_of(status: StatusCode, reported: &ProviderError) -> ModelFault {
     match status.as_u16() {
         402 => ModelFault::BudgetSpent,
-        400 | 429 if said.kind() == Some(ModelFault::BudgetSpent) => ModelFault::BudgetSpent,
+        400 | 429 if reported.kind() == Some(ModelFault::BudgetSpent) => ModelFault::BudgetSpent,
         300..=399 => ModelFault::BadRequest,
         401 | 403 => ModelFault::BadKey,
         404 => ModelFault::UnknownModel,
         408 => ModelFault::Timeout,
         413 => ModelFault::TooLong,
         429 => ModelFault::RateLimited,
-        500..=599 => match said.kind() {
+        500..=599 => match reported.kind() {
             Some(ModelFault::TooLong) => ModelFault::TooLong,
             _ => ModelFault::ServerError,
         },
-        _ => said.kind().unwrap_or(ModelFault::BadRequest),
+        _ => reported.kind().unwrap_or(ModelFault::BadRequest),
     }
 }
 

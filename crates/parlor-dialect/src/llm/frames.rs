@@ -21,14 +21,14 @@ pub(super) struct StreamTimeout {
 }
 
 impl StreamTimeout {
-    pub(super) fn new(patience: Duration) -> Self {
-        let until = Instant::now() + patience;
+    pub(super) fn new(timeout: Duration) -> Self {
+        let until = Instant::now() + timeout;
         let timer = Box::pin(tokio::time::sleep_until(until));
         Self { timer, until }
     }
 
-    pub(super) fn renew(&mut self, patience: Duration) {
-        self.until = Instant::now() + patience;
+    pub(super) fn renew(&mut self, timeout: Duration) {
+        self.until = Instant::now() + timeout;
         if self.until < self.timer.deadline() {
             self.timer.as_mut().reset(self.until);
         }

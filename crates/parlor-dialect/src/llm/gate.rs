@@ -29,18 +29,18 @@ impl Gate {
             provider: model.provider(),
             host: model.host(),
         };
-        gate.show();
+        gate.report_state();
         gate
     }
 
     /// Writes the breaker's state to its gauge.
-    pub(super) fn show(&self) {
+    pub(super) fn report_state(&self) {
         let state = self.breaker.state() as u8;
         self.gauge(metric::MODEL_BREAKER).set(state);
     }
 
     /// Counts a call as in flight until the returned permit is dropped.
-    pub(super) fn pass(&self) -> CallPermit {
+    pub(super) fn count_in_flight(&self) -> CallPermit {
         let in_flight = self.gauge(metric::MODEL_IN_FLIGHT);
         in_flight.increment(1.0);
         CallPermit(in_flight)

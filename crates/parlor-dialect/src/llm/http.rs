@@ -60,7 +60,7 @@ pub(super) fn client(
         .tcp_nodelay(true)
         .pool_max_idle_per_host(IDLE_CONNECTIONS_MAX)
         .user_agent(concat!("parlor/", env!("CARGO_PKG_VERSION")));
-    if is_near(&model.host()) {
+    if is_loopback(&model.host()) {
         builder = builder.no_proxy();
     }
     let client = builder.build();
@@ -122,7 +122,7 @@ fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, C
 }
 
 /// True for the local machine, which should not be reached through the environment's proxy.
-fn is_near(host: &str) -> bool {
+fn is_loopback(host: &str) -> bool {
     let name = match host.rsplit_once(':') {
         Some((name, port)) if port.chars().all(|c| c.is_ascii_digit()) => name,
         _ => host,
@@ -144,7 +144,7 @@ mod tests {
             "[::1]:80",
             "[::1]",
         ] {
-            assert!(is_near(near), "{near}");
+            assert!(is_loopback(near), "{near}");
         }
         for far in [
             "gpu:8000",
@@ -152,7 +152,7 @@ mod tests {
             "10.0.0.1:80",
             "localhost.example",
         ] {
-            assert!(!is_near(far), "{far}");
+            assert!(!is_loopback(far), "{far}");
         }
     }
 }

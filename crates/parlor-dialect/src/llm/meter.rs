@@ -7,7 +7,7 @@ use super::budget::{Ticket, WorldBudget};
 use super::model::{
     Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud,
 };
-use super::people::{PersonBooks, PersonCall, SpendingRules};
+use super::people::{PersonCall, PersonLedger, SpendingRules};
 use super::tokens::estimate;
 use async_trait::async_trait;
 use metrics::counter;
@@ -30,19 +30,19 @@ const FLUSH_EVERY: Duration = Duration::from_secs(1);
 /// Caps the tokens that one call is counted as reading or writing, whatever the provider reports.
 const TOKENS_MAX: u64 = 10_000_000;
 /// Maximum number of usage entries waiting to be written. Further entries are dropped.
-const FIGURES_MAX: usize = 10_000;
+const COUNTS_MAX: usize = 10_000;
 
 /// How long an answer waits for its person's usage to be written.
 const COUNTED_WITHIN: Duration = Duration::from_millis(500);
 
-type Figures = HashMap<(BudgetDay, String), Usage>;
+type UsageCounts = HashMap<(BudgetDay, String), Usage>;
 
 pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
     budgets: Mutex<BTreeMap<Slug, Arc<WorldBudget>>>,
-    figures: Mutex<Figures>,
-    people: Arc<PersonBooks>,
+    counts: Mutex<UsageCounts>,
+    people: Arc<PersonLedger>,
 }
 
 impl UsageMeter {
@@ -59,11 +59,11 @@ impl UsageMeter {
         rules: SpendingRules,
     ) -> Arc<Self> {
         Arc::new(Self {
-            people: PersonBooks::new(store.clone(), rules),
+            people: PersonLedger::new(store.clone(), rules),
             store,
             clock,
             budgets: Mutex::default(),
-            figures: Mutex::default(),
+            counts: Mutex::default(),
         })
     }
 
@@ -115,11 +115,11 @@ impl UsageMeter {
         for budget in budgets {
             budget.flush(all).await?;
         }
-        let figures = std::mem::take(&mut *self.figures.lock());
-        if figures.is_empty() {
+        let counts = std::mem::take(&mut *self.counts.lock());
+        if counts.is_empty() {
             return Ok(());
         }
-        let entries: Vec<_> = figures
+        let entries: Vec<_> = counts
             .into_iter()
             .map(|((of, model), usage)| UsageEntry { of, model, usage })
             .collect();
@@ -133,10 +133,10 @@ impl UsageMeter {
     }
 
     fn count(&self, of: BudgetDay, model: &str, change: impl FnOnce(&mut Usage)) {
-        let mut figures = self.figures.lock();
+        let mut counts = self.counts.lock();
         let key = (of, model.to_owned());
-        if figures.len() < FIGURES_MAX || figures.contains_key(&key) {
-            change(figures.entry(key).or_default());
+        if counts.len() < COUNTS_MAX || counts.contains_key(&key) {
+            change(counts.entry(key).or_default());
         }
     }
 }
@@ -233,25 +233,25 @@ impl Model for MeteredModel {
             attempts_max: Some(u32::try_from(ticket.calls).unwrap_or(calls)),
             ..request.clone()
         };
-        let heard = PartialReply::default();
-        let mut paying = MeteredCall {
+        let progress = PartialReply::default();
+        let mut call = MeteredCall {
             metered: self,
             ticket: Some(ticket),
             person,
             counting: None,
             tokens_in,
-            heard: sink.is_some().then_some(&heard),
+            progress: sink.is_some().then_some(&progress),
         };
         let result = match sink {
             Some(sink) => {
-                let heard = &heard;
-                let mut counting = CountingSink { sink, heard };
+                let progress = &progress;
+                let mut counting = CountingSink { sink, progress };
                 self.model.complete(&request, Some(&mut counting)).await
             }
             None => self.model.complete(&request, None).await,
         };
-        paying.settle(&result);
-        if let Some(counting) = paying.counting.take() {
+        call.settle(&result);
+        if let Some(counting) = call.counting.take() {
             // Wait so that the person's usage includes this answer, but not long if the store is unavailable.
             let _ = tokio::time::timeout(COUNTED_WITHIN, counting).await;
         }
@@ -268,7 +268,7 @@ impl Model for MeteredModel {
 #[derive(Default)]
 struct PartialReply {
     /// Requests after the first.
-    again: AtomicU64,
+    retries: AtomicU64,
     /// The estimated tokens received.
     tokens: AtomicU64,
 }
@@ -276,20 +276,20 @@ struct PartialReply {
 /// Counts the pieces that it forwards.
 struct CountingSink<'a> {
     sink: &'a mut dyn ReplySink,
-    heard: &'a PartialReply,
+    progress: &'a PartialReply,
 }
 
 impl ReplySink for CountingSink<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
         let tokens = estimate(piece) as u64;
-        self.heard.tokens.fetch_add(tokens, Ordering::Relaxed);
+        self.progress.tokens.fetch_add(tokens, Ordering::Relaxed);
         self.sink.take(piece)
     }
 
     fn restart(&mut self) -> bool {
         let goes_on = self.sink.restart();
-        self.heard
-            .again
+        self.progress
+            .retries
             .fetch_add(goes_on.into(), Ordering::Relaxed);
         goes_on
     }
@@ -304,7 +304,7 @@ struct MeteredCall<'a> {
     /// The task that writes the person's usage.
     counting: Option<JoinHandle<()>>,
     tokens_in: u64,
-    heard: Option<&'a PartialReply>,
+    progress: Option<&'a PartialReply>,
 }
 
 impl MeteredCall<'_> {
@@ -317,7 +317,7 @@ impl MeteredCall<'_> {
             Err(error) => {
                 let calls = u64::from(error.requests).min(ticket.calls);
                 self.metered.failed(ticket.day, error.kind.as_str(), calls);
-                (calls, self.read_in_vain(error.kind) * calls)
+                (calls, self.tokens_of_failure(error.kind) * calls)
             }
         };
         self.metered.budget.settle(&ticket, calls, tokens);
@@ -350,7 +350,7 @@ impl MeteredCall<'_> {
     }
 
     /// The tokens charged for a failed request: none if the provider rejected it.
-    fn read_in_vain(&self, kind: ModelFault) -> u64 {
+    fn tokens_of_failure(&self, kind: ModelFault) -> u64 {
         match kind {
             ModelFault::Timeout | ModelFault::Garbage | ModelFault::Refused => self.tokens_in,
             _ => 0,
@@ -363,14 +363,14 @@ impl Drop for MeteredCall<'_> {
         let Some(ticket) = self.ticket.take() else {
             return;
         };
-        let (calls, tokens_out) = self.heard.map_or((1, 0), |heard| {
-            let again = heard.again.load(Ordering::Relaxed);
-            (1 + again, heard.tokens.load(Ordering::Relaxed))
+        let (calls, tokens_out) = self.progress.map_or((1, 0), |progress| {
+            let retries = progress.retries.load(Ordering::Relaxed);
+            (1 + retries, progress.tokens.load(Ordering::Relaxed))
         });
         let tokens_in = self.tokens_in * calls;
-        let (spent_calls, spent_tokens) = match self.heard {
+        let (spent_calls, spent_tokens) = match self.progress {
             Some(_) => (calls, tokens_in + tokens_out),
-            None => (ticket.aside.calls.max(1), ticket.aside.tokens),
+            None => (ticket.reserved.calls.max(1), ticket.reserved.tokens),
         };
         let budget = &self.metered.budget;
         budget.settle(&ticket, spent_calls, spent_tokens);

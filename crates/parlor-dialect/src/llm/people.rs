@@ -57,27 +57,27 @@ impl SpendingRules {
 }
 
 /// One process's per-person usage accounting.
-pub(super) struct PersonBooks {
+pub(super) struct PersonLedger {
     store: Arc<dyn UsageStore>,
     pub(super) rules: SpendingRules,
     /// The estimated cost of the calls in flight.
-    under_way: Mutex<HashMap<Uuid, Vec<Spending>>>,
+    in_flight: Mutex<HashMap<Uuid, Vec<Spending>>>,
 }
 
 /// A person's call, which counts as in flight until this is dropped.
 pub(super) struct PersonCall {
-    books: Arc<PersonBooks>,
+    ledger: Arc<PersonLedger>,
     account: Uuid,
     day: NaiveDate,
     estimate: Spending,
 }
 
-impl PersonBooks {
+impl PersonLedger {
     pub(super) fn new(store: Arc<dyn UsageStore>, rules: SpendingRules) -> Arc<Self> {
         Arc::new(Self {
             store,
             rules,
-            under_way: Mutex::default(),
+            in_flight: Mutex::default(),
         })
     }
 
@@ -92,8 +92,8 @@ impl PersonBooks {
         estimate: Spending,
     ) -> Result<PersonCall, ModelError> {
         let mut spent = {
-            let mut under_way = self.under_way.lock();
-            let theirs = under_way.entry(account).or_default();
+            let mut in_flight = self.in_flight.lock();
+            let theirs = in_flight.entry(account).or_default();
             let before = theirs
                 .iter()
                 .fold(Spending::default(), |all, one| all + *one);
@@ -101,7 +101,7 @@ impl PersonBooks {
             before
         };
         let call = PersonCall {
-            books: self.clone(),
+            ledger: self.clone(),
             account,
             day,
             estimate,
@@ -130,7 +130,7 @@ impl PersonCall {
             model,
             spent,
         };
-        if let Err(error) = self.books.store.add_person_usage(&usage).await {
+        if let Err(error) = self.ledger.store.add_person_usage(&usage).await {
             tracing::warn!(%error, "a call of a language model was not counted for its person");
         }
     }
@@ -138,15 +138,15 @@ impl PersonCall {
 
 impl Drop for PersonCall {
     fn drop(&mut self) {
-        let mut under_way = self.books.under_way.lock();
-        let Some(theirs) = under_way.get_mut(&self.account) else {
+        let mut in_flight = self.ledger.in_flight.lock();
+        let Some(theirs) = in_flight.get_mut(&self.account) else {
             return;
         };
         if let Some(at) = theirs.iter().position(|one| *one == self.estimate) {
             theirs.swap_remove(at);
         }
         if theirs.is_empty() {
-            under_way.remove(&self.account);
+            in_flight.remove(&self.account);
         }
     }
 }

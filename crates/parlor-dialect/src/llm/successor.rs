@@ -21,7 +21,7 @@ const OLD_DEFAULT_MODEL: &str = "gemini:gemini-3-flash";
 /// Maximum size of a model list, in bytes.
 const LIST_BYTES_MAX: usize = 4 << 20;
 /// Aliases that Google keeps pointed at a current model of this kind, preferred one first.
-const STANDING_NAMES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
+const ALIASES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
 
 /// A model that is replaced by the newest of its kind when the provider says that it does not exist.
 pub(super) struct ModelWithSuccessor {
@@ -41,13 +41,13 @@ impl ModelWithSuccessor {
         Self { first, successor }
     }
 
-    fn speaking(&self) -> &Client {
+    fn current(&self) -> &Client {
         let successor = self.successor.get().and_then(Option::as_ref);
         successor.unwrap_or(&self.first)
     }
 
     /// The successor, looked up once. If the list can't be fetched, the next call tries again.
-    async fn succeeded(&self) -> Option<&Client> {
+    async fn successor(&self) -> Option<&Client> {
         match self.successor.get_or_try_init(|| self.find()).await {
             Ok(found) => found.as_ref(),
             Err(error) => {
@@ -92,27 +92,27 @@ impl ModelWithSuccessor {
 #[async_trait]
 impl Model for ModelWithSuccessor {
     fn name(&self) -> &str {
-        self.speaking().name()
+        self.current().name()
     }
 
     fn attempts_max(&self) -> u32 {
-        self.speaking().attempts_max()
+        self.current().attempts_max()
     }
 
     fn refused_settings(&self) -> Vec<&'static str> {
-        self.speaking().refused_settings()
+        self.current().refused_settings()
     }
 
     fn has_untried_settings(&self) -> bool {
-        self.speaking().has_untried_settings()
+        self.current().has_untried_settings()
     }
 
     fn thinks_aloud(&self) -> ThinksAloud {
-        self.speaking().thinks_aloud()
+        self.current().thinks_aloud()
     }
 
     async fn context_tokens(&self) -> Option<u32> {
-        self.speaking().context_tokens().await
+        self.current().context_tokens().await
     }
 
     async fn complete(
@@ -120,13 +120,13 @@ impl Model for ModelWithSuccessor {
         request: &ModelRequest,
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
-        let speaking = self.speaking();
-        let done = speaking.complete(request, reborrowed(&mut sink)).await;
+        let current = self.current();
+        let done = current.complete(request, reborrowed(&mut sink)).await;
         let is_gone = |error: &ModelError| error.kind == ModelFault::UnknownModel;
-        if !done.as_ref().is_err_and(is_gone) || !std::ptr::eq(speaking, &self.first) {
+        if !done.as_ref().is_err_and(is_gone) || !std::ptr::eq(current, &self.first) {
             return done;
         }
-        match self.succeeded().await {
+        match self.successor().await {
             Some(successor) => successor.complete(request, sink).await,
             None => done,
         }
@@ -160,13 +160,15 @@ fn newest<'l>(listed: &'l [GeminiModel], gone: &str) -> Option<&'l str> {
         name.strip_prefix("models/").unwrap_or(name)
     });
     let names: Vec<&str> = names.filter(|name| *name != gone).collect();
-    let newest = names.iter().filter_map(|name| Some((age(name)?, *name)));
-    let standing = || STANDING_NAMES.into_iter().find(|name| names.contains(name));
-    newest.max().map(|(_, name)| name).or_else(standing)
+    let newest = names
+        .iter()
+        .filter_map(|name| Some((version_of(name)?, *name)));
+    let alias = || ALIASES.into_iter().find(|name| names.contains(name));
+    newest.max().map(|(_, name)| name).or_else(alias)
 }
 
 /// The version, and whether it is the cheaper kind. `None` unless it is a stable "flash" model.
-fn age(name: &str) -> Option<(u32, u32, bool)> {
+fn version_of(name: &str) -> Option<(u32, u32, bool)> {
     let (version, kind) = name.strip_prefix("gemini-")?.split_once('-')?;
     let (major, minor) = version.split_once('.').unwrap_or((version, "0"));
     let is_lite = match kind {

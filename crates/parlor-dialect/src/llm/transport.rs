@@ -21,7 +21,7 @@ use tracing::subscriber::NoSubscriber;
 use super::clean::{is_all_thought, thoughts_of};
 use super::context::ReportedContext;
 use super::fault::{
-    self, Clue, ErrorContext, FELL_SILENT, FILTERED, Miss, NOT_JSON, TOO_SLOW, UNREADABLE,
+    self, Clue, ErrorContext, FELL_SILENT, FILTERED, NOT_JSON, RequestFailure, TOO_SLOW, UNREADABLE,
 };
 use super::frames::{StreamState, StreamTimeout};
 use super::http;
@@ -151,8 +151,8 @@ impl Transport {
             .with_subscriber(NoSubscriber::default());
         let reply = match tokio::time::timeout(time_max, guarded).await {
             Ok(Ok(reply)) => reply,
-            Ok(Err(_)) => Err(attempt.miss(ModelFault::Garbage, UNREADABLE)),
-            Err(_) => Err(attempt.miss(ModelFault::Timeout, TOO_SLOW)),
+            Ok(Err(_)) => Err(attempt.failure(ModelFault::Garbage, UNREADABLE)),
+            Err(_) => Err(attempt.failure(ModelFault::Timeout, TOO_SLOW)),
         };
         self.learn(reply, &settings)
     }
@@ -160,20 +160,20 @@ impl Transport {
     /// Records what an attempt with these settings reveals about the model.
     fn learn(
         &self,
-        reply: Result<Reply, Miss>,
+        reply: Result<Reply, RequestFailure>,
         settings: &[RequestSetting],
     ) -> Result<Reply, AttemptError> {
         let mut accepted = self.accepted.lock();
-        let miss = match reply {
+        let failure = match reply {
             Ok(reply) => {
                 accepted.wrote(thoughts_of(&reply.text));
                 accepted.answered(settings, reply.thought_tokens());
                 return Ok(reply);
             }
-            Err(miss) => miss,
+            Err(failure) => failure,
         };
         let provider = self.model.provider();
-        let next = match miss.clue {
+        let next = match failure.clue {
             Some(Clue::Complaint(complaint)) => {
                 match accepted.refuse(&complaint, settings, provider) {
                     Some(refused) => {
@@ -199,7 +199,7 @@ impl Transport {
                 NextAttempt::AsUsual
             }
         };
-        let error = miss.error;
+        let error = failure.error;
         Err(AttemptError { error, next })
     }
 
@@ -222,7 +222,7 @@ struct ModelAttempt<'a> {
 }
 
 impl ModelAttempt<'_> {
-    async fn run(&self, sink: Option<&mut dyn ReplySink>) -> Result<Reply, Miss> {
+    async fn run(&self, sink: Option<&mut dyn ReplySink>) -> Result<Reply, RequestFailure> {
         if self.transport.model.provider() == Provider::Ollama {
             return self.ask_ollama(sink).await;
         }
@@ -238,7 +238,7 @@ impl ModelAttempt<'_> {
         Ok(reply)
     }
 
-    async fn ask(&self) -> Result<Reply, Miss> {
+    async fn ask(&self) -> Result<Reply, RequestFailure> {
         let Transport {
             genai,
             model,
@@ -258,7 +258,7 @@ impl ModelAttempt<'_> {
         self.reply(text, stop.as_ref(), refused, &usage)
     }
 
-    async fn stream(&self, sink: &mut dyn ReplySink) -> Result<Reply, Miss> {
+    async fn stream(&self, sink: &mut dyn ReplySink) -> Result<Reply, RequestFailure> {
         let (transport, limits) = (self.transport, &self.transport.options);
         let frames = Arc::new(StreamState::default());
         let seen = Arc::clone(&frames);
@@ -274,18 +274,18 @@ impl ModelAttempt<'_> {
             .stream;
         let (mut text, mut thoughts) = (String::new(), String::new());
         // A model may think before its first words. After that, pieces should arrive quickly.
-        let mut patience = StreamTimeout::new(limits.timeout);
+        let mut timeout = StreamTimeout::new(limits.timeout);
         loop {
             let event = tokio::select! {
                 biased;
                 event = stream.next() => event,
-                () = patience.ends() => return Err(self.miss(ModelFault::Timeout, FELL_SILENT)),
+                () = timeout.ends() => return Err(self.failure(ModelFault::Timeout, FELL_SILENT)),
             };
             let Some(event) = event else { break };
             match event.map_err(|error| self.errors.fault(&error))? {
                 ChatStreamEvent::Chunk(chunk) => {
                     text.push_str(&chunk.content);
-                    patience.renew(limits.idle);
+                    timeout.renew(limits.idle);
                     if sink.take(&chunk.content).is_break() {
                         return Ok(cut_short(text, &thoughts, &frames));
                     }
@@ -300,7 +300,7 @@ impl ModelAttempt<'_> {
                 | ChatStreamEvent::ToolCallChunk(_) => {}
             }
             if text.len() + thoughts.len() > limits.reply_bytes_max {
-                return Err(self.miss(ModelFault::Garbage, TOO_LONG));
+                return Err(self.failure(ModelFault::Garbage, TOO_LONG));
             }
         }
         Err(self.broken_off(&frames))
@@ -311,7 +311,7 @@ impl ModelAttempt<'_> {
         text: String,
         end: &StreamEnd,
         frames: &StreamState,
-    ) -> Result<Reply, Miss> {
+    ) -> Result<Reply, RequestFailure> {
         let (stop, refused) = (end.captured_stop_reason.as_ref(), frames.is_refused());
         // If a stream has no end marker, the library synthesizes one when the connection closes. With Gemini, the
         // stop reason is then missing.
@@ -328,22 +328,22 @@ impl ModelAttempt<'_> {
         stop: Option<&StopReason>,
         refused: bool,
         usage: &Usage,
-    ) -> Result<Reply, Miss> {
+    ) -> Result<Reply, RequestFailure> {
         if refused || matches!(stop, Some(StopReason::ContentFilter(_))) {
-            return Err(self.miss(ModelFault::Refused, FILTERED));
+            return Err(self.failure(ModelFault::Refused, FILTERED));
         }
         let is_cut = stop.is_some_and(StopReason::is_max_tokens);
         if is_cut && is_all_thought(&text, self.transport.accepted.lock().begins_with_thoughts()) {
             let what = "used up its tokens before it said anything; allow longer replies";
             let error = self.errors.error(ModelFault::Garbage, what);
             let clue = Some(Clue::RanOut);
-            return Err(Miss { error, clue });
+            return Err(RequestFailure { error, clue });
         }
         if text.trim().is_empty() {
-            return Err(self.miss(ModelFault::Garbage, "sent an empty reply"));
+            return Err(self.failure(ModelFault::Garbage, "sent an empty reply"));
         }
         if text.len() > self.transport.options.reply_bytes_max {
-            return Err(self.miss(ModelFault::Garbage, TOO_LONG));
+            return Err(self.failure(ModelFault::Garbage, TOO_LONG));
         }
         // Servers that don't count tokens report zero.
         let tokens = |count: Option<i32>| u64::try_from(count?).ok().filter(|count| *count > 0);
@@ -356,22 +356,25 @@ impl ModelAttempt<'_> {
     }
 
     /// Calls Ollama, whose streamed replies have the same format as whole ones, only with more lines.
-    async fn ask_ollama(&self, mut sink: Option<&mut dyn ReplySink>) -> Result<Reply, Miss> {
+    async fn ask_ollama(
+        &self,
+        mut sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Reply, RequestFailure> {
         let limits = &self.transport.options;
         let mut response = self.open_ollama().await?;
         let (mut text, mut thoughts) = (String::new(), String::new());
         let mut lines = ollama::ChunkSplitter::default();
-        let mut patience = StreamTimeout::new(limits.timeout);
+        let mut timeout = StreamTimeout::new(limits.timeout);
         loop {
             let chunk = tokio::select! {
                 biased;
                 chunk = response.chunk() => chunk.map_err(|error| self.errors.connection(&error))?,
-                () = patience.ends() => return Err(self.miss(ModelFault::Timeout, FELL_SILENT)),
+                () = timeout.ends() => return Err(self.failure(ModelFault::Timeout, FELL_SILENT)),
             };
             let is_end = chunk.is_none();
             lines.add(&chunk.unwrap_or_default());
             while let Some(part) = lines.next(is_end) {
-                let part = part.map_err(|_| self.miss(ModelFault::Garbage, UNREADABLE))?;
+                let part = part.map_err(|_| self.failure(ModelFault::Garbage, UNREADABLE))?;
                 if let Some(error) = &part.error {
                     return Err(self.errors.refusal_or(error).into());
                 }
@@ -379,7 +382,7 @@ impl ModelAttempt<'_> {
                 let piece = &part.message.content;
                 text.push_str(piece);
                 if !piece.is_empty() {
-                    patience.renew(limits.idle);
+                    timeout.renew(limits.idle);
                     let sink = reborrowed(&mut sink);
                     if sink.is_some_and(|sink| sink.take(piece).is_break()) {
                         return Ok(cut_short(text, &thoughts, &StreamState::default()));
@@ -390,15 +393,15 @@ impl ModelAttempt<'_> {
                 }
             }
             if text.len() + thoughts.len() + lines.waiting() > limits.reply_bytes_max {
-                return Err(self.miss(ModelFault::Garbage, TOO_LONG));
+                return Err(self.failure(ModelFault::Garbage, TOO_LONG));
             }
             if is_end {
-                return Err(self.miss(ModelFault::Garbage, BROKE_OFF));
+                return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
             }
         }
     }
 
-    async fn open_ollama(&self) -> Result<reqwest::Response, Miss> {
+    async fn open_ollama(&self) -> Result<reqwest::Response, RequestFailure> {
         let transport = self.transport;
         let needed = ollama::context_tokens(self.request, self.settings);
         let context = transport.accepted.lock().context(needed);
@@ -416,19 +419,19 @@ impl ModelAttempt<'_> {
             let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str());
             return match kind {
                 Some(Ok(kind)) if kind.contains("json") => Ok(response),
-                _ => Err(self.miss(ModelFault::Garbage, NOT_JSON)),
+                _ => Err(self.failure(ModelFault::Garbage, NOT_JSON)),
             };
         }
         let body = response.text().await.unwrap_or_default();
         Err(self.errors.rejection(status, &body, &headers))
     }
 
-    fn miss(&self, kind: ModelFault, what: &str) -> Miss {
+    fn failure(&self, kind: ModelFault, what: &str) -> RequestFailure {
         self.errors.error(kind, what).into()
     }
 
-    fn broken_off(&self, frames: &StreamState) -> Miss {
-        Miss {
+    fn broken_off(&self, frames: &StreamState) -> RequestFailure {
+        RequestFailure {
             error: self.errors.error(ModelFault::Garbage, BROKE_OFF),
             clue: (!frames.has_events()).then_some(Clue::NoEvents),
         }

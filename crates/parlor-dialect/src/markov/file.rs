@@ -69,32 +69,32 @@ fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
     let same = |places: u32| {
         move |a: &(NGram, u32), b: &(NGram, u32)| (0..places).all(|p| a.0.token(p) == b.0.token(p))
     };
-    for family in grams.chunk_by(same(depth)) {
+    for siblings in grams.chunk_by(same(depth)) {
         // Nothing follows the end of a sentence.
-        let ended = (1..depth).find(|place| family[0].0.token(*place) == EDGE);
+        let ended = (1..depth).find(|place| siblings[0].0.token(*place) == EDGE);
         if let Some(place) = ended {
             if place == depth - 1 {
                 write(bytes, 0);
             }
             continue;
         }
-        let children = || family.chunk_by(same(depth + 1));
+        let children = || siblings.chunk_by(same(depth + 1));
         write(bytes, children().count() as u64);
-        let mut elder = 0;
+        let mut previous = 0;
         for child in children() {
             let token = child[0].0.token(depth);
             let count = child
                 .iter()
                 .fold(0u32, |sum, (_, n)| sum.saturating_add(*n));
             // The low bit marks a count above one, since most n-grams are seen only once.
-            let distance = u64::from(token - elder) << 1;
+            let distance = u64::from(token - previous) << 1;
             if count <= 1 {
                 write(bytes, distance);
             } else {
                 write(bytes, distance | 1);
                 write(bytes, u64::from(count));
             }
-            elder = token;
+            previous = token;
         }
     }
 }

@@ -75,19 +75,19 @@ pub(super) fn balance(line: &str) -> String {
         ('「', '」'),
         ('《', '》'),
     ];
-    let lonely: Vec<char> = PAIRS
+    let unmatched: Vec<char> = PAIRS
         .iter()
-        .filter(|(open, close)| is_lonely(line, *open, *close))
+        .filter(|(open, close)| is_unmatched(line, *open, *close))
         .flat_map(|(open, close)| [*open, *close])
         .collect();
-    if lonely.is_empty() {
+    if unmatched.is_empty() {
         return line.to_owned();
     }
     let mut last = ' ';
     let kept = line.chars().filter(|c| {
         let is_face = matches!(last, ':' | ';' | '=' | '-' | '(' | ')');
         last = *c;
-        is_face || !lonely.contains(c)
+        is_face || !unmatched.contains(c)
     });
     let kept: String = kept.collect();
     kept.split(' ')
@@ -96,7 +96,7 @@ pub(super) fn balance(line: &str) -> String {
         .join(" ")
 }
 
-fn is_lonely(line: &str, open: char, close: char) -> bool {
+fn is_unmatched(line: &str, open: char, close: char) -> bool {
     if open == close {
         return !line.matches(open).count().is_multiple_of(2);
     }

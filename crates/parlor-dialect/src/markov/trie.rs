@@ -91,11 +91,11 @@ impl Trie {
     /// How often a token was seen in total.
     pub(super) fn count(&self, token: u32) -> u32 {
         self.child(ROOT, token).map_or(0, |node| {
-            let elder = match node {
+            let before = match node {
                 1 => 0,
                 _ => self.totals[node as usize - 1],
             };
-            self.totals[node as usize] - elder
+            self.totals[node as usize] - before
         })
     }
 

@@ -30,7 +30,7 @@ pub(super) const VARIABLES: [(&str, Variable, &str); 6] = [
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum TemplatePiece {
     Text(Box<str>),
-    Hole(Variable),
+    Variable(Variable),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,7 +59,7 @@ impl LineTemplate {
             if !words.is_empty() {
                 pieces.push(TemplatePiece::Text(std::mem::take(&mut words).into()));
             }
-            pieces.push(TemplatePiece::Hole(variable(&rest[..end])?));
+            pieces.push(TemplatePiece::Variable(variable(&rest[..end])?));
             rest = &rest[end + 1..];
         }
         words.push_str(rest);
@@ -73,20 +73,20 @@ impl LineTemplate {
     }
 
     /// True if every placeholder has a value.
-    pub(super) fn is_whole(&self, words: &HoleValues<'_>) -> bool {
+    pub(super) fn is_whole(&self, words: &VariableValues<'_>) -> bool {
         self.0.iter().all(|piece| match piece {
             TemplatePiece::Text(_) => true,
-            TemplatePiece::Hole(variable) => words.get(*variable).is_some(),
+            TemplatePiece::Variable(variable) => words.get(*variable).is_some(),
         })
     }
 
     /// The text with its placeholders filled in.
-    pub(super) fn fill(&self, words: &HoleValues<'_>) -> String {
+    pub(super) fn fill(&self, words: &VariableValues<'_>) -> String {
         let mut text = String::with_capacity(96);
         for piece in &self.0 {
             match piece {
                 TemplatePiece::Text(piece) => text.push_str(piece),
-                TemplatePiece::Hole(variable) => {
+                TemplatePiece::Variable(variable) => {
                     let default = VARIABLES.iter().find(|(_, known, _)| known == variable);
                     let default = default.map_or("", |(.., words)| words);
                     let words = words.get(*variable).unwrap_or(default);
@@ -131,16 +131,16 @@ fn variable(name: &str) -> Result<Variable, String> {
 }
 
 /// A prompt's values for the placeholders.
-pub(super) struct HoleValues<'a> {
+pub(super) struct VariableValues<'a> {
     topic: Option<Cow<'a, str>>,
     other: Option<Cow<'a, str>>,
     me: &'a str,
     like: Option<Cow<'a, str>>,
     /// For gossip: who is quoted, and what they said.
-    hearsay: Option<(&'a str, Cow<'a, str>)>,
+    gossip: Option<(&'a str, Cow<'a, str>)>,
 }
 
-impl<'a> HoleValues<'a> {
+impl<'a> VariableValues<'a> {
     pub(super) fn of(prompt: &'a Prompt, roll: &mut Roll) -> Self {
         Self {
             topic: prompt.topic.as_deref().and_then(in_a_sentence),
@@ -149,7 +149,7 @@ impl<'a> HoleValues<'a> {
             like: roll
                 .pick(&prompt.speaker.likes)
                 .and_then(|like| in_a_sentence(like)),
-            hearsay: match &prompt.purpose {
+            gossip: match &prompt.purpose {
                 Purpose::Gossip(quote) => {
                     in_a_sentence(&quote.text).map(|text| (quote.who.as_str(), text))
                 }
@@ -170,7 +170,7 @@ impl<'a> HoleValues<'a> {
             other: Some(Cow::Borrowed(other)),
             me,
             like: like.and_then(in_a_sentence),
-            hearsay: None,
+            gossip: None,
         }
     }
 
@@ -180,8 +180,8 @@ impl<'a> HoleValues<'a> {
             Variable::Other => self.other.as_deref(),
             Variable::Me => Some(self.me),
             Variable::Like => self.like.as_deref(),
-            Variable::Who => self.hearsay.as_ref().map(|(who, _)| *who),
-            Variable::Quote => self.hearsay.as_ref().map(|(_, text)| &**text),
+            Variable::Who => self.gossip.as_ref().map(|(who, _)| *who),
+            Variable::Quote => self.gossip.as_ref().map(|(_, text)| &**text),
         }
     }
 }

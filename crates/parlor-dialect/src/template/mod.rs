@@ -34,7 +34,7 @@ pub use phrasebook::Phrasebook;
 pub use sheet::{InvalidTemplates, looks_like_templates};
 
 use async_trait::async_trait;
-use line::{HoleValues, LineTemplate};
+use line::{LineTemplate, VariableValues};
 use parlor_model::dice::Roll;
 use parlor_model::{Mood, Prompt, Purpose, SpeechAct};
 use parlor_ports::dialect::{Dialect, Utterance};
@@ -92,8 +92,8 @@ impl Templates {
         let special = special.filter(|stance| !self.sheet.all_of(*stance).is_empty());
         let stance = special.unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
         let lines = self.lines(stance, stance::tone(prompt));
-        let words = HoleValues::of(prompt, &mut roll);
-        said(&lines, &words, prompt, &mut roll)
+        let words = VariableValues::of(prompt, &mut roll);
+        pick_line(&lines, &words, prompt, &mut roll)
     }
 
     /// The best-matching lines: those of the stance and mood, else of the stance, else of a noncommittal stance,
@@ -118,9 +118,9 @@ impl Templates {
 
 /// Picks a line, scanning from a random start: the first that has all its values and was not just said, else any
 /// that was not just said, else the first.
-fn said(
+fn pick_line(
     lines: &[&LineTemplate],
-    words: &HoleValues<'_>,
+    words: &VariableValues<'_>,
     prompt: &Prompt,
     roll: &mut Roll,
 ) -> String {

@@ -1,6 +1,6 @@
 //! Templates for conversations that are planned as a whole, optimized for generating many lines.
 
-use super::line::{HoleValues, LineTemplate};
+use super::line::{LineTemplate, VariableValues};
 use super::stance::{STANCES, Stance};
 use super::{SILENCE, Templates};
 use parlor_model::{Mood as Tone, Roll, SpeechAct};
@@ -41,7 +41,7 @@ impl Phrasebook {
 
 impl Phrasing for Phrasebook {
     fn samples(&self) -> Vec<String> {
-        let words = HoleValues::given("this", "you", "me", None);
+        let words = VariableValues::given("this", "you", "me", None);
         self.lines.iter().map(|line| line.fill(&words)).collect()
     }
 
@@ -54,7 +54,7 @@ impl Phrasing for Phrasebook {
         let tone = TONES.iter().position(|tone| *tone == phrase.tone);
         let group = stance.unwrap_or(0) * TONES.len() + tone.unwrap_or(0);
         let lines: &[u32] = self.groups.get(group).map_or(&[], Vec::as_slice);
-        let words = HoleValues::given(phrase.topic, phrase.other, phrase.me, phrase.like);
+        let words = VariableValues::given(phrase.topic, phrase.other, phrase.me, phrase.like);
         let start = roll.below(lines.len());
         let mut order = lines[start..].iter().chain(&lines[..start]).copied();
         let line = |number: u32| self.lines.get(number as usize);

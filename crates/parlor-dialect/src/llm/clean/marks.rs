@@ -14,7 +14,7 @@ const BRACKETS: [(char, char); 6] = [
     ('{', '}'),
 ];
 /// Words that look like action verbs but are not.
-const NO_DEEDS: [&str; 10] = [
+const NOT_ACTIONS: [&str; 10] = [
     "this",
     "always",
     "perhaps",
@@ -118,7 +118,7 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
     let at_end = !has_words(after);
     let goes_on = after.trim_start().starts_with(char::is_lowercase);
     let between = is_between_sentences(before);
-    if is_deed(inner) {
+    if is_action(inner) {
         return between || at_end;
     }
     let is_emphasis = matches!(open, '*' | '_');
@@ -146,13 +146,13 @@ fn is_between_sentences(before: &str) -> bool {
 }
 
 /// Whether the text starts with a lower-case third-person verb or participle: "sighs", "walking to the door".
-fn is_deed(inner: &str) -> bool {
+fn is_action(inner: &str) -> bool {
     let mut words = inner.split(|c: char| !c.is_ascii_alphabetic());
     let first = words.next().unwrap_or_default();
     first.len() >= 4
         && first.starts_with(|c: char| c.is_ascii_lowercase())
         && (first.ends_with('s') && !first.ends_with("ss") || first.ends_with("ing"))
-        && !NO_DEEDS.contains(&first)
+        && !NOT_ACTIONS.contains(&first)
 }
 
 /// Avoids a double space, or a space before punctuation, where a direction was removed.

@@ -37,8 +37,8 @@ pub struct Stream<'s> {
     thinks: ThinksAloud,
     splitter: Splitter,
     /// Whether the text checked so far sounds like reasoning.
-    sounds_thought: bool,
-    listened: usize,
+    sounds_like_thought: bool,
+    checked: usize,
     /// How many bytes of the answer were cleaned last time.
     cleaned: usize,
     /// The length of the answer, in bytes, when the line was last found to be unfinished.
@@ -55,8 +55,8 @@ impl<'s> Stream<'s> {
             chars_max,
             thinks,
             splitter: Splitter::default(),
-            sounds_thought: false,
-            listened: 0,
+            sounds_like_thought: false,
+            checked: 0,
             cleaned: 0,
             judged: 0,
             shown: String::new(),
@@ -81,7 +81,7 @@ impl<'s> Stream<'s> {
     /// Adds the next piece of the reply and returns any new text that can be shown.
     pub fn feed(&mut self, piece: &str) -> Option<String> {
         self.splitter.feed(piece);
-        self.listen();
+        self.check_for_thoughts();
         let said = self.splitter.said();
         let is_doubtful = match self.thinks {
             ThinksAloud::No => false,
@@ -153,23 +153,23 @@ impl<'s> Stream<'s> {
     /// speaker, which people rarely do.
     fn may_think(&self, line: &str) -> bool {
         let is_odd = !self.speakers.is_roleplay() && self.speakers.are_named_in(line);
-        !self.splitter.has_markers() && (self.sounds_thought || is_odd)
+        !self.splitter.has_markers() && (self.sounds_like_thought || is_odd)
     }
 
     /// Checks whether the newly received text sounds like reasoning.
-    fn listen(&mut self) {
+    fn check_for_thoughts(&mut self) {
         let said = self.splitter.said();
-        if said.len() < self.listened {
+        if said.len() < self.checked {
             // The earlier text turned out to be reasoning, which has now ended.
-            (self.cleaned, self.judged, self.listened) = (0, 0, 0);
-            self.sounds_thought = false;
+            (self.cleaned, self.judged, self.checked) = (0, 0, 0);
+            self.sounds_like_thought = false;
         }
-        if self.sounds_thought || self.listened > self.bytes_max().max(DOUBT_BYTES) {
+        if self.sounds_like_thought || self.checked > self.bytes_max().max(DOUBT_BYTES) {
             return;
         }
-        let from = said.floor_char_boundary(self.listened.saturating_sub(HINT_BYTES_MAX));
-        self.sounds_thought = may_be_thought(&said[from..]);
-        self.listened = said.len();
+        let from = said.floor_char_boundary(self.checked.saturating_sub(HINT_BYTES_MAX));
+        self.sounds_like_thought = may_be_thought(&said[from..]);
+        self.checked = said.len();
     }
 
     fn bytes_max(&self) -> usize {

@@ -66,12 +66,12 @@ enum ReplySection {
 /// Splits a reply as it streams in. The final answer does not depend on how the reply is chunked.
 #[derive(Debug, Default)]
 pub(super) struct Splitter {
-    place: ReplySection,
+    section: ReplySection,
     /// Buffered text that may be the start of a marker.
     held: String,
     said: String,
     /// A message header, or the tail of unmarked reasoning, in which the answer may start.
-    aside: String,
+    unspoken: String,
     /// The answer was marked explicitly, so later text can't turn it into reasoning.
     is_answer: bool,
     thoughts: Thoughts,
@@ -81,7 +81,7 @@ pub(super) struct Splitter {
 
 impl Splitter {
     pub(super) fn feed(&mut self, piece: &str) {
-        if self.place == ReplySection::Over {
+        if self.section == ReplySection::Over {
             return;
         }
         let whole = (!self.held.is_empty()).then(|| std::mem::take(&mut self.held) + piece);
@@ -118,12 +118,15 @@ impl Splitter {
 
     /// True once the answer is complete.
     pub(super) fn is_over(&self) -> bool {
-        self.place == ReplySection::Over
+        self.section == ReplySection::Over
     }
 
     /// True while the model is writing reasoning or a message header.
     pub(super) fn is_thinking(&self) -> bool {
-        matches!(self.place, ReplySection::Thought(_) | ReplySection::Head(_))
+        matches!(
+            self.section,
+            ReplySection::Thought(_) | ReplySection::Head(_)
+        )
     }
 
     /// True once a marker has separated reasoning from the answer.
@@ -149,33 +152,33 @@ impl Splitter {
         if words.is_empty() {
             return;
         }
-        match self.place {
+        match self.section {
             ReplySection::Said => {
                 let from = self.said.len();
                 self.said.push_str(words);
                 self.look(from);
             }
             ReplySection::Thought(UNMARKED) => {
-                self.aside.push_str(words);
-                if let Some(end) = last_of(&ANSWERS, &self.aside) {
-                    let answer = self.aside.split_off(end);
+                self.unspoken.push_str(words);
+                if let Some(end) = last_of(&ANSWERS, &self.unspoken) {
+                    let answer = self.unspoken.split_off(end);
                     self.answer();
                     self.said = answer;
                 } else {
-                    let from = self.aside.len().saturating_sub(PHRASE_BYTES_MAX);
-                    let from = self.aside.floor_char_boundary(from);
-                    self.aside.replace_range(..from, "");
+                    let from = self.unspoken.len().saturating_sub(PHRASE_BYTES_MAX);
+                    let from = self.unspoken.floor_char_boundary(from);
+                    self.unspoken.replace_range(..from, "");
                 }
             }
             ReplySection::Head(HeadEnd::Line) => match words.split_once('\n') {
                 Some((head, body)) => {
-                    self.aside.push_str(head);
+                    self.unspoken.push_str(head);
                     self.enter(HeadEnd::Line);
                     self.words(body);
                 }
-                None => self.aside.push_str(words),
+                None => self.unspoken.push_str(words),
             },
-            ReplySection::Head(_) => self.aside.push_str(words),
+            ReplySection::Head(_) => self.unspoken.push_str(words),
             ReplySection::Thought(_) | ReplySection::Between | ReplySection::Over => {}
         }
     }
@@ -195,7 +198,7 @@ impl Splitter {
                 if phrase.ends_with(':') || after.is_some_and(char::is_alphanumeric) {
                     let thought = start[phrase.len()..].to_owned();
                     self.said.clear();
-                    self.place = ReplySection::Thought(UNMARKED);
+                    self.section = ReplySection::Thought(UNMARKED);
                     self.has_begun = true;
                     self.words(&thought);
                     return;
@@ -216,22 +219,22 @@ impl Splitter {
     }
 
     fn marker(&mut self, marker: Marker) {
-        match (self.place, marker) {
+        match (self.section, marker) {
             // Reasoning may contain nested reasoning, or mention tags.
             (ReplySection::Over, _)
             | (_, Marker::Empty)
             | (ReplySection::Thought(_), Marker::Thought(_) | Marker::Body) => {}
-            (_, Marker::TurnEnd) => self.place = ReplySection::Over,
+            (_, Marker::TurnEnd) => self.section = ReplySection::Over,
             (ReplySection::Thought(name), Marker::Answer | Marker::AnswerEnd)
                 if name != UNMARKED => {}
             (ReplySection::Thought(name), Marker::ThoughtEnd(of)) => {
                 if of == name || of.is_empty() || matches!(name, UNMARKED | MESSAGE) {
-                    self.place = ReplySection::Said;
+                    self.section = ReplySection::Said;
                 }
             }
             (_, Marker::Thought(name)) => {
                 self.thoughts = self.thoughts.max(Thoughts::Marked);
-                self.place = ReplySection::Thought(name);
+                self.section = ReplySection::Thought(name);
             }
             (ReplySection::Said, Marker::ThoughtEnd(_)) if self.is_answer => {}
             // The text so far was reasoning that has only an end marker.
@@ -246,8 +249,8 @@ impl Splitter {
                 self.is_answer = true;
             }
             (_, Marker::MessageEnd | Marker::AnswerEnd) => {
-                let is_over = self.is_answer && self.place == ReplySection::Said;
-                self.place = if is_over {
+                let is_over = self.is_answer && self.section == ReplySection::Said;
+                self.section = if is_over {
                     ReplySection::Over
                 } else {
                     ReplySection::Between
@@ -256,7 +259,7 @@ impl Splitter {
             (_, Marker::Head(end)) => self.head(end),
             // The template opened the header, and the model closes it.
             (ReplySection::Said, Marker::Body) => {
-                self.aside = std::mem::take(&mut self.said);
+                self.unspoken = std::mem::take(&mut self.said);
                 self.enter(HeadEnd::Body);
             }
             (ReplySection::Head(end), Marker::Body) => self.enter(end),
@@ -269,27 +272,27 @@ impl Splitter {
         self.thoughts = self.thoughts.max(Thoughts::Marked);
         self.has_begun = true;
         self.said.clear();
-        self.aside.clear();
-        self.place = ReplySection::Said;
+        self.unspoken.clear();
+        self.section = ReplySection::Said;
     }
 
     fn head(&mut self, end: HeadEnd) {
         let has_spoken = !self.said.trim().is_empty();
-        match self.place {
+        match self.section {
             // `<|start|>assistant<|channel|>final` is a single header.
-            ReplySection::Head(_) => self.aside.push(' '),
+            ReplySection::Head(_) => self.unspoken.push(' '),
             ReplySection::Said if end == HeadEnd::Line && has_spoken => {
-                self.place = ReplySection::Over;
+                self.section = ReplySection::Over;
                 return;
             }
-            _ => self.aside.clear(),
+            _ => self.unspoken.clear(),
         }
-        self.place = ReplySection::Head(end);
+        self.section = ReplySection::Head(end);
     }
 
     /// Handles a complete message header, which determines the section of its body.
     fn enter(&mut self, end: HeadEnd) {
-        let head = std::mem::take(&mut self.aside).to_lowercase();
+        let head = std::mem::take(&mut self.unspoken).to_lowercase();
         let words = head.split(|c: char| !c.is_alphanumeric());
         let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
         let has = |list: &[&str]| words.iter().any(|word| list.contains(word));
@@ -298,12 +301,12 @@ impl Splitter {
             if is_silent && !self.is_answer {
                 self.said.clear();
             }
-            self.place = ReplySection::Between;
+            self.section = ReplySection::Between;
         } else if is_silent {
             self.thoughts = self.thoughts.max(Thoughts::Marked);
-            self.place = ReplySection::Thought(MESSAGE);
+            self.section = ReplySection::Thought(MESSAGE);
         } else if self.is_answer || has(&OTHERS) && !head.contains("to=user") {
-            self.place = ReplySection::Over;
+            self.section = ReplySection::Over;
         } else {
             self.answer();
             self.is_answer = true;

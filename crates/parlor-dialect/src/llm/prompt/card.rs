@@ -15,7 +15,7 @@ const EXAMPLES_MAX: usize = 16;
 
 /// A speaker's sanitized texts. Without a card they come from the world file alone.
 #[derive(Debug, Default)]
-pub(super) struct Texts {
+pub(super) struct SpeakerTexts {
     /// Who the character is.
     pub(super) persona: String,
     /// Where and how the conversation takes place.
@@ -26,7 +26,7 @@ pub(super) struct Texts {
     pub(super) examples: Vec<String>,
 }
 
-impl Texts {
+impl SpeakerTexts {
     /// `fitting` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
     pub(super) fn of(prompt: &Prompt, fitting: &[Lore], names: &SpeakerNames) -> Self {
         let Some(card) = &prompt.speaker.card else {
@@ -35,7 +35,7 @@ impl Texts {
                 ..Self::default()
             };
         };
-        let filling = MacroValues::of(prompt);
+        let macros = MacroValues::of(prompt);
         let lore = |places: &'static [LorePlace]| {
             let there = fitting
                 .iter()
@@ -46,22 +46,22 @@ impl Texts {
         match own_persona(&prompt.speaker, card) {
             Some(own) => persona.push(own),
             None => {
-                persona.extend(card.description(&filling));
-                persona.extend(card.personality(&filling));
+                persona.extend(card.description(&macros));
+                persona.extend(card.personality(&macros));
             }
         }
         persona.extend(lore(&[LorePlace::AfterDescription, LorePlace::Personality]));
         // In a chat with a person the scenario is kept in full, as its author intended.
         let mut scenario = match &prompt.chat {
-            Some(_) => Vec::from_iter(card.scenario(&filling).as_deref().map(data::paragraphs)),
-            None => bounded(card.scenario(&filling)),
+            Some(_) => Vec::from_iter(card.scenario(&macros).as_deref().map(data::paragraphs)),
+            None => bounded(card.scenario(&macros)),
         };
         scenario.extend(lore(&[LorePlace::Scenario]).map(|text| data::paragraphs(&text)));
         Self {
             persona: data::paragraphs(&persona.join("\n")),
             scenario,
-            author: author(card, &filling),
-            examples: examples(prompt, card, &filling, names),
+            author: author(card, &macros),
+            examples: examples(prompt, card, &macros, names),
         }
     }
 }
@@ -73,9 +73,9 @@ fn own_persona(speaker: &Character, card: &Card) -> Option<String> {
 }
 
 /// Cards may embed the program's own instructions. Those are left out, as the prompt already has them.
-fn author(card: &Card, filling: &MacroValues) -> Vec<String> {
-    let mut lines = bounded(card.system(filling, ""));
-    lines.extend(bounded(card.after(filling, "")));
+fn author(card: &Card, macros: &MacroValues) -> Vec<String> {
+    let mut lines = bounded(card.system(macros, ""));
+    lines.extend(bounded(card.after(macros, "")));
     lines
 }
 
@@ -88,20 +88,20 @@ fn bounded(text: Option<String>) -> Vec<String> {
 fn examples(
     prompt: &Prompt,
     card: &Card,
-    filling: &MacroValues,
+    macros: &MacroValues,
     names: &SpeakerNames,
 ) -> Vec<String> {
     let labelled = |said: &ExampleLine| {
         let from = if said.by_me {
             prompt.speaker.name.as_str()
         } else {
-            filling.other.as_str()
+            macros.other.as_str()
         };
         let words = data::in_style(prompt, &said.text, names);
         format!("{}: {words}", data::name(from))
     };
     let dialogue = |lines: &[ExampleLine]| Vec::from_iter(lines.iter().map(labelled)).join("\n");
-    let examples = card.examples(filling);
+    let examples = card.examples(macros);
     let examples = examples.iter().take(EXAMPLES_MAX);
     examples.map(|example| dialogue(&example.lines)).collect()
 }

@@ -9,7 +9,7 @@
 //! A provider keeps the beginning of a prompt and charges less for it the next time. So whatever changes from line to
 //! line stands behind the history, and the room for the history does not depend on it.
 
-use super::card::Texts;
+use super::card::SpeakerTexts;
 use super::data::{self, SpeakerNames};
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS,
@@ -49,7 +49,7 @@ pub(in crate::llm) struct ChatLayout<'a> {
     me: String,
     /// More than two speakers take or took part, so lines need name labels.
     is_group: bool,
-    texts: Texts,
+    texts: SpeakerTexts,
     /// Lore that is not in every prompt, or that is inserted between the lines.
     moving_lore: Vec<Lore>,
     memory_tokens: usize,
@@ -75,7 +75,7 @@ impl<'a> ChatLayout<'a> {
             chat: chat.map(Cow::Borrowed).unwrap_or_default(),
             limits,
             me: data::name(&prompt.speaker.name),
-            texts: Texts::of(prompt, &standing, &names),
+            texts: SpeakerTexts::of(prompt, &standing, &names),
             names,
             moving_lore,
             memory_tokens: (limits.context_tokens_max as usize / MEMORY_SHARE)
@@ -255,15 +255,15 @@ impl<'a> ChatLayout<'a> {
         if !summary.is_empty() {
             text = format!("\n\nWhat you remember of {whom}:\n{summary}");
         }
-        let mut told = self.fitting(
+        let mut disclosures = self.fitting(
             &self.chat.disclosures,
             room.saturating_sub(estimate(summary)),
         );
-        told.sort_by_key(|(told, _)| told.at);
-        if !told.is_empty() {
+        disclosures.sort_by_key(|(disclosures, _)| disclosures.at);
+        if !disclosures.is_empty() {
             text += &format!("\n\nWhat {whom} told you earlier:");
         }
-        for (_, words) in told {
+        for (_, words) in disclosures {
             text += &format!("\n- \"{words}\"");
         }
         text

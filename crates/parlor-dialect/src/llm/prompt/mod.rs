@@ -24,13 +24,13 @@ pub(super) use summary::{SUMMARY_TOKENS_MAX, summary_request};
 
 use super::model::{ModelRequest, PromptTurn, TurnRole};
 use super::tokens::{estimate, head};
-use card::Texts;
+use card::SpeakerTexts;
 use data::SpeakerNames;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace, LoreRole, TokenRequest, share};
 use parlor_model::world::Llm;
 use parlor_model::{MessageKind, Prompt, PromptLine, Purpose, Recollection};
 use serde::Serialize;
-use system::System;
+use system::SystemText;
 
 /// Tokens that providers add around each turn and around the system text.
 const TURN_TOKENS: usize = 4;
@@ -110,7 +110,7 @@ struct PromptDraft<'a> {
     prompt: &'a Prompt,
     limits: &'a PromptLimits,
     names: SpeakerNames,
-    texts: Texts,
+    texts: SpeakerTexts,
     /// Lore that is inserted between the lines, with its depth in lines from the end.
     deep: Vec<(usize, Lore)>,
     /// Best first, as in the prompt.
@@ -129,7 +129,7 @@ impl<'a> PromptDraft<'a> {
         Self {
             prompt,
             limits,
-            texts: Texts::of(prompt, &lore, &names),
+            texts: SpeakerTexts::of(prompt, &lore, &names),
             deep: lore.into_iter().filter_map(deep).collect(),
             names,
             recalled: prompt.recalled.iter().collect(),
@@ -156,7 +156,7 @@ impl<'a> PromptDraft<'a> {
 
     /// The tokens of everything except spoken lines.
     fn base(&self) -> usize {
-        let bare = System {
+        let bare = SystemText {
             examples: &[],
             recalled: &[],
             lead_up: &[],
@@ -227,14 +227,14 @@ impl<'a> PromptDraft<'a> {
         }
     }
 
-    fn parts(&self) -> System<'_> {
+    fn parts(&self) -> SystemText<'_> {
         // The quoted line is shown separately; the other lines are what led up to it.
         let lead_up = match (&self.prompt.purpose, self.memory.split_last()) {
             (Purpose::Gossip(quote), Some((last, before))) if last.text == quote.text => before,
             (Purpose::Gossip(_), _) => &self.memory,
             (Purpose::Open | Purpose::Reply | Purpose::Aside, _) => &[],
         };
-        System {
+        SystemText {
             prompt: self.prompt,
             names: &self.names,
             texts: &self.texts,
@@ -367,12 +367,12 @@ fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, tex
 fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     let persona = estimate(&prompt.speaker.persona);
     let room = LoreBudget::within(limits.context_tokens_max as usize, persona);
-    let wishes = prompt.lore.iter().map(|lore| TokenRequest {
+    let requests = prompt.lore.iter().map(|lore| TokenRequest {
         tokens: estimate(&lore.text),
         constant: lore.constant,
         priority: lore.priority,
     });
-    let shares = share(&wishes.collect::<Vec<_>>(), room);
+    let shares = share(&requests.collect::<Vec<_>>(), room);
     let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
         let text = head(&lore.text, tokens?).to_owned();
         Some(Lore {

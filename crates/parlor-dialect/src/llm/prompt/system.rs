@@ -1,6 +1,6 @@
 //! The system text: who speaks, the scene, what is remembered, the rules.
 
-use super::card::Texts;
+use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
 use super::{data, labelled, words};
 use crate::llm::tokens::head;
@@ -21,11 +21,11 @@ const FACT_TOKENS_MAX: usize = 96;
 /// Token limit for an externally supplied note about the scene.
 const NOTE_TOKENS_MAX: usize = 512;
 
-pub(super) struct System<'a> {
+pub(super) struct SystemText<'a> {
     pub(super) prompt: &'a Prompt,
     pub(super) names: &'a SpeakerNames,
     /// Sanitized, and truncated if necessary.
-    pub(super) texts: &'a Texts,
+    pub(super) texts: &'a SpeakerTexts,
     /// How the speaker talks, one dialogue each.
     pub(super) examples: &'a [String],
     /// Best first.
@@ -35,7 +35,7 @@ pub(super) struct System<'a> {
     pub(super) line_chars_max: u32,
 }
 
-impl System<'_> {
+impl SystemText<'_> {
     pub(super) fn text(&self) -> String {
         let mut text = self.who();
         let persona = persona(self.prompt, &self.texts.persona);
@@ -75,7 +75,7 @@ impl System<'_> {
         lines.extend(self.texts.scenario.iter().cloned());
         lines.extend(prompt.note.as_deref().map(scene_note));
         if let Purpose::Gossip(quote) = &prompt.purpose {
-            lines.extend(self.hearsay(quote));
+            lines.extend(self.gossip(quote));
         }
         let mood = prompt.mood.and_then(words::mood);
         lines.extend(mood.map(str::to_owned));
@@ -110,7 +110,7 @@ impl System<'_> {
     }
 
     /// The line quoted in gossip, and the lines that led up to it.
-    fn hearsay(&self, quote: &Quote) -> Vec<String> {
+    fn gossip(&self, quote: &Quote) -> Vec<String> {
         let who = data::name(&quote.who);
         let words = self.said(head(&quote.text, QUOTE_TOKENS_MAX));
         let mut lines = vec![format!(
