@@ -235,7 +235,7 @@ fn is_word_for_hours(words: &str) -> bool {
 
 /// Infers the date order from successive dates: time moves forward, and mostly in small steps.
 #[derive(Debug, Default)]
-pub(super) struct Guess {
+pub(super) struct DateOrderGuess {
     last: Option<[u32; 3]>,
     dates: u32,
     evidence: [Evidence; 3],
@@ -274,7 +274,7 @@ impl Evidence {
     }
 }
 
-impl Guess {
+impl DateOrderGuess {
     pub(super) fn see(&mut self, stamp: &Stamp) {
         self.is_american |= stamp.clock == DayPeriod::American && !stamp.is_padded;
         self.has_unknown_clock |= stamp.clock == DayPeriod::Unknown;
@@ -437,8 +437,8 @@ mod tests {
         assert_eq!(none.at(DateOrder::DayMonthYear), None);
     }
 
-    fn guess(texts: &[&str]) -> Guess {
-        let mut guess = Guess::default();
+    fn guess(texts: &[&str]) -> DateOrderGuess {
+        let mut guess = DateOrderGuess::default();
         for text in texts {
             guess.see(&Stamp::read(text).unwrap());
         }

@@ -2,7 +2,7 @@
 
 use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, moment, name_or};
+use super::objects::{JsonFormat, ObjectContent, RichText, moment, name_or};
 
 pub(super) struct Discord;
 
@@ -23,8 +23,8 @@ struct Author {
     nickname: RichText,
 }
 
-impl Shape for Discord {
-    const PLACE: MessageLocation = MessageLocation::Messages;
+impl JsonFormat for Discord {
+    const LOCATION: MessageLocation = MessageLocation::Messages;
 
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
         let raw: DiscordMessage = serde_json::from_slice(json)?;

@@ -145,14 +145,14 @@ impl<R: Read> HtmlReader<R> {
             _ => {}
         }
         if let Some(end) = raw_until {
-            self.pass_over(&end, &mut buffer)?;
+            self.skip_raw_text(&end, &mut buffer)?;
         }
         self.buffer = buffer;
         Ok(!is_over)
     }
 
     /// Skips the content of a script or style element, which is not markup.
-    fn pass_over(&mut self, end: &str, buffer: &mut Vec<u8>) -> Result<(), ImportError> {
+    fn skip_raw_text(&mut self, end: &str, buffer: &mut Vec<u8>) -> Result<(), ImportError> {
         loop {
             buffer.clear();
             let read = self.reader.stream().read_until(b'>', buffer)?;

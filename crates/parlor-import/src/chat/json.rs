@@ -43,7 +43,7 @@ enum OpenContainer {
 
 pub(super) struct Scanner<R> {
     input: ByteReader<R>,
-    place: MessageLocation,
+    location: MessageLocation,
     open: Vec<OpenContainer>,
     /// The last key read, whose value comes next.
     key: Vec<u8>,
@@ -55,10 +55,10 @@ pub(super) struct Scanner<R> {
 }
 
 impl<R: Read> Scanner<R> {
-    pub(super) fn new(input: Utf8Reader<R>, place: MessageLocation) -> Self {
+    pub(super) fn new(input: Utf8Reader<R>, location: MessageLocation) -> Self {
         Self {
             input: ByteReader::new(input),
-            place,
+            location,
             open: Vec::new(),
             key: Vec::new(),
             is_value: false,
@@ -74,7 +74,7 @@ impl<R: Read> Scanner<R> {
 
     /// True if an object that starts here is a message.
     fn is_at_message(&self) -> bool {
-        match self.place {
+        match self.location {
             MessageLocation::Messages => self.open.last() == Some(&OpenContainer::Messages),
             MessageLocation::Root => matches!(self.open.as_slice(), [] | [OpenContainer::Array]),
         }
@@ -129,7 +129,7 @@ impl<R: Read> Scanner<R> {
     }
 
     fn begin(&mut self, what: OpenContainer) -> Result<(), ImportError> {
-        if self.started && self.open.is_empty() && self.place == MessageLocation::Messages {
+        if self.started && self.open.is_empty() && self.location == MessageLocation::Messages {
             return Err(self.fault("there is more text after the end of the document"));
         }
         if self.open.len() >= DEPTH_MAX {

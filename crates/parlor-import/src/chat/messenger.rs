@@ -2,7 +2,7 @@
 //! files of end-to-end encrypted chats.
 
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, from_milliseconds};
+use super::objects::{JsonFormat, ObjectContent, RichText, from_milliseconds};
 use super::{ExportMessage, clean_name};
 use unicode_normalization::UnicodeNormalization;
 
@@ -26,8 +26,8 @@ struct MessengerMessage {
     share: Option<serde::de::IgnoredAny>,
 }
 
-impl Shape for Messenger {
-    const PLACE: MessageLocation = MessageLocation::Messages;
+impl JsonFormat for Messenger {
+    const LOCATION: MessageLocation = MessageLocation::Messages;
 
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
         let raw: MessengerMessage = serde_json::from_slice(json)?;
@@ -36,7 +36,10 @@ impl Shape for Messenger {
             kind.as_str(),
             "" | "generic" | "share" | "text" | "link" | "media"
         );
-        let (from, mut text) = (mended(raw.sender_name.0), mended(raw.content.0));
+        let (from, mut text) = (
+            repair_encoding(raw.sender_name.0),
+            repair_encoding(raw.content.0),
+        );
         if raw.is_unsent || !is_words || is_reaction(&text) {
             return Ok(ObjectContent::Notice);
         }
@@ -62,7 +65,7 @@ fn is_reaction(text: &str) -> bool {
 
 /// Meta writes each UTF-8 byte as a separate character ("Ã©" for "é"). Text that can't have arisen that way is left
 /// as it is.
-fn mended(text: String) -> String {
+fn repair_encoding(text: String) -> String {
     if text.is_ascii() {
         return text;
     }
@@ -85,7 +88,7 @@ mod tests {
             ("schön 😀", "schön 😀"),
             ("plain", "plain"),
         ] {
-            assert_eq!(mended(text.to_owned()), right);
+            assert_eq!(repair_encoding(text.to_owned()), right);
         }
     }
 }

@@ -15,7 +15,7 @@
 //!
 //! # Adding a format
 //! 1. Add a module with a reader that implements `FormatReader`, which returns the next message or an error.
-//!    For JSON, a `Shape` that interprets one object is enough.
+//!    For JSON, a `JsonFormat` that interprets one object is enough.
 //! 2. Add a variant to [`ChatFormat`], an arm to `source`, and a way to recognise the format to `detect.rs`.
 //!
 //! # What to notice
@@ -56,7 +56,7 @@ pub use redact::redact;
 pub use slack::slack_users;
 
 use chrono::NaiveDateTime;
-use objects::Objects;
+use objects::JsonReader;
 use parlor_model::encoding::{UnreadableText, Utf8Reader};
 use std::collections::HashMap;
 use std::fmt;
@@ -286,26 +286,26 @@ fn source<'a, R: Read + 'a>(
 ) -> Box<dyn FormatReader + 'a> {
     let is_page = head.trim_start().starts_with('<');
     if is_page {
-        pass_declaration(&mut input, head);
+        skip_declaration(&mut input, head);
     }
     match format {
         ChatFormat::Sms => Box::new(sms::Sms::new(input, &options.me)),
         ChatFormat::WhatsApp => Box::new(whatsapp::WhatsApp::new(input)),
         ChatFormat::Telegram if is_page => Box::new(html::HtmlReader::new(input, html::TELEGRAM)),
-        ChatFormat::Telegram => Box::new(Objects::new(input, telegram::Telegram)),
-        ChatFormat::Messenger => Box::new(Objects::new(input, messenger::Messenger)),
+        ChatFormat::Telegram => Box::new(JsonReader::new(input, telegram::Telegram)),
+        ChatFormat::Messenger => Box::new(JsonReader::new(input, messenger::Messenger)),
         ChatFormat::Discord if is_page => Box::new(html::HtmlReader::new(input, html::DISCORD)),
-        ChatFormat::Discord => Box::new(Objects::new(input, discord::Discord)),
-        ChatFormat::Signal => Box::new(Objects::new(input, signal::Signal::new(&options.me))),
-        ChatFormat::Slack => Box::new(Objects::new(
+        ChatFormat::Discord => Box::new(JsonReader::new(input, discord::Discord)),
+        ChatFormat::Signal => Box::new(JsonReader::new(input, signal::Signal::new(&options.me))),
+        ChatFormat::Slack => Box::new(JsonReader::new(
             input,
             slack::Slack::new(options.names.clone()),
         )),
         ChatFormat::SillyTavern => {
-            Box::new(Objects::new(input, silly_tavern::SillyTavern::default()))
+            Box::new(JsonReader::new(input, silly_tavern::SillyTavern::default()))
         }
         ChatFormat::Parlor if head.trim_start().starts_with('{') => {
-            Box::new(Objects::new(input, own::ParlorJson::default()))
+            Box::new(JsonReader::new(input, own::ParlorJson::default()))
         }
         ChatFormat::Parlor => Box::new(own::ParlorMarkdown::new(input)),
         ChatFormat::Plain => Box::new(plain::PlainReader::new(input, head)),
@@ -313,7 +313,7 @@ fn source<'a, R: Read + 'a>(
 }
 
 /// Skips `<?xml .. ?>`: the text is UTF-8 by now, whatever the declaration says.
-fn pass_declaration<R: Read>(input: &mut Utf8Reader<R>, head: &str) {
+fn skip_declaration<R: Read>(input: &mut Utf8Reader<R>, head: &str) {
     let start = head.len() - head.trim_start().len();
     if let Some(end) = head[start..]
         .find("?>")

@@ -22,37 +22,37 @@ pub(super) enum ObjectContent {
 }
 
 /// One program's JSON format.
-pub(super) trait Shape {
+pub(super) trait JsonFormat {
     /// Where its messages are.
-    const PLACE: MessageLocation;
+    const LOCATION: MessageLocation;
 
     /// Interprets one object; `array` is the index of its message array, from 0.
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent>;
 }
 
 /// Reads a chat in one program's JSON format.
-pub(super) struct Objects<R, S> {
+pub(super) struct JsonReader<R, S> {
     scanner: Scanner<R>,
-    shape: S,
+    format: S,
 }
 
-impl<R: Read, S: Shape> Objects<R, S> {
-    pub(super) fn new(input: Utf8Reader<R>, shape: S) -> Self {
+impl<R: Read, S: JsonFormat> JsonReader<R, S> {
+    pub(super) fn new(input: Utf8Reader<R>, format: S) -> Self {
         Self {
-            scanner: Scanner::new(input, S::PLACE),
-            shape,
+            scanner: Scanner::new(input, S::LOCATION),
+            format,
         }
     }
 }
 
-impl<R: Read, S: Shape> FormatReader for Objects<R, S> {
+impl<R: Read, S: JsonFormat> FormatReader for JsonReader<R, S> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
         while let Some(object) = self.scanner.next()? {
             let Some(json) = object.json else {
                 skips.cut += 1;
                 continue;
             };
-            match self.shape.read(json, object.array) {
+            match self.format.read(json, object.array) {
                 Ok(ObjectContent::Words(message)) => {
                     let text = in_one_line(&message.text, skips);
                     if !text.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::input::LineReader;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, Threads, moment};
+use super::objects::{JsonFormat, ObjectContent, RichText, Threads, moment};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use parlor_model::encoding::Utf8Reader;
 use std::io::Read;
@@ -25,8 +25,8 @@ struct ParlorMessage {
     created_at: RichText,
 }
 
-impl Shape for ParlorJson {
-    const PLACE: MessageLocation = MessageLocation::Root;
+impl JsonFormat for ParlorJson {
+    const LOCATION: MessageLocation = MessageLocation::Root;
 
     fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
         let raw: ParlorMessage = serde_json::from_slice(json)?;

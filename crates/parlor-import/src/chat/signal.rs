@@ -1,7 +1,9 @@
 //! Signal's chats: the `main.jsonl` that Signal itself writes, and the `data.json` of signal-export.
 
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, Threads, from_milliseconds, moment, name_or};
+use super::objects::{
+    JsonFormat, ObjectContent, RichText, Threads, from_milliseconds, moment, name_or,
+};
 use super::{ExportMessage, clean_name};
 use std::collections::HashMap;
 
@@ -97,8 +99,8 @@ impl Signal {
     }
 }
 
-impl Shape for Signal {
-    const PLACE: MessageLocation = MessageLocation::Root;
+impl JsonFormat for Signal {
+    const LOCATION: MessageLocation = MessageLocation::Root;
 
     fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
         let raw: SignalRecord = serde_json::from_slice(json)?;

@@ -1,7 +1,7 @@
 //! A SillyTavern chat (`.jsonl`): a header line naming the two speakers, then one message per line.
 
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, from_milliseconds, moment};
+use super::objects::{JsonFormat, ObjectContent, RichText, from_milliseconds, moment};
 use super::{ExportMessage, clean_name};
 use chrono::NaiveDateTime;
 
@@ -22,8 +22,8 @@ struct SillyTavernMessage {
     mes: Option<RichText>,
 }
 
-impl Shape for SillyTavern {
-    const PLACE: MessageLocation = MessageLocation::Root;
+impl JsonFormat for SillyTavern {
+    const LOCATION: MessageLocation = MessageLocation::Root;
 
     fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
         let raw: SillyTavernMessage = serde_json::from_slice(json)?;

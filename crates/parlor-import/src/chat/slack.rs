@@ -3,7 +3,7 @@
 
 use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, name_or};
+use super::objects::{JsonFormat, ObjectContent, RichText, name_or};
 use chrono::{DateTime, NaiveDateTime};
 use std::collections::HashMap;
 
@@ -83,8 +83,8 @@ impl Slack {
     }
 }
 
-impl Shape for Slack {
-    const PLACE: MessageLocation = MessageLocation::Root;
+impl JsonFormat for Slack {
+    const LOCATION: MessageLocation = MessageLocation::Root;
 
     fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
         let raw: SlackMessage = serde_json::from_slice(json)?;

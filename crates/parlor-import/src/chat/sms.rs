@@ -81,34 +81,34 @@ impl Contacts {
             .len()
             .saturating_sub(if is_number { SAME_DIGITS } else { number.len() });
         let same = self.by_digits.entry(number[key..].to_owned()).or_default();
-        let is_same = |place: &&u32| {
-            let known = &self.known[**place as usize];
+        let is_same = |index: &&u32| {
+            let known = &self.known[**index as usize];
             let is_spelling = is_same_number(&known.number, &number);
             // The name distinguishes two contacts whose trailing digits match.
             let is_named = !name.is_empty() && name == known.name;
             is_named || is_spelling && (name.is_empty() || known.name.is_empty())
         };
-        if let Some(place) = same.iter().find(is_same) {
-            let known = &mut self.known[*place as usize];
+        if let Some(index) = same.iter().find(is_same) {
+            let known = &mut self.known[*index as usize];
             if known.name.is_empty() {
                 known.name = name;
             }
-            return *place;
+            return *index;
         }
-        let place = u32::try_from(self.known.len()).unwrap_or(u32::MAX);
+        let index = u32::try_from(self.known.len()).unwrap_or(u32::MAX);
         if self.known.len() < THREADS_MAX {
-            same.push(place);
+            same.push(index);
             self.known.push(SmsContact {
                 number,
                 name,
                 shown: address.to_owned(),
             });
         }
-        place
+        index
     }
 
-    fn name(&self, place: u32) -> String {
-        let known = self.known.get(place as usize);
+    fn name(&self, index: u32) -> String {
+        let known = self.known.get(index as usize);
         known.map_or_else(
             || NOBODY.to_owned(),
             |known| name_of(&known.name, &known.shown),

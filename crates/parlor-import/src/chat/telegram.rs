@@ -2,7 +2,7 @@
 
 use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{ObjectContent, RichText, Shape, moment, name_or};
+use super::objects::{JsonFormat, ObjectContent, RichText, moment, name_or};
 
 /// The name used for a sender whose account was deleted.
 const GONE: &str = "Deleted account";
@@ -20,8 +20,8 @@ struct TelegramMessage {
     text: RichText,
 }
 
-impl Shape for Telegram {
-    const PLACE: MessageLocation = MessageLocation::Messages;
+impl JsonFormat for Telegram {
+    const LOCATION: MessageLocation = MessageLocation::Messages;
 
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
         let raw: TelegramMessage = serde_json::from_slice(json)?;

@@ -2,7 +2,7 @@
 //! and `31/12/13 23:59:58: Name: text` (iOS before 2016). A line that does not start this way continues the previous
 //! message. Messages keep their file order, which is the order in which they arrived.
 
-use super::date::{DateOrder, Guess, Stamp, StampFormat};
+use super::date::{DateOrder, DateOrderGuess, Stamp, StampFormat};
 use super::input::LineReader;
 use super::phrases::{is_about_group, is_notice, is_opening, words};
 use super::{
@@ -23,12 +23,12 @@ pub(super) struct WhatsApp<R> {
     style: Option<MessageStyle>,
     /// Number of lines that start in another chat's style: they were quoted inside a message.
     quoted: u64,
-    speakers: SenderCache,
+    senders: SenderCache,
     /// The message that the next line may continue.
     open: Option<PendingMessage>,
     /// Messages buffered until the dates reveal whether the day or the month comes first.
     waiting: VecDeque<PendingMessage>,
-    guess: Guess,
+    guess: DateOrderGuess,
     /// `None` until the first messages were looked at.
     order: Option<DateOrder>,
 }
@@ -157,10 +157,10 @@ impl<R: Read> WhatsApp<R> {
             line: String::new(),
             style: None,
             quoted: 0,
-            speakers: SenderCache::new(),
+            senders: SenderCache::new(),
             open: None,
             waiting: VecDeque::new(),
-            guess: Guess::default(),
+            guess: DateOrderGuess::default(),
             order: None,
         }
     }
@@ -173,7 +173,7 @@ impl<R: Read> WhatsApp<R> {
             let is_quoted = self.style.is_some() && style != self.style;
             let Some(head) = head.filter(|_| !is_quoted) else {
                 self.quoted += u64::from(style.is_some());
-                go_on(&mut self.open, &self.line, self.lines.line(), skips);
+                append_line(&mut self.open, &self.line, self.lines.line(), skips);
                 continue;
             };
             self.style = style;
@@ -182,7 +182,7 @@ impl<R: Read> WhatsApp<R> {
             let next = message.and_then(|(name, text)| {
                 Some(PendingMessage {
                     stamp: head.stamp,
-                    from: who_says(&mut self.speakers, name, text)?,
+                    from: sender_of(&mut self.senders, name, text)?,
                     text: text.to_owned(),
                 })
             });
@@ -211,7 +211,7 @@ impl<R: Read> WhatsApp<R> {
 }
 
 /// Appends a continuation line to the open message.
-fn go_on(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut Skips) {
+fn append_line(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut Skips) {
     match open {
         Some(open) if open.text.len() < TEXT_BYTES_MAX => {
             open.text.push('\n');
@@ -225,9 +225,9 @@ fn go_on(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut
 }
 
 /// The sender's name, or `None` if the text comes from WhatsApp or from the group itself.
-fn who_says(speakers: &mut SenderCache, name: &str, text: &str) -> Option<String> {
-    let Some((speaker, name)) = speakers.get_mut(name) else {
-        let speaker = if is_notice(name) {
+fn sender_of(senders: &mut SenderCache, name: &str, text: &str) -> Option<String> {
+    let Some((kind, name)) = senders.get_mut(name) else {
+        let kind = if is_notice(name) {
             SenderKind::Nobody
         } else if is_opening(text) {
             SenderKind::Group
@@ -235,14 +235,14 @@ fn who_says(speakers: &mut SenderCache, name: &str, text: &str) -> Option<String
             SenderKind::Person
         };
         let clean = clean_name(name);
-        speakers.insert(name.to_owned(), (speaker, clean.clone()));
-        return (speaker == SenderKind::Person).then_some(clean);
+        senders.insert(name.to_owned(), (kind, clean.clone()));
+        return (kind == SenderKind::Person).then_some(clean);
     };
-    if *speaker == SenderKind::Group && !is_about_group(text) {
+    if *kind == SenderKind::Group && !is_about_group(text) {
         // In a one-to-one chat, the opening notice is attributed to the other person.
-        *speaker = SenderKind::Person;
+        *kind = SenderKind::Person;
     }
-    (*speaker == SenderKind::Person).then(|| name.clone())
+    (*kind == SenderKind::Person).then(|| name.clone())
 }
 
 impl<R: Read> FormatReader for WhatsApp<R> {

@@ -98,7 +98,7 @@ struct GraphBuilder {
 impl GraphBuilder {
     /// Returns an account's index, adding the account if it is new.
     fn account(&mut self, name: &str) -> Result<u32, String> {
-        let name = name.trim_matches(is_no_letter);
+        let name = name.trim_matches(is_space_or_invisible);
         if name.is_empty() {
             return Err("has an empty name".to_owned());
         }
@@ -205,14 +205,14 @@ impl GraphBuilder {
     }
 }
 
-pub(crate) fn is_no_letter(c: char) -> bool {
+pub(crate) fn is_space_or_invisible(c: char) -> bool {
     c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}' | '\u{feff}')
 }
 
 /// Normalizes a name to one line in NFC, so that decomposed letters, as macOS writes them, compare equal.
 pub(crate) fn composed(name: &str) -> String {
     let line: String = if name.contains(char::is_control) {
-        name.split(is_no_letter)
+        name.split(is_space_or_invisible)
             .filter(|part| !part.is_empty())
             .collect::<Vec<_>>()
             .join(" ")

@@ -5,7 +5,7 @@ mod network;
 mod records;
 mod values;
 
-use crate::network::{ACCOUNTS_MAX, EdgeList, NAME_BYTES_MAX, composed, is_no_letter};
+use crate::network::{ACCOUNTS_MAX, EdgeList, NAME_BYTES_MAX, composed, is_space_or_invisible};
 use fields::{ProfileField, ProfileLayout};
 use foldhash::HashMap;
 use indexmap::IndexMap;
@@ -151,7 +151,7 @@ impl Profiles {
 #[must_use]
 pub fn plain_name(name: &str) -> String {
     let name = composed(name).to_lowercase();
-    let words = name.split(|c| is_no_letter(c) || matches!(c, '-' | '_'));
+    let words = name.split(|c| is_space_or_invisible(c) || matches!(c, '-' | '_'));
     words
         .filter(|word| !word.is_empty())
         .collect::<Vec<_>>()
@@ -160,7 +160,7 @@ pub fn plain_name(name: &str) -> String {
 
 /// A lookup key that is the same for different spellings of an account's name.
 fn name_key(name: &str) -> String {
-    let name = name.trim_matches(is_no_letter);
+    let name = name.trim_matches(is_space_or_invisible);
     composed(name.strip_prefix('@').unwrap_or(name)).to_lowercase()
 }
 
@@ -201,9 +201,9 @@ impl ProfileReader {
             self.problem(table.line, message, "write one in each line");
         }
         self.gaps();
-        let (follows, strangers) = self.profiles.own_network(&self.following);
+        let (follows, unknown_names) = self.profiles.own_network(&self.following);
         self.profiles.follows = follows.map(Arc::new);
-        self.problems.extend(strangers);
+        self.problems.extend(unknown_names);
     }
 
     fn problem(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {

@@ -22,12 +22,12 @@ impl Profiles {
             .iter()
             .map(|name| index.get(&name_key(name)).copied())
             .collect();
-        let strangers = list
+        let unknown_names = list
             .names
             .iter()
             .zip(&places)
             .filter(|(_, place)| place.is_none());
-        let strangers = strangers.enumerate().map(|(count, (name, _))| {
+        let unknown_names = unknown_names.enumerate().map(|(count, (name, _))| {
             let message = format!("'{name}' has no profile in '{file}'");
             if count < LOOKED_UP_MAX {
                 LineFinding::new(line_of(name, text), message, self.remedy(name))
@@ -35,7 +35,7 @@ impl Profiles {
                 LineFinding::new(usize::MAX, message, "")
             }
         });
-        let strangers = strangers.collect();
+        let unknown_names = unknown_names.collect();
         let follows = list
             .follows
             .iter()
@@ -43,7 +43,7 @@ impl Profiles {
         let mut graph = self.graph(follows.collect(), list.ends);
         // The spelling note is dropped: names that differ only in case are one account here.
         graph.notes.extend(list.notes);
-        (graph, strangers)
+        (graph, unknown_names)
     }
 
     /// Builds a graph from the profiles' own lists, unless all are empty, and reports names without a profile.
@@ -55,24 +55,24 @@ impl Profiles {
             return (None, Vec::new());
         }
         let index = self.best_index(following.iter().flatten(), true);
-        let (mut follows, mut strangers) = (Vec::new(), Vec::new());
+        let (mut follows, mut unknown_names) = (Vec::new(), Vec::new());
         for ((follower, own), names) in (0..).zip(&self.accounts).zip(following) {
             for name in names {
                 if let Some(followed) = index.get(&name_key(name)) {
                     follows.push((follower, *followed));
                     continue;
                 }
-                let help = if strangers.len() < LOOKED_UP_MAX {
+                let help = if unknown_names.len() < LOOKED_UP_MAX {
                     self.remedy(name)
                 } else {
                     String::new()
                 };
                 let message = format!("'{}' follows '{name}', who has no profile", own.name);
-                strangers.push(LineFinding::new(own.line, message, help));
+                unknown_names.push(LineFinding::new(own.line, message, help));
             }
         }
         let ends = ["each profile", "those in its list"].map(str::to_owned);
-        (Some(self.graph(follows, ends)), strangers)
+        (Some(self.graph(follows, ends)), unknown_names)
     }
 
     /// Picks the naming scheme that resolves the most of `names`: the name column, another column, or the zero-based

@@ -2,7 +2,7 @@
 
 use super::fields::ProfileLayout;
 use super::{LineFinding, ProfileRecord};
-use crate::network::is_no_letter;
+use crate::network::is_space_or_invisible;
 use indexmap::IndexSet;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -73,7 +73,7 @@ fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
                 + rest.iter().take_while(|byte| **byte == b'\n').count(),
             cells: row
                 .iter()
-                .map(|cell| cell.trim_matches(is_no_letter).to_owned())
+                .map(|cell| cell.trim_matches(is_space_or_invisible).to_owned())
                 .collect(),
         }
     });
@@ -195,7 +195,7 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
             cells.resize(cells.len().max(column + 1), String::new());
             cells[column] = match value {
                 Value::Null => String::new(),
-                Value::String(text) => text.trim_matches(is_no_letter).to_owned(),
+                Value::String(text) => text.trim_matches(is_space_or_invisible).to_owned(),
                 other => other.to_string(),
             };
         }
@@ -232,10 +232,10 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
     {
         entries
     } else {
-        let lines = (1..).zip(
-            text.lines()
-                .map(|line| line.trim_matches(is_no_letter).trim_end_matches(',')),
-        );
+        let lines = (1..).zip(text.lines().map(|line| {
+            line.trim_matches(is_space_or_invisible)
+                .trim_end_matches(',')
+        }));
         return lines.filter(|(_, line)| !is_remark(line)).collect();
     };
     let (mut line, mut counted) = (1, 0);
