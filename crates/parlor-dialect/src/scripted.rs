@@ -44,7 +44,7 @@ fn file_of<'a>(spec: &'a DialectSpec, what: &str, maker: &str) -> Result<&'a [u8
     match (&spec.source, &spec.rules) {
         (Some(bytes), None) => Ok(bytes),
         _ => Err(format!(
-            "it needs 'file' with {what}, as '{maker}' makes it, and no 'rules'"
+            "it needs 'file' with {what}, as made by '{maker}', and no 'rules'"
         )),
     }
 }

@@ -33,7 +33,7 @@ pub(super) fn problems(grammar: &Grammar) -> Vec<String> {
     }
     if !grammar.entrances.serves_everybody() {
         problems.push(
-            "the grammar has nowhere to begin: give it the symbol 'origin', or both 'open' and 'reply'"
+            "the grammar has no start symbol: give it the symbol 'origin', or both 'open' and 'reply'"
                 .to_owned(),
         );
     }

@@ -220,7 +220,7 @@ impl RuleParser<'_> {
                     return Err(self.fault(self.at - c.len_utf8(), format!("'{c}' inside a tag")));
                 }
                 None => {
-                    let help = "this # has no partner: write #symbol#, or \\# for the character";
+                    let help = "this # is not closed: write #symbol#, or \\# for the character";
                     return Err(self.fault(start, help));
                 }
             }
@@ -312,8 +312,8 @@ mod tests {
     #[test]
     fn a_fault_names_its_column_and_the_remedy() {
         for (text, column, part) in [
-            ("one #two", 5, "no partner"),
-            ("ä #two", 3, "no partner"),
+            ("one #two", 5, "# is not closed"),
+            ("ä #two", 3, "# is not closed"),
             ("[]", 1, "write [key:value], or \\["),
             ("[sighs", 1, "write [key:value], or \\["),
             ("a]", 2, "without '['"),

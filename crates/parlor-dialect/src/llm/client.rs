@@ -286,7 +286,7 @@ impl ModelCall<'_> {
     }
 
     fn breaker_open(&self, wait: Duration) -> ModelError {
-        let what = "has failed too often and is left alone for a while";
+        let what = "has failed too often, so it is not called for a while";
         self.client
             .error(ModelFault::BreakerOpen, what)
             .with_retry_after(Some(wait))

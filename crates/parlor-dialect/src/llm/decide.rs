@@ -73,7 +73,10 @@ impl DecisionModel for Decider {
             turns.push(PromptTurn::new(TurnRole::User, again));
         }
         Err(DecisionError {
-            reason: format!("{} gave nonsense twice: {wrong}", self.model.name()),
+            reason: format!(
+                "{} gave an unusable answer twice: {wrong}",
+                self.model.name()
+            ),
             retryable: false,
         })
     }

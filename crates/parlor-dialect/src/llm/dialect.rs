@@ -355,7 +355,7 @@ fn choice(world: &World, text: Option<&str>, models: &Models) -> Result<ModelCho
         Ok(model) => ModelChoice::Model(model),
         Err(error) => {
             tracing::warn!(world.name = %world.name, %error,
-                "a language model can't be asked; its characters fall back");
+                "a language model can't be used; its characters fall back");
             ModelChoice::Missing(error.to_string())
         }
     })

@@ -20,7 +20,7 @@ use super::provider_error::{ProviderError, complaint, retry_after};
 pub(super) const UNREADABLE: &str = "sent a reply that can't be read";
 pub(super) const NOT_JSON: &str = "sent something other than JSON; is it the right address?";
 pub(super) const TOO_SLOW: &str = "did not answer in time";
-pub(super) const FELL_SILENT: &str = "fell silent half-way through its reply";
+pub(super) const FELL_SILENT: &str = "stopped sending half-way through its reply";
 pub(super) const FILTERED: &str = "withheld its reply (content filter)";
 
 /// A failure, and what it reveals about the model.
@@ -121,11 +121,11 @@ impl ErrorContext<'_> {
             return self.error(ModelFault::Timeout, TOO_SLOW);
         }
         let cause = system_error(error).map_or("the connection broke", |kind| match kind {
-            io::ErrorKind::ConnectionRefused => "nothing listens there",
+            io::ErrorKind::ConnectionRefused => "nothing is listening there",
             io::ErrorKind::ConnectionReset | io::ErrorKind::ConnectionAborted => {
                 "the connection was cut"
             }
-            io::ErrorKind::UnexpectedEof => "the reply broke off",
+            io::ErrorKind::UnexpectedEof => "the reply ended early",
             io::ErrorKind::InvalidData => "TLS failed; is it the right address and scheme?",
             _ => "there is no connection",
         });

@@ -36,7 +36,7 @@ pub enum ClientBuildError {
         variable: &'static str,
     },
     /// More models than one process may talk to.
-    #[error("there are {0} models already; name fewer different ones")]
+    #[error("{0} models are in use already, which is the limit; name fewer different ones")]
     TooMany(usize),
     #[error("the HTTP client can't be created: {0}")]
     Http(String),
@@ -113,7 +113,9 @@ fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, C
             }
         };
         let mut value = HeaderValue::from_str(&text).map_err(|_| {
-            ClientBuildError::Http("the key has characters that no header can hold".to_owned())
+            ClientBuildError::Http(
+                "the key has characters that are not allowed in a header".to_owned(),
+            )
         })?;
         value.set_sensitive(true);
         headers.insert(HeaderName::from_static(name), value);

@@ -27,7 +27,9 @@ impl ProviderKey {
             return Err("it is longer than 4,096 bytes");
         }
         if !text.chars().all(|c| c.is_ascii_graphic()) {
-            return Err("it has spaces, line breaks or characters that no header can hold");
+            return Err(
+                "it has spaces, line breaks or characters that are not allowed in a header",
+            );
         }
         Ok(Self(text.to_owned()))
     }

@@ -33,7 +33,7 @@ use super::spec::{NamedModel, Provider};
 use super::tokens::estimate;
 use super::wire;
 
-const BROKE_OFF: &str = "sent a reply that broke off";
+const BROKE_OFF: &str = "sent an incomplete reply";
 const TOO_LONG: &str = "sent a reply that is too long to be a line";
 
 pub(super) struct Reply {

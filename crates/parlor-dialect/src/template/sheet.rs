@@ -58,9 +58,10 @@ impl TemplateSheet {
 pub(super) fn value_of(text: &str) -> Result<Value, String> {
     let text = text.trim_start_matches('\u{feff}');
     if text.trim_start().starts_with('{') {
-        serde_json::from_str(text).map_err(|error| format!("no templates: {error}"))
+        serde_json::from_str(text).map_err(|error| format!("invalid templates: {error}"))
     } else {
-        toml::from_str(text).map_err(|error| format!("no templates: {}", toml_fault(text, &error)))
+        toml::from_str(text)
+            .map_err(|error| format!("invalid templates: {}", toml_fault(text, &error)))
     }
 }
 
@@ -85,7 +86,7 @@ fn toml_fault(text: &str, error: &toml::de::Error) -> String {
 /// Reads templates written inline in a world file.
 pub(super) fn from_value(value: &Value) -> Result<TemplateSheet, InvalidTemplates> {
     let Some(tables) = value.as_object() else {
-        let fault = "no templates: write a table for each stance";
+        let fault = "invalid templates: write a table for each stance";
         return Err(fault.to_owned().into());
     };
     let mut reader = SheetReader::default();

@@ -271,7 +271,7 @@ fn the_check_finds_what_is_wrong() {
             json!({"origin": "#me.loud#"}),
             "there is no modifier 'loud'",
         ),
-        (json!({"start": "x"}), "nowhere to begin"),
+        (json!({"start": "x"}), "no start symbol"),
         (json!({"origin": "x", "empty": []}), "'empty' has no rules"),
         (
             json!({"origin": "x", "loop": "a #loop#"}),

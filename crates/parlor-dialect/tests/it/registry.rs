@@ -186,7 +186,7 @@ fn what_is_wrong_with_a_file_is_a_problem_of_the_world_file() {
         ("markov", "", &b"hello"[..], "not a markov model"),
         ("template", "", b"[agree]\nhapy = 'x'", "is it 'happy'?"),
         ("template", "", b"\xff", "not UTF-8"),
-        ("replay", "", b"hello", "no known export"),
+        ("replay", "", b"hello", "not a known export"),
         (
             "replay",
             "who = \"Cid\"",

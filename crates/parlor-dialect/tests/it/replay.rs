@@ -94,5 +94,5 @@ fn an_opening_is_about_the_topic() {
 fn an_export_without_messages_is_an_error() {
     let fault = |bytes: &[u8]| ReplayLines::read(bytes).unwrap_err().to_string();
     assert!(fault(b"<smses></smses>").contains("no messages"));
-    assert!(fault(b"whatever it is.").contains("no known export"));
+    assert!(fault(b"whatever it is.").contains("not a known export"));
 }

@@ -186,5 +186,5 @@ fn every_mistake_has_its_place() {
         faults("a = 1\nneutral = [")
     );
     assert!(faults("").contains("there are no lines"));
-    assert!(faults("{\"agree\": 5").contains("no templates"));
+    assert!(faults("{\"agree\": 5").contains("invalid templates"));
 }

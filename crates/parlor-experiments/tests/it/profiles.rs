@@ -155,7 +155,7 @@ fn a_file_that_is_no_list_of_profiles_says_why() {
         ("", "people.csv:1:1: the file is empty"),
         (
             "ann,Bakes.\nbo,Asks.\n",
-            "people.csv:1:1: nothing says what the accounts are called",
+            "people.csv:1:1: no column names the accounts",
         ),
         (
             "{\"name\": \"ann\"}\n{\"name\": bo}\n",

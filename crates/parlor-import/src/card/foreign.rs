@@ -210,7 +210,7 @@ pub(super) fn read(file: &Members) -> Result<Option<ForeignCharacter>, CardError
         return Ok(None);
     }
     Err(CardError::NoCharacter(format!(
-        "a file with {}: nothing in it says who somebody is (description, personality, first_mes ..)",
+        "a file with {}: no field in it describes a character (description, personality, first_mes ..)",
         listed(&others)
     )))
 }
@@ -218,7 +218,7 @@ pub(super) fn read(file: &Members) -> Result<Option<ForeignCharacter>, CardError
 /// The error for a lorebook given in place of a character, with advice on how to use it.
 pub(super) fn lorebook() -> CardError {
     CardError::NoCharacter(
-        "a lorebook: it joins a character, with '--lorebook' of 'parlor card import' or 'lorebooks' \
+        "a lorebook: add it to a character with '--lorebook' of 'parlor card import' or 'lorebooks' \
          in a world file"
             .to_owned(),
     )

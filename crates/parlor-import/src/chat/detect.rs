@@ -30,7 +30,7 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     let head = head.trim_start();
     if head.is_empty() {
         return Err(ImportError::Unknown(
-            "no known export: it is empty, export the chat again",
+            "not a known export: it is empty, export the chat again",
         ));
     }
     let found = match head.as_bytes().first() {
@@ -56,7 +56,7 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
         Ok(ChatFormat::Plain)
     } else {
         Err(ImportError::Unknown(
-            "no known export: give one of WhatsApp (.txt), Telegram, Messenger, Instagram, Discord, Signal, Slack, \
+            "not a known export: give one from WhatsApp (.txt), Telegram, Messenger, Instagram, Discord, Signal, Slack, \
              SillyTavern, SMS Backup & Restore (.xml) or Parlor itself, or lines of the form 'name: text'",
         ))
     }

@@ -105,7 +105,7 @@ impl<R: Read> Scanner<R> {
                 b':' => self.is_value = true,
                 b',' => self.is_value = false,
                 b'-' | b'+' | b'.' | b'0'..=b'9' | b'a'..=b'z' | b'E' if self.started => {}
-                _ => return Err(self.fault(format!("'{}' has no place in JSON", show(byte)))),
+                _ => return Err(self.fault(format!("'{}' is not valid here in JSON", show(byte)))),
             }
         }
     }

@@ -69,7 +69,7 @@ const DETECT_BYTES: usize = 64 << 10;
 const TEXT_BYTES_MAX: usize = 8 << 10;
 /// Longest name of a person, in characters.
 const NAME_CHARS_MAX: usize = 60;
-const BROKEN_OFF: &str = "the file ends in the middle: it was broken off, export it again";
+const BROKEN_OFF: &str = "the file is incomplete: export it again";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportMessage {

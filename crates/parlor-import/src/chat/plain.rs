@@ -93,7 +93,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
         let mut notes = super::notes_of(self.lines.input());
         notes.extend(self.doubtful_line.map(|line| {
             format!(
-                "line {line} was read as part of the message before it: if a name stands before its colon, \
+                "line {line} was read as part of the message before it: if the text before its colon is a name, \
                  write that without punctuation"
             )
         }));

@@ -86,7 +86,7 @@ fn unquoted(name: &str) -> Result<&str, String> {
         return Ok(name);
     };
     let inside = inside.strip_suffix('"');
-    inside.ok_or_else(|| "has quotes that don't end: put no space in front of them".to_owned())
+    inside.ok_or_else(|| "has quotes that are not closed: put no space in front of them".to_owned())
 }
 
 fn top(text: &str, separator: Option<char>) -> Vec<StringRecord> {

@@ -119,9 +119,7 @@ impl Profiles {
             Some(layout) => reader.read(&layout, table),
             None if reader.problems.is_empty() => {
                 let headings = shorten(&table.headings.join(", "), 120);
-                let message = format!(
-                    "nothing says what the accounts are called: there is only '{headings}'"
-                );
+                let message = format!("no column names the accounts: there is only '{headings}'");
                 let help = "begin with the headings name,persona,group,interests,activity; only 'name' is needed";
                 reader.problem(table.line, message, help);
             }
@@ -277,7 +275,7 @@ impl ProfileReader {
         let place = place_in(&mut self.groups, name, GROUPS_MAX);
         if place.is_none() {
             let message = format!("there are more than {GROUPS_MAX} groups");
-            self.problem(line, message, "join some, or rename the column");
+            self.problem(line, message, "merge some, or rename the column");
         }
         // Avoids also reporting the group as missing.
         place.or(Some(0))
@@ -298,7 +296,7 @@ impl ProfileReader {
                     Some(topic) => interests.push((topic, interest as f32)),
                     None => {
                         let message = format!("there are more than {TOPICS_MAX} topics");
-                        self.problem(record.line, message, "join some");
+                        self.problem(record.line, message, "merge some");
                     }
                 },
                 Err((message, help)) => self.problem(record.line, message, help),

@@ -147,7 +147,7 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
             let help = "close them, and write a quote inside a text twice";
             problems.push(LineFinding::new(
                 row.line,
-                "quotes begin here that don't end in this profile",
+                "quotes begin here that are not closed in this profile",
                 help,
             ));
         }
@@ -220,7 +220,7 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
             problems.push(LineFinding::new(
                 error.line(),
                 message,
-                "look for a comma too many or too few, or a missing quote",
+                "look for an extra or missing comma, or a missing quote",
             ));
             Vec::new()
         })

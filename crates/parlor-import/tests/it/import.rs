@@ -203,23 +203,26 @@ fn what_is_no_export_is_refused_in_words() {
     for (bytes, part) in [
         (&b"PK\x03\x04rest"[..], "unpack it"),
         (b"\0\x9f\x92\x96", "this is not text"),
-        (b"", "no known export"),
+        (b"", "not a known export"),
         (
             b"Once upon a time there was a chat. It had no form.",
-            "no known export",
+            "not a known export",
         ),
         (
             b"<?xml version='1.0'?>\n<smses>\n<sms type='1' body='x'",
             "line 3",
         ),
-        (b"<smses><sms type='1' body='x' address='1'/>", "broken off"),
+        (
+            b"<smses><sms type='1' body='x' address='1'/>",
+            "is incomplete",
+        ),
         (
             b"{\"messages\": [\n{\"type\": \"message\", \"text\": \"x",
             "line 2",
         ),
         (
             b"{\"messages\": [\n{\"type\": \"message\", \"text\": \"x\"},\n",
-            "broken off",
+            "is incomplete",
         ),
         (b"{\"messages\": []}\n{}", "line 2: there is more"),
         (b"{\"messages\": [}", "closes nothing"),

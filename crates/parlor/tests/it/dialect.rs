@@ -251,7 +251,7 @@ fn mistakes_are_told_in_words() {
         ),
         (
             &["import", "cut.json"],
-            "cut.json: line 2: the file ends in the middle",
+            "cut.json: line 2: the file is incomplete",
         ),
         (&["import", "noise"], "this is not text"),
         (&["import", "missing.txt"], "'missing.txt' can't be read"),

@@ -89,7 +89,7 @@ async fn nonsense_twice_is_undecided_and_the_reason_repeats_none_of_it() {
 
     assert_eq!(provider.count(), 2);
     assert!(!undecided.retryable);
-    assert!(undecided.reason.contains("nonsense twice"), "{undecided}");
+    assert!(undecided.reason.contains("answer twice"), "{undecided}");
     assert!(!undecided.reason.contains("Gandalf"), "{undecided}");
 }
 

@@ -111,7 +111,7 @@ async fn nobody_there_is_unreachable_and_a_wrong_key_is_a_bad_key() {
     let error = ask(&*nobody).await.unwrap_err();
 
     assert_eq!(error.kind, ModelFault::Unreachable);
-    assert!(error.message.contains("nothing listens"), "{error}");
+    assert!(error.message.contains("nothing is listening"), "{error}");
 }
 
 #[tokio::test]

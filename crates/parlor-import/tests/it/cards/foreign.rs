@@ -319,7 +319,7 @@ fn what_is_no_character_is_named_for_what_it_is() {
         ),
         (
             json!({ "name": "Bo", "score": 4 }),
-            "a file with score: nothing in it says who",
+            "a file with score: no field in it describes",
         ),
     ] {
         assert!(why(&json).contains(what), "{}", why(&json));
