@@ -93,7 +93,7 @@ struct Printer;
 impl ReplySink for Printer {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
         print!("[{piece}]");
-        // A terminal that is gone is no reason to stop.
+        // A closed terminal is no reason to stop.
         let _ = std::io::stdout().flush();
         ControlFlow::Continue(())
     }

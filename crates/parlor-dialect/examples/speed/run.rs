@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 /// How long each dialect talks.
 const TIME: Duration = Duration::from_secs(3);
-/// Lines between two looks at the clock.
+/// Lines between two readings of the clock.
 const BATCH: u32 = 1_000;
 /// Lines that the speakers remember, as in a world.
 const WINDOW: usize = 5;

@@ -128,7 +128,7 @@ fn unfenced(reply: &str) -> &str {
         return text;
     }
     let inside = fenced.split("```").next().unwrap_or(fenced);
-    // The language stands behind the opening marks: ```json
+    // The language follows the opening fence: ```json
     let word_end = inside
         .find(|c: char| !c.is_ascii_alphanumeric())
         .unwrap_or(0);

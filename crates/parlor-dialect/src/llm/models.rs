@@ -1,7 +1,7 @@
 //! Which models a world may ask.
 //!
-//! The operator names a model for worlds that name none. A world file may name others, but it is a
-//! stranger's words: it may choose among the providers' own addresses, and an address of its own
+//! The operator names a model for worlds that name none. A world file may name others, but it is
+//! untrusted: it may choose among the providers' own addresses, and an address of its own
 //! only where the operator lists it. Otherwise a file could make the server call any machine that it
 //! can reach, with a key.
 

@@ -12,11 +12,9 @@ pub struct RecordedRequest {
     pub path: String,
     /// Names in lower case, and values.
     pub headers: Vec<(String, String)>,
-    /// The body.
     pub body: Value,
     /// The model asked for.
     pub model: String,
-    /// The system text.
     pub system: String,
     /// The text of the last user turn.
     pub user: String,
@@ -27,7 +25,6 @@ pub struct RecordedRequest {
 }
 
 impl RecordedRequest {
-    /// The value of a header.
     #[must_use]
     pub fn header(&self, name: &str) -> Option<&str> {
         let named = |(key, _): &&(String, String)| key == name;

@@ -198,7 +198,7 @@ fn ross_greets_rachel_fr27() {
     }
 }
 
-/// A prompt for an answer to a plain line, when `line` of last week comes to mind.
+/// A prompt to answer a plain line, which recalls `line` from last week.
 fn reminded(world: &World, slug: &str, line: &PromptLine, n: u64) -> Prompt {
     let said = |text: &str, sentiment| PromptLine {
         from: "Joey".into(),

@@ -339,7 +339,7 @@ fn a_rule_for_an_occasion_stands_alone() {
     assert_eq!(say(rules, "Well."), "the rent, Ross");
 }
 
-/// Texts made of what means something to a grammar.
+/// Texts made of a grammar's special characters.
 fn rule_text() -> impl Strategy<Value = String> {
     let part = prop_oneof![
         Just("#".to_owned()),
@@ -373,7 +373,7 @@ enum Piece {
     Symbol(usize),
 }
 
-/// True where one symbol may lead to another: the first half to the second, so that it ends soon.
+/// Whether one symbol may use another. Only the first half uses the second, so expansion ends soon.
 fn leads(from: usize, to: usize) -> bool {
     from < NAMES.len() / 2 && to >= NAMES.len() / 2
 }
@@ -398,7 +398,7 @@ fn spoken(rules: &[Vec<Piece>], at: usize) -> String {
     pieces.collect()
 }
 
-/// The same as a grammar has it.
+/// The same in a grammar's syntax.
 fn rule(pieces: &[Piece], at: usize) -> String {
     let pieces = pieces.iter().map(|piece| match piece {
         Piece::Words(words) => words

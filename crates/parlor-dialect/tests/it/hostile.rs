@@ -1,4 +1,4 @@
-//! A few thousand broken exports, grammars and models through what the fuzz targets do with them.
+//! Runs a few thousand damaged exports, grammars and models through the fuzz targets.
 
 #[path = "../../../../fuzz/fuzz_targets/entries.rs"]
 mod entries;
@@ -23,7 +23,7 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// One thing that goes wrong with bytes.
+/// One way to damage a file.
 #[derive(Debug, Clone)]
 enum Damage {
     Set(prop::sample::Index, u8),

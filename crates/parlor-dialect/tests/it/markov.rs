@@ -212,7 +212,7 @@ fn a_token_longer_than_any_that_is_learnt_is_refused() {
 #[test]
 fn a_count_of_what_is_not_there_buys_no_memory() {
     let mut bytes = b"parlor-markov\n\x01\x02\x00".to_vec();
-    // A million tokens are claimed, none is there.
+    // The file claims a million tokens and has none.
     bytes.extend([0xbf, 0x84, 0x3d]);
     assert!(matches!(
         Markov::read(&bytes),

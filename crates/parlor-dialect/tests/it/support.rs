@@ -56,7 +56,7 @@ pub(crate) fn load(source: &str) -> Result<World, check::FileProblems> {
     })
 }
 
-/// With files that `read` gives.
+/// With the files that `read` returns.
 pub(crate) fn load_with(
     source: &str,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,

@@ -1,4 +1,4 @@
-//! Lorebooks in files of their own, and what gives one away.
+//! Reads and recognises lorebooks in files of their own.
 
 use super::text;
 use parlor_model::card::{CardError, Lorebook, Members, limits};

@@ -55,7 +55,7 @@ pub fn read_cards(bytes: &[u8]) -> Result<Vec<Result<Card, CardError>>, CardErro
 /// Reads a card from any program's JSON.
 ///
 /// # Errors
-/// [`CardError`] when it is no JSON of a card, too large, nested too deep, or without a name.
+/// [`CardError`] if it is not a card's JSON, is too large or nested too deep, or has no name.
 pub fn from_json(json: &[u8]) -> Result<Card, CardError> {
     let mut objects = objects(json)?;
     match objects.len() {

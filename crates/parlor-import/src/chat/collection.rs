@@ -256,8 +256,8 @@ impl Collection {
         &self.people[entry.from as usize].name
     }
 
-    /// Writes them in the form [`super::ChatFormat::Plain`], a conversation after the other, at most
-    /// `bytes_max` bytes: what is oldest is left out. Gives the number of messages written.
+    /// Writes them in the form [`super::ChatFormat::Plain`], one conversation after the other, at most
+    /// `bytes_max` bytes: the oldest are left out. Returns the number of messages written.
     ///
     /// # Errors
     /// Those of `out`.

@@ -33,7 +33,7 @@ pub(super) struct WhatsApp<R> {
     order: Option<DateOrder>,
 }
 
-/// What stands in front of colons, and the name that it is.
+/// Maps the text before a colon to its kind and its cleaned name.
 type SenderCache = HashMap<String, (SenderKind, String)>;
 
 struct PendingMessage {

@@ -35,7 +35,7 @@ impl LineFinding {
         }
     }
 
-    /// The same, said for so many later lines as well.
+    /// Adds that the finding also applies to this many later lines.
     #[must_use]
     pub fn and_others(mut self, others: usize) -> Self {
         if others > 0 {
@@ -60,21 +60,21 @@ impl ProfileRecord {
 /// An account's profile from a file. Missing values come from its group.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct AccountProfile {
-    /// Where it stands in the file.
+    /// Its line in the file.
     pub line: usize,
     pub name: String,
     /// Other names that a network may use for it: one for each of [`Profiles::alias_headings`].
     aliases: Vec<String>,
     /// Who they are, in words.
     pub persona: String,
-    /// A place in [`Profiles::groups`].
+    /// An index into [`Profiles::groups`].
     pub group: Option<usize>,
     /// Indices into [`Profiles::topics`], each with the account's interest in that topic.
     pub interests: Vec<(usize, f32)>,
     pub activity: Option<f64>,
     /// What they think at first.
     pub opinion: Option<f64>,
-    /// From which share of those whom they follow they must have seen a post to pass it on.
+    /// The share of those they follow who must have posted something before they pass it on.
     pub threshold: Option<f64>,
 }
 
@@ -83,13 +83,13 @@ pub struct AccountProfile {
 pub struct Profiles {
     /// In the order of the file.
     pub accounts: Vec<AccountProfile>,
-    /// As they are spelt first.
+    /// Each in its first spelling.
     pub groups: Vec<String>,
-    /// As they are spelt first.
+    /// Each in its first spelling.
     pub topics: Vec<String>,
     /// Who follows whom, where the profiles say so.
     pub follows: Option<Arc<EdgeList>>,
-    /// What is worth knowing of how the file was read.
+    /// Notes for the user on how the file was read.
     pub notes: Vec<LineFinding>,
     /// The personas are self-descriptions, which some people left empty.
     pub may_lack_personas: bool,

@@ -301,7 +301,7 @@ fn nothing_to_say_is_none() {
     }
 }
 
-/// Texts that are near to what models write, so that the rules are hit.
+/// Texts that resemble what models write, so that they trigger the rules.
 fn reply() -> impl Strategy<Value = String> {
     let part = prop_oneof![
         3 => "[a-zA-Z]{1,8}",

@@ -181,7 +181,7 @@ async fn a_line_that_comes_again_and_again_gives_way() {
         voice.speak(&repeated).await,
         scripted(Some(AnswerState::Refused))
     );
-    // A person has said it, or hears it again: nobody goes on for ever.
+    // With a person in the conversation, a repeat does not start an endless loop.
     let said = voice.speak(&after(&[("Ann", same)])).await.unwrap();
     assert_eq!((said.text.as_str(), said.fallback), (same, false));
     let before = provider.count();
@@ -393,7 +393,7 @@ async fn a_call_ends_as_soon_as_no_more_of_it_can_be_shown() {
             let voice = dialects.get("voice").unwrap();
             let (sender, mut shown) = mpsc::channel(1_000);
 
-            // Half of the reply comes, and then nothing: who waits for its end waits in vain.
+            // Half of the reply arrives and the rest never does, so waiting for its end would hang.
             let heard = voice.speak(&ross(WORLD)).await.unwrap();
             let watched = voice.speak_in_pieces(&ross(WORLD), &sender).await.unwrap();
 
@@ -420,7 +420,7 @@ async fn reasoning_without_a_beginning_is_no_line_however_long_it_is() {
     assert_eq!(said.text, "It had a flag.");
 }
 
-/// A model is told; what is scripted gives way, and nobody waits for a model that is away.
+/// A model gets the instruction, scripted lines are replaced, and nobody waits for a model that is down.
 #[tokio::test]
 async fn who_speaks_of_killing_themselves_gets_a_gentle_answer_from_every_voice() {
     let help = CrisisHelp::default();

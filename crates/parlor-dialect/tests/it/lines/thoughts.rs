@@ -91,7 +91,7 @@ fn written(family: &str, reasoning: &str, answer: &str) -> String {
     text.replace('\u{1}', reasoning).replace('\u{2}', answer)
 }
 
-/// What is shown of a reply that comes in pieces of these sizes, in characters, over and over.
+/// What is shown of a reply that arrives in pieces of these sizes, in characters, repeated as needed.
 fn shown(reply: &str, sizes: &[usize], thinks: ThinksAloud) -> String {
     let marla = marla();
     let mut stream = Stream::new(&marla, MAX, thinks);

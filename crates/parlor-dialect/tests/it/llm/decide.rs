@@ -25,7 +25,7 @@ fn question() -> DecisionRequest {
     .only("/to", vec!["Ross".to_owned(), "Rachel".to_owned()])
 }
 
-/// A provider that says one thing after the other, and the last one for ever.
+/// A provider that gives these replies in order, then repeats the last.
 async fn saying(replies: &'static [&'static str]) -> FakeProvider {
     let provider = FakeProvider::start().await;
     let said = AtomicUsize::new(0);

@@ -142,7 +142,7 @@ async fn ollama_is_told_how_much_it_must_read() {
     let model = client(&provider, Provider::Ollama, &options());
     let mut long = request("Ross: Hello.");
     long.system = "He means well, at length. ".repeat(1_000);
-    // A shorter one after it asks for as much: the model would be loaded anew.
+    // A shorter prompt keeps the size, because a change would reload the model.
     for (asked, tokens) in [
         (request("Ross: Hello."), 4_096),
         (long, 16_384),

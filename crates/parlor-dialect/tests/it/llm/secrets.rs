@@ -10,7 +10,7 @@ use tracing_subscriber::fmt::MakeWriter;
 
 use super::support::{ask, client, options, watch};
 
-/// A log that is kept.
+/// Captures the log.
 #[derive(Clone, Default)]
 struct Kept(Arc<Mutex<Vec<u8>>>);
 
@@ -33,7 +33,7 @@ impl<'a> MakeWriter<'a> for Kept {
     }
 }
 
-/// One thread, so that the log of every task is the one that is kept.
+/// Runs on one thread, so that every task's log is captured.
 #[tokio::test]
 async fn neither_key_nor_words_reach_the_log_or_an_error() {
     let log = Kept::default();

@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 use super::support::{ask, client, options, request, until, watch};
 
-/// From now on every request is refused that has something at `pointer`, in these words.
+/// From now on, refuses every request that has a value at `pointer`, with this message.
 fn refuse(provider: &FakeProvider, pointer: &'static str, status: u16, body: Value) {
     provider.fail_where(move |asked| {
         let is_sent = asked.body.pointer(pointer).is_some();
@@ -171,7 +171,7 @@ async fn a_model_that_thinks_much_is_told_to_think_little_unless_it_refuses() {
         ask(&*model).await.unwrap();
         assert_eq!(sent(), Some(json!(low)), "{of}");
 
-        // As Gemini says it at times: not a word of which setting it is.
+        // Gemini's error does not always name the setting.
         let vague = json!({"error": {"message": "Request contains an invalid argument."}});
         let model = client(&provider, of, &options());
         ask(&*model).await.unwrap();
@@ -238,7 +238,7 @@ async fn a_server_that_does_not_stream_is_asked_for_whole_replies() {
     }
 }
 
-/// Wants so many pieces.
+/// Stops the reply after this many pieces.
 struct Enough(usize);
 
 impl ReplySink for Enough {

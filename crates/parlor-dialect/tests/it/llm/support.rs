@@ -89,7 +89,7 @@ impl ReplySink for Watcher {
     }
 }
 
-/// Asks while somebody watches; gives the pieces too.
+/// Asks with a watcher, and also returns the pieces.
 pub(crate) async fn watch(model: &dyn Model) -> (Result<Completion, ModelError>, Vec<String>) {
     let mut watcher = Watcher::default();
     let request = request("Ross: Hello there.");

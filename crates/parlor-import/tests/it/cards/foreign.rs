@@ -13,7 +13,7 @@ fn why(json: &Value) -> String {
         .to_string()
 }
 
-/// Somebody, as each program writes them.
+/// A character, for writing in each format.
 struct Somebody {
     name: String,
     persona: String,
@@ -197,7 +197,7 @@ proptest! {
                     prop_assert!(is_told || !written.enabled, "{}: {}", program, key);
                 }
             }
-            // What is joined is written and read again.
+            // The merged lorebook survives writing and reading.
             let again = read_card(joined.to_v3_json().as_bytes()).unwrap();
             prop_assert_eq!(again.fields().book.as_ref().unwrap().entries.len(), entries.len() + 1);
         }
@@ -286,7 +286,7 @@ fn a_list_holds_as_many_characters_as_it_has() {
     assert_eq!(ann.fields().description, "Ann asks first.\nNurse.\nage: 41");
     assert_eq!(read[1].as_ref().unwrap().name(), "Bo");
     assert!(read[2].is_err());
-    // A list of one is that one; and so is a file with one object a line.
+    // A list of one card is read as that card, and so is JSON Lines.
     let one = json!([v3()]).to_string();
     assert_eq!(read_card(one.as_bytes()).unwrap().name(), "Marla Quince");
     let lines = format!(

@@ -1,4 +1,4 @@
-//! Cards that are made to do harm: a clear error or nothing, always in time.
+//! Hostile cards: each is harmless or gives a clear error, and none takes long.
 
 use super::{base64, card, charx, chunk, deflated, png, png_of_size, text_chunk, v2, v3};
 use parlor_import::card::read_card;

@@ -241,7 +241,7 @@ fn decorators_say_more_of_when() {
     assert!(!said("@@dont_activate\nA", 0) && said("@@dont_activate\n@@activate\nA", 0));
     assert!(!said("@@additional_keys oil,wick\nA", 0) && said("@@additional_keys oil, the\nA", 0));
     assert!(!said("@@exclude_keys the\nA", 0) && said("@@exclude_keys oil\nA", 0));
-    // The first of a name counts; what makes no sense does not.
+    // The first decorator of a name counts, and invalid ones are ignored.
     assert!(said(
         "@@activate_only_after x\n@@activate_only_after 0\n@@activate_only_after 9\nA",
         0

@@ -77,7 +77,7 @@ pub(super) fn base64(json: &Value) -> Vec<u8> {
     STANDARD.encode(json.to_string()).into_bytes()
 }
 
-/// A chunk of a PNG with its sum.
+/// A PNG chunk with its checksum.
 pub(super) fn chunk(kind: &[u8; 4], data: &[u8]) -> Vec<u8> {
     let body = [kind.as_slice(), data].concat();
     let mut bytes = u32::try_from(data.len()).unwrap().to_be_bytes().to_vec();
@@ -86,7 +86,7 @@ pub(super) fn chunk(kind: &[u8; 4], data: &[u8]) -> Vec<u8> {
     bytes
 }
 
-/// A picture of 2 x 1 pixels with these chunks between its head and its pixels.
+/// A picture of 2 x 1 pixels with these chunks between its header and its pixels.
 pub(super) fn png(chunks: &[Vec<u8>]) -> Vec<u8> {
     png_of_size(2, 1, chunks)
 }

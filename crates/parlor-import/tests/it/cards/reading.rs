@@ -1,4 +1,4 @@
-//! Versions 1, 2 and 3 in every wrapping.
+//! Versions 1, 2 and 3 in every container format.
 
 use super::{base64, card, charx, chunk, deflated, png, text_chunk, v2, v3};
 use parlor_import::card::read_card;
@@ -186,7 +186,7 @@ fn a_picture_may_stand_in_the_text_itself() {
     };
     json["data"]["assets"] = uri("image/jpeg", &jpeg);
     assert_eq!(card(&json).picture().unwrap().media(), Media::Jpeg);
-    // What it is is told by its bytes, not by what it says.
+    // The type is detected from the bytes, not from what is declared.
     json["data"]["assets"] = uri("image/png", b"<svg onload=alert(1)>");
     assert!(card(&json).picture().is_none());
     assert!(
