@@ -47,7 +47,7 @@ pub struct JoinRequest {
     pub visitor: Visitor,
     pub world: Slug,
     pub character: Slug,
-    pub wish: SessionChoice,
+    pub choice: SessionChoice,
     /// Whether to also stream the pieces of lines as they are generated.
     pub pieces: bool,
 }
@@ -56,7 +56,7 @@ pub struct JoinRequest {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct SessionSlot {
     pub session: ConversationId,
-    /// Distinguishes the seats within one process.
+    /// Distinguishes the connections within one process.
     pub number: u64,
 }
 
@@ -134,7 +134,7 @@ pub enum CommandResult {
 }
 
 pub struct JoinResult {
-    pub seat: SessionSlot,
+    pub slot: SessionSlot,
     pub session: Session,
     /// Lines that they have missed, oldest first.
     pub missed: Vec<SessionLine>,
@@ -187,7 +187,7 @@ pub trait Chat: Send + Sync {
     /// [`ChatError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
-        seat: SessionSlot,
+        slot: SessionSlot,
         visitor: &Visitor,
         id: MessageId,
         text: String,
@@ -210,10 +210,10 @@ pub trait Chat: Send + Sync {
     async fn count_line(&self, account: Uuid) -> Result<(), ChatError>;
 
     /// Leaves. The session is closed when nobody else is in it.
-    async fn leave(&self, seat: SessionSlot);
+    async fn leave(&self, slot: SessionSlot);
 
     /// Leaves temporarily, such as between two requests: the session is closed when its lease ends.
-    async fn step_out(&self, seat: SessionSlot);
+    async fn step_out(&self, slot: SessionSlot);
 
     /// Picks up characters that were just created elsewhere.
     async fn look_for_newcomers(&self);

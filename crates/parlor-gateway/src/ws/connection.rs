@@ -56,7 +56,7 @@ impl SessionSocket {
 impl Connection {
     /// Serves a connection until either side ends it.
     pub(crate) async fn serve(self, socket: WebSocket, joined: JoinResult, greeting: Utf8Bytes) {
-        let slot = joined.seat;
+        let slot = joined.slot;
         let mut client = SessionSocket {
             socket: TimedSocket::new(socket, self.limits),
             encoder: FrameEncoder::new(slot.session, self.crisis.clone(), self.has_commands),
@@ -92,7 +92,7 @@ impl Connection {
                     }
                 }
                 incoming = client.socket.next() => match incoming? {
-                    Incoming::Text(text) => self.handle_frame(client, joined.seat, &text).await?,
+                    Incoming::Text(text) => self.handle_frame(client, joined.slot, &text).await?,
                     Incoming::PingDue => client.socket.ping().await?,
                 },
             }

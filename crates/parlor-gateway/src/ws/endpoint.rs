@@ -195,14 +195,14 @@ impl ChatEndpoint {
             CloseReason::UNKNOWN
         };
         let (world, me) = found.ok_or(gone)?;
-        let wish = match &query.session {
+        let choice = match &query.session {
             None => SessionChoice::New(ConversationId((self.ids)())),
             Some(session) => SessionChoice::Resume {
                 session: session.parse().map_err(|_| CloseReason::UNKNOWN)?,
                 after: query.after.as_deref().and_then(|id| id.parse().ok()),
             },
         };
-        let resumed = matches!(wish, SessionChoice::Resume { .. });
+        let resumed = matches!(choice, SessionChoice::Resume { .. });
         let first_words = query
             .has_commands()
             .then(|| first_words(&me, &visitor))
@@ -211,7 +211,7 @@ impl ChatEndpoint {
             visitor,
             world: world.name.clone(),
             character: me.slug.clone(),
-            wish,
+            choice,
             pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
         };
         let joined = self.chat.join(join).await.map_err(|error| match error {

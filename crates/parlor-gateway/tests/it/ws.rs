@@ -53,12 +53,12 @@ impl Chat for Table {
         }
         let (tell, updates) = mpsc::channel(8);
         *self.tell.lock() = Some(tell);
-        let id = match join.wish {
+        let id = match join.choice {
             SessionChoice::New(id) => id,
             SessionChoice::Resume { session, .. } => session,
         };
         Ok(JoinResult {
-            seat: SessionSlot {
+            slot: SessionSlot {
                 session: id,
                 number: 1,
             },

@@ -132,18 +132,18 @@ fn line(n: u128) -> MessageId {
     MessageId(Uuid::from_u128(n))
 }
 
-fn join(visitor: Visitor, wish: SessionChoice) -> JoinRequest {
+fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {
     JoinRequest {
         visitor,
         world: Slug::new("companions").unwrap(),
         character: Slug::new("tony-stark").unwrap(),
-        wish,
+        choice,
         pieces: false,
     }
 }
 
-async fn joined(server: &Server, wish: SessionChoice) -> JoinResult {
-    server.room.join(join(ann(), wish)).await.unwrap()
+async fn joined(server: &Server, choice: SessionChoice) -> JoinResult {
+    server.room.join(join(ann(), choice)).await.unwrap()
 }
 
 async fn say(
@@ -153,7 +153,7 @@ async fn say(
     text: &str,
 ) -> Result<SessionLine, ChatError> {
     let ann = ann();
-    let said = server.room.say(tab.seat, &ann, line(n), text.to_owned());
+    let said = server.room.say(tab.slot, &ann, line(n), text.to_owned());
     said.await
 }
 
@@ -202,11 +202,11 @@ async fn a_person_is_answered_in_every_tab_cc16_cc32() {
     assert_eq!(orders(&stored), [1, 2]);
     assert_eq!(cache.lines(session(), 2, 5).await.unwrap(), Some(stored));
 
-    server.room.leave(tab.seat).await;
+    server.room.leave(tab.slot).await;
     let held = server.store.session(session()).await.unwrap().unwrap();
     assert_eq!(held.status, ConversationStatus::Active);
     assert_eq!(held.title.as_deref(), Some("Hello, Tony!"));
-    server.room.leave(other_tab.seat).await;
+    server.room.leave(other_tab.slot).await;
     let left = server.store.session(session()).await.unwrap().unwrap();
     assert_eq!(left.status, ConversationStatus::Closed);
 }
@@ -260,11 +260,11 @@ async fn nobody_joins_what_is_not_theirs() {
         username: "ann".to_owned(),
         name: None,
     };
-    let wish = SessionChoice::Resume {
+    let choice = SessionChoice::Resume {
         session: session(),
         after: None,
     };
-    let refused = server.room.join(join(ben, wish)).await.err();
+    let refused = server.room.join(join(ben, choice)).await.err();
     assert_eq!(refused, Some(ChatError::UnknownSession(session())));
     let stranger = JoinRequest {
         character: Slug::new("nobody").unwrap(),

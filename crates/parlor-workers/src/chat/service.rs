@@ -53,9 +53,9 @@ const MISSED_MAX: u32 = 500;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChatOptions {
     /// Maximum number of connections to this process.
-    pub seats_max: usize,
+    pub connections_max: usize,
     /// Maximum number of connections per account in this process.
-    pub seats_per_account_max: usize,
+    pub connections_per_account_max: usize,
     /// Maximum number of lines per account per minute, across all processes.
     pub lines_per_minute_max: u64,
 }
@@ -63,8 +63,8 @@ pub struct ChatOptions {
 impl Default for ChatOptions {
     fn default() -> Self {
         Self {
-            seats_max: 50_000,
-            seats_per_account_max: 50,
+            connections_max: 50_000,
+            connections_per_account_max: 50,
             lines_per_minute_max: 120,
         }
     }
@@ -292,10 +292,10 @@ impl ChatService {
 impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
         let (all, theirs) = self.parts.hub.connections(join.visitor.account);
-        if all >= self.options.seats_max {
+        if all >= self.options.connections_max {
             return Err(ChatError::Full("too many people are here: try again soon"));
         }
-        if theirs >= self.options.seats_per_account_max {
+        if theirs >= self.options.connections_per_account_max {
             return Err(ChatError::Full("you have too many connections: end one"));
         }
         let world = self.parts.runner.worlds().get(&join.world);
@@ -303,24 +303,24 @@ impl Chat for ChatService {
             .as_ref()
             .and_then(|world| partner(world, &join.character, join.visitor.account))
             .ok_or_else(|| ChatError::UnknownCharacter(join.character.to_string()))?;
-        if join.visitor.is_guest() && matches!(join.wish, SessionChoice::New(_)) {
+        if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(_)) {
             guests::admit(&self.parts.runner, join.visitor.account, &join.world, None).await?;
         }
-        let (session, missed, waits) = match join.wish {
+        let (session, missed, waits) = match join.choice {
             SessionChoice::New(id) => {
                 let begun = self.begin(&join, me.address().clone(), id);
                 (begun.await?, Vec::new(), false)
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
-        let (seat, updates, is_first) = self.parts.hub.subscribe(&session, waits, join.pieces);
+        let (slot, updates, is_first) = self.parts.hub.subscribe(&session, waits, join.pieces);
         if is_first {
             // If this fails, answers come through the store until the lease is next renewed.
             let held = [session.id];
             let _ = self.parts.cache.hold(&self.parts.here, &held, LEASE).await;
         }
         Ok(JoinResult {
-            seat,
+            slot,
             session,
             missed,
             updates,

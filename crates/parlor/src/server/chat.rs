@@ -81,7 +81,7 @@ pub(crate) fn rooms(
 fn options(settings: &Settings) -> ChatOptions {
     ChatOptions {
         lines_per_minute_max: settings.limits.lines_per_minute,
-        seats_per_account_max: settings.limits.connections_per_person,
+        connections_per_account_max: settings.limits.connections_per_person,
         ..ChatOptions::default()
     }
 }

@@ -160,7 +160,7 @@ async fn say(
     let id = MessageId(said.id.unwrap_or_else(|| (chat.ids)()));
     let line = chat
         .chat
-        .say(seat.joined.seat, &seat.visitor, id, content)
+        .say(seat.joined.slot, &seat.visitor, id, content)
         .await?;
     let awaited = AwaitedAnswer::answer_to(line, &seat).await?;
     Ok(answer::respond(seat, awaited, is_streamed).await)

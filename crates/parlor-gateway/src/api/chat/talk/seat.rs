@@ -23,9 +23,9 @@ impl Seat {
         world: &Slug,
         character: &Slug,
     ) -> Result<Self, Problem> {
-        let wish = SessionChoice::New(ConversationId((chat.ids)()));
+        let choice = SessionChoice::New(ConversationId((chat.ids)()));
         let partner = (world.clone(), character.clone());
-        Self::join(chat, person, partner, wish, false).await
+        Self::join(chat, person, partner, choice, false).await
     }
 
     /// Takes a seat in one of the person's own sessions. They already have the lines up to `after`.
@@ -39,15 +39,15 @@ impl Seat {
         let found = chat.auth.store.session(session).await?;
         let found = found.filter(|found| found.owner == person.account.0);
         let found = found.ok_or(ChatError::UnknownSession(session))?;
-        let wish = SessionChoice::Resume { session, after };
-        Self::join(chat, person, (found.world, found.character), wish, pieces).await
+        let choice = SessionChoice::Resume { session, after };
+        Self::join(chat, person, (found.world, found.character), choice, pieces).await
     }
 
     async fn join(
         chat: &ChatEndpoint,
         person: &Person,
         (world, character): (Slug, Slug),
-        wish: SessionChoice,
+        choice: SessionChoice,
         pieces: bool,
     ) -> Result<Self, Problem> {
         let visitor = chat.visitor(person).await?;
@@ -59,7 +59,7 @@ impl Seat {
             visitor: visitor.clone(),
             world,
             character,
-            wish,
+            choice,
             pieces,
         };
         let (chat, signed_in) = (chat.clone(), chat.auth.ended.watch(person.sign_in));
@@ -88,7 +88,7 @@ impl Seat {
 
 impl Drop for Seat {
     fn drop(&mut self) {
-        let (chat, seat) = (self.chat.chat.clone(), self.joined.seat);
+        let (chat, seat) = (self.chat.chat.clone(), self.joined.slot);
         tokio::spawn(async move { chat.step_out(seat).await });
     }
 }
