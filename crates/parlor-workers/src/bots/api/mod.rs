@@ -4,7 +4,7 @@ mod bus;
 mod posts;
 
 pub use self::bus::{BotApiRole, in_json};
-use self::posts::PageRequest;
+use self::posts::PostListing;
 use crate::bots::{directory, lease, try_later};
 use crate::relay::RelayHandle;
 use crate::step::{StepResult, StepRunner};
@@ -210,19 +210,27 @@ impl BotService {
         Ok(picked.slug.to_string())
     }
 
-    async fn say(&self, key: &str, said: BotLine) -> Result<BotReply, BotError> {
+    /// Answers the line `message`, or without one opens the conversation.
+    async fn say(
+        &self,
+        key: &str,
+        conversation: Uuid,
+        message: Option<Uuid>,
+        text: String,
+        last: bool,
+    ) -> Result<BotReply, BotError> {
         let (world, _, bot) = self.bot_of(key).await?;
-        check_length("line", &said.text)?;
+        check_length("line", &text)?;
         let store = self.runner.store();
         let unknown =
             || BotError::refused("unknown_conversation", "there is no such line to answer");
-        let conversation = store.conversation(said.conversation).await?;
+        let conversation = store.conversation(ConversationId(conversation)).await?;
         let conversation = conversation
             .filter(|c| {
                 c.world == world.name && c.participants.iter().any(|p| *p == *bot.name.as_str())
             })
             .ok_or_else(unknown)?;
-        let event = match said.message {
+        let event = match message.map(MessageId) {
             None => opening(&conversation, &bot.name),
             Some(id) => {
                 let found = store.inspect(id, Some(conversation.id)).await?;
@@ -236,7 +244,7 @@ impl BotService {
                 )
             }
         };
-        self.step(event, said.text, said.last).await?;
+        self.step(event, text, last).await?;
         Ok(BotReply::Said {
             conversation: conversation.id.0,
         })
@@ -276,13 +284,6 @@ impl BotService {
         store.let_go(&world.name, bot.host, &names).await?;
         Ok(BotReply::Left)
     }
-}
-
-struct BotLine {
-    conversation: ConversationId,
-    message: Option<MessageId>,
-    text: String,
-    last: bool,
 }
 
 #[async_trait]
@@ -335,15 +336,7 @@ impl BotApi for BotService {
                 message,
                 text,
                 last,
-            } => {
-                let said = BotLine {
-                    conversation: ConversationId(conversation),
-                    message: message.map(MessageId),
-                    text,
-                    last,
-                };
-                self.say(&key, said).await
-            }
+            } => self.say(&key, conversation, message, text, last).await,
             BotRequest::Post { key, text, id } => self.post(&key, text, id, None).await,
             BotRequest::Reply {
                 key,
@@ -356,15 +349,16 @@ impl BotApi for BotService {
             BotRequest::Follow { key, name } => self.follow(&key, name, true).await,
             BotRequest::Unfollow { key, name } => self.follow(&key, name, false).await,
             BotRequest::Feed { name, after, limit } => {
-                self.feed(world, &name, PageRequest { after, limit }).await
+                let listing = PostListing::Feed(name);
+                self.posts(world, listing, after, limit).await
             }
             BotRequest::Posts { after, limit } => {
-                self.posts(world, PageRequest { after, limit }).await
+                self.posts(world, PostListing::All, after, limit).await
             }
             BotRequest::Profile { name } => self.profile(world, &name).await,
             BotRequest::Replies { post, after, limit } => {
-                let part = PageRequest { after, limit };
-                self.replies(world, post, part).await
+                let listing = PostListing::Replies(post);
+                self.posts(world, listing, after, limit).await
             }
             BotRequest::Timeline {
                 name,
@@ -372,8 +366,8 @@ impl BotApi for BotService {
                 after,
                 limit,
             } => {
-                let part = PageRequest { after, limit };
-                self.timeline(world, &name, by, part).await
+                let listing = PostListing::Timeline(name, by);
+                self.posts(world, listing, after, limit).await
             }
             BotRequest::Trends { limit } => self.trends(world, limit).await,
         }

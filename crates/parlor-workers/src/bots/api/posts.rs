@@ -3,27 +3,24 @@
 use super::{BotService, character_of, check_length, slug};
 use crate::bots::feeds::FeedService;
 use parlor_engine::settings::feed::By;
-use parlor_model::feed::Post;
 use parlor_model::{Character, Slug};
 use parlor_ports::bots::{BotError, BotReply, LISTED_MAX, ListedPost, ListedTrend};
 use parlor_ports::feeds::PostFilter;
-use parlor_ports::page::{Cursor, Page};
+use parlor_ports::page::Cursor;
 use uuid::Uuid;
 
 /// The default number of trending words to list.
 const TRENDS_LISTED: u32 = 10;
 
-pub(super) struct PageRequest {
-    pub(super) after: Option<String>,
-    pub(super) limit: Option<u32>,
-}
-
-impl PageRequest {
-    fn read(self) -> Result<(Option<Cursor>, u32), BotError> {
-        let after = self.after.map(|after| after.parse()).transpose();
-        let after = after.map_err(|error| BotError::refused("invalid_cursor", error))?;
-        Ok((after, self.limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX)))
-    }
+/// The posts that a request lists.
+pub(super) enum PostListing {
+    All,
+    /// This bot's own.
+    Feed(String),
+    /// The replies to this post; for a repost, the replies to the original.
+    Replies(Uuid),
+    /// This bot's timeline, in the world's default order unless one is given.
+    Timeline(String, Option<By>),
 }
 
 impl BotService {
@@ -80,57 +77,38 @@ impl BotService {
         Ok(BotReply::Follows { name, follows })
     }
 
-    pub(super) async fn feed(
-        &self,
-        world: &Slug,
-        name: &str,
-        part: PageRequest,
-    ) -> Result<BotReply, BotError> {
-        let (after, limit) = part.read()?;
-        let feeds = FeedService::of(&self.runner, world)?;
-        Ok(listed(feeds.feed(&slug(name)?, after, limit).await?))
-    }
-
     pub(super) async fn posts(
         &self,
         world: &Slug,
-        part: PageRequest,
+        listing: PostListing,
+        after: Option<String>,
+        limit: Option<u32>,
     ) -> Result<BotReply, BotError> {
-        let (after, limit) = part.read()?;
+        let after = after.map(|after| after.parse::<Cursor>()).transpose();
+        let after = after.map_err(|error| BotError::refused("invalid_cursor", error))?;
+        let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
         let feeds = FeedService::of(&self.runner, world)?;
-        Ok(listed(feeds.posts(PostFilter::All, after, limit).await?))
+        let page = match listing {
+            PostListing::All => feeds.posts(PostFilter::All, after, limit).await?,
+            PostListing::Feed(name) => feeds.feed(&slug(&name)?, after, limit).await?,
+            PostListing::Replies(post) => {
+                let replies = PostFilter::RepliesTo(feeds.find(post).await?.original());
+                feeds.posts(replies, after, limit).await?
+            }
+            PostListing::Timeline(name, by) => {
+                let by = by.unwrap_or(feeds.rules.by);
+                feeds.timeline(&slug(&name)?, by, after, limit).await?
+            }
+        };
+        Ok(BotReply::Posts {
+            items: page.items.into_iter().map(ListedPost::from).collect(),
+            next: page.next.map(|cursor| cursor.to_string()),
+        })
     }
 
     pub(super) async fn profile(&self, world: &Slug, name: &str) -> Result<BotReply, BotError> {
         let feeds = FeedService::of(&self.runner, world)?;
         Ok(BotReply::Profile(feeds.profile(&slug(name)?).await?))
-    }
-
-    pub(super) async fn replies(
-        &self,
-        world: &Slug,
-        post: Uuid,
-        part: PageRequest,
-    ) -> Result<BotReply, BotError> {
-        let (after, limit) = part.read()?;
-        let feeds = FeedService::of(&self.runner, world)?;
-        // For a repost, the replies to the original.
-        let replies = PostFilter::RepliesTo(feeds.find(post).await?.original());
-        Ok(listed(feeds.posts(replies, after, limit).await?))
-    }
-
-    pub(super) async fn timeline(
-        &self,
-        world: &Slug,
-        name: &str,
-        by: Option<By>,
-        part: PageRequest,
-    ) -> Result<BotReply, BotError> {
-        let (after, limit) = part.read()?;
-        let feeds = FeedService::of(&self.runner, world)?;
-        let by = by.unwrap_or(feeds.rules.by);
-        let page = feeds.timeline(&slug(name)?, by, after, limit).await?;
-        Ok(listed(page))
     }
 
     pub(super) async fn trends(
@@ -149,12 +127,5 @@ impl BotService {
         Ok(BotReply::Trends {
             items: items.collect(),
         })
-    }
-}
-
-fn listed(page: Page<Post>) -> BotReply {
-    BotReply::Posts {
-        items: page.items.into_iter().map(ListedPost::from).collect(),
-        next: page.next.map(|cursor| cursor.to_string()),
     }
 }
