@@ -1,7 +1,7 @@
 //! The membership of a host's bots: joining the directory, keeping the lease, and leaving.
 
 use super::{AT_ONCE, BotsRole, DRAWS_MAX, directory, lease};
-use crate::worker::character::{CharacterOptions, CharacterRole, Handling};
+use crate::worker::character::Handling;
 use parlor_model::Slug;
 use parlor_model::world::InboxKind;
 use parlor_ports::directory::NewBot;
@@ -144,7 +144,7 @@ impl BotsRole {
         metrics::counter!(metric::BOTS_CAME).increment(self.arriving.len() as u64);
         let arrived = std::mem::take(&mut self.arriving);
         // Where bots are told how to handle a message, each has to come by the bus.
-        if self.options.load.chain > 1 && self.handling == Handling::default() {
+        if self.options.load.chain > 1 && self.factory.handling == Handling::default() {
             self.runner.local_cast().add(name, &arrived);
         }
         let new = topology.inboxes.into_iter().map(|binding| binding.inbox);
@@ -160,15 +160,7 @@ impl BotsRole {
         if inboxes.is_empty() {
             return Ok(());
         }
-        let options = CharacterOptions {
-            group: crate::worker::cast::group_of(&world),
-            world,
-            inboxes,
-            load: self.options.load,
-            handling: self.handling,
-        };
-        let (runner, bus) = (self.runner.clone(), self.bus.clone());
-        let mut role = CharacterRole::new(options, runner, bus, self.relay.clone());
+        let mut role = self.factory.role(world, inboxes);
         // Subscribe before any of them leaves: a removed inbox can't be subscribed to.
         role.listen().await;
         self.acting.spawn(role.run(end));

@@ -16,6 +16,7 @@ use crate::bots::pair_queues::Listeners;
 use crate::relay::RelayHandle;
 use crate::retry::Backoff;
 use crate::step::StepRunner;
+use crate::worker::cast::RoleFactory;
 use crate::worker::character::{AckMode, Concurrency, Handling};
 use chrono::TimeDelta;
 use futures::StreamExt;
@@ -74,7 +75,7 @@ pub struct BotsRole {
     rules: Bots,
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
-    relay: RelayHandle,
+    factory: RoleFactory,
     director: Arc<dyn Director>,
     /// The hosted bots.
     held: Vec<Slug>,
@@ -84,7 +85,6 @@ pub struct BotsRole {
     leaving: Vec<Slug>,
     /// Bots whose lease expired and that will rejoin, and when they began waiting.
     returning: Option<(Vec<Slug>, Instant)>,
-    handling: Handling,
     /// The roles that act at their inboxes, and the token that cancels them when the inboxes are lost.
     acting: JoinSet<PortResult<()>>,
     stay: CancellationToken,
@@ -133,17 +133,22 @@ impl BotsRole {
             },
             effort: Duration::from_millis(rules.effort_ms.into()),
         };
-        let load = options.load;
-        Ok(Self {
+        let factory = RoleFactory {
+            runner: runner.clone(),
+            bus: bus.clone(),
+            relay,
+            load: options.load,
             handling,
+        };
+        Ok(Self {
             roll: Dice::new(runtime.engine.seed(), options.host).roll("bots"),
             habits: Habits::new(runner.clone(), options.world.clone(), options.keys.clone()),
-            listeners: Listeners::new(runner.clone(), bus.clone(), relay.clone(), load, handling),
+            listeners: Listeners::new(factory.clone()),
             options,
             rules,
             runner,
             bus,
-            relay,
+            factory,
             director,
             held: Vec::new(),
             arriving: Vec::new(),

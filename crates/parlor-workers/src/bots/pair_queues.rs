@@ -5,15 +5,10 @@
 //! receive its own line.) That process removes the inbox when the conversation is over.
 
 use super::pages::ConversationPages;
-use crate::relay::RelayHandle;
-use crate::step::StepRunner;
-use crate::worker::cast::group_of;
-use crate::worker::character::{CharacterOptions, CharacterRole, Concurrency, Handling};
-use parlor_model::Name;
+use crate::worker::cast::RoleFactory;
 use parlor_model::world::InboxKind;
-use parlor_model::{ConversationKind, ConversationStatus, Origin, Slug, World};
+use parlor_model::{ConversationKind, ConversationStatus, Name, Origin, Slug, World};
 use parlor_ports::PortResult;
-use parlor_ports::bus::Bus;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -27,11 +22,7 @@ const YOUNG: Duration = Duration::from_secs(2);
 
 /// The listeners on the inboxes of some bots' conversations.
 pub(crate) struct Listeners {
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
-    load: Concurrency,
-    handling: Handling,
+    factory: RoleFactory,
     looked: Option<Instant>,
     /// When listening began, for each inbox.
     since: HashMap<String, Instant>,
@@ -52,19 +43,9 @@ struct OpenConversations {
 }
 
 impl Listeners {
-    pub(crate) fn new(
-        runner: Arc<StepRunner>,
-        bus: Arc<dyn Bus>,
-        relay: RelayHandle,
-        load: Concurrency,
-        handling: Handling,
-    ) -> Self {
+    pub(crate) fn new(factory: RoleFactory) -> Self {
         Self {
-            runner,
-            bus,
-            relay,
-            load,
-            handling,
+            factory,
             looked: None,
             since: HashMap::new(),
             groups: Vec::new(),
@@ -128,15 +109,7 @@ impl Listeners {
             inboxes: inboxes.clone(),
             end: end.clone(),
         });
-        let options = CharacterOptions {
-            group: group_of(world),
-            world: world.clone(),
-            inboxes,
-            load: self.load,
-            handling: self.handling,
-        };
-        let (runner, bus) = (self.runner.clone(), self.bus.clone());
-        let role = CharacterRole::new(options, runner, bus, self.relay.clone());
+        let role = self.factory.role(world.clone(), inboxes);
         roles.spawn(async move {
             if let Err(error) = role.run(end.clone()).await {
                 // An inbox may have been removed before listening began.
@@ -154,10 +127,10 @@ impl Listeners {
         if inboxes.is_empty() {
             return Ok(inboxes);
         }
-        let mut served = self.runner.served().0.lock().await;
+        let mut served = self.factory.runner.served().0.lock().await;
         let declare = |some: &[String]| {
             let topology = world.topology_of_conversations(some);
-            async move { self.bus.declare(&topology).await }
+            async move { self.factory.bus.declare(&topology).await }
         };
         let made = match declare(&inboxes).await {
             Ok(()) => inboxes,
@@ -183,8 +156,8 @@ impl Listeners {
         if inboxes.is_empty() {
             return Ok(());
         }
-        let mut served = self.runner.served().0.lock().await;
-        self.bus.remove(&world.name, &inboxes).await?;
+        let mut served = self.factory.runner.served().0.lock().await;
+        self.factory.bus.remove(&world.name, &inboxes).await?;
         for inbox in &inboxes {
             served.remove(inbox);
             self.since.remove(inbox);
@@ -204,7 +177,7 @@ impl Listeners {
     async fn open(&self, world: &World, held: &[Slug]) -> PortResult<OpenConversations> {
         let held: HashSet<&str> = held.iter().map(Slug::as_str).collect();
         let (mut all, mut ours) = (HashSet::new(), HashSet::new());
-        let store = &**self.runner.store();
+        let store = &**self.factory.runner.store();
         let mut pages = ConversationPages::new(store, world, ConversationStatus::Active);
         while let Some(page) = pages.next().await? {
             for conversation in page.iter().filter(|one| one.kind != ConversationKind::Feed) {

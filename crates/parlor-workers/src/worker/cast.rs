@@ -32,10 +32,9 @@ pub struct CastOptions {
 /// The service: a [`CharacterRole`] for those who are there at first, and one for each group that
 /// joins.
 pub struct CastRole {
-    options: CastOptions,
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
+    world: Slug,
+    whom: CastFilter,
+    factory: RoleFactory,
 }
 
 impl CastRole {
@@ -46,11 +45,18 @@ impl CastRole {
         bus: Arc<dyn Bus>,
         relay: RelayHandle,
     ) -> Self {
-        Self {
-            options,
+        let CastOptions { world, whom, load } = options;
+        let factory = RoleFactory {
             runner,
             bus,
             relay,
+            load,
+            handling: Handling::default(),
+        };
+        Self {
+            world,
+            whom,
+            factory,
         }
     }
 
@@ -60,9 +66,9 @@ impl CastRole {
     /// Fails if the bus permanently refuses a subscription.
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
         let cancel = cancel.child_token();
-        let mut changes = self.runner.worlds().changes();
-        if self.options.whom == CastFilter::All {
-            self.runner.local_cast().add_all(&self.options.world);
+        let mut changes = self.factory.runner.worlds().changes();
+        if self.whom == CastFilter::All {
+            self.factory.runner.local_cast().add_all(&self.world);
         }
         let mut served = HashSet::new();
         let mut roles = JoinSet::new();
@@ -89,23 +95,38 @@ impl CastRole {
 
     /// A role for the inboxes that nobody serves yet, if there are any.
     fn role_for_newcomers(&self, served: &mut HashSet<String>) -> Option<CharacterRole> {
-        let world = self.runner.worlds().get(&self.options.world)?;
-        let mut inboxes = inboxes(&world, self.options.whom);
+        let world = self.factory.runner.worlds().get(&self.world)?;
+        let mut inboxes = inboxes(&world, self.whom);
         inboxes.retain(|inbox| !served.contains(inbox));
         if inboxes.is_empty() {
             return None;
         }
-        let group = group_of(&world);
         served.extend(inboxes.iter().cloned());
+        Some(self.factory.role(world, inboxes))
+    }
+}
+
+/// Makes roles for the character inboxes of a world, as they appear.
+#[derive(Clone)]
+pub(crate) struct RoleFactory {
+    pub(crate) runner: Arc<StepRunner>,
+    pub(crate) bus: Arc<dyn Bus>,
+    pub(crate) relay: RelayHandle,
+    pub(crate) load: Concurrency,
+    pub(crate) handling: Handling,
+}
+
+impl RoleFactory {
+    pub(crate) fn role(&self, world: Arc<World>, inboxes: Vec<String>) -> CharacterRole {
         let options = CharacterOptions {
+            group: group_of(&world),
             world,
             inboxes,
-            group,
-            load: self.options.load,
-            handling: Handling::default(),
+            load: self.load,
+            handling: self.handling,
         };
         let (runner, bus) = (self.runner.clone(), self.bus.clone());
-        Some(CharacterRole::new(options, runner, bus, self.relay.clone()))
+        CharacterRole::new(options, runner, bus, self.relay.clone())
     }
 }
 
