@@ -200,7 +200,12 @@ impl PreparedAnswer {
         &self,
         pieces: Option<mpsc::Sender<String>>,
     ) -> Result<Utterance, CompletionError> {
-        let said = speak(&self.runtime, &self.prompt, pieces).await;
+        let (prompt, name) = (&self.prompt, &self.prompt.speaker.dialect);
+        let said = match (self.runtime.dialects.get(name), pieces) {
+            (Some(dialect), Some(pieces)) => dialect.speak_in_pieces(prompt, &pieces).await,
+            (Some(dialect), None) => dialect.speak(prompt).await,
+            (None, _) => Err(unknown_dialect(name)),
+        };
         said.map_err(|cause| CompletionError::NoWords {
             character: self.prompt.speaker.slug.clone(),
             cause,
@@ -222,20 +227,6 @@ fn greeting(prompt: &Prompt) -> Option<String> {
     let opens = prompt.purpose == Purpose::Open;
     let greeting = opens.then(|| card.greeting(&MacroValues::of(prompt), false));
     Some(said_to(&prompt.to, greeting.flatten()?))
-}
-
-async fn speak(
-    runtime: &WorldRuntime,
-    prompt: &Prompt,
-    pieces: Option<mpsc::Sender<String>>,
-) -> Result<Utterance, PortError> {
-    let name = &prompt.speaker.dialect;
-    let dialect = runtime.dialects.get(name);
-    let dialect = dialect.ok_or_else(|| unknown_dialect(name))?;
-    match pieces {
-        Some(pieces) => dialect.speak_in_pieces(prompt, &pieces).await,
-        None => dialect.speak(prompt).await,
-    }
 }
 
 /// What the character may recall: its exchanges with the rest of the cast, or with the person asking. Other people's

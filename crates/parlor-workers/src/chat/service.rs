@@ -12,8 +12,8 @@ use async_trait::async_trait;
 use chrono::TimeDelta;
 use parlor_model::session::title_of;
 use parlor_model::{
-    Character, ConversationId, ConversationStatus, EventId, MessageId, OutboxRow, Session,
-    SessionLine, Slug, SpeakerRole, World,
+    Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
+    SpeakerRole, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::chat::{
@@ -67,6 +67,19 @@ impl Default for ChatOptions {
             connections_per_account_max: 50,
             lines_per_minute_max: 120,
         }
+    }
+}
+
+impl ChatOptions {
+    /// Refuses one more connection if this process has `all` of them, and the account `theirs`.
+    pub(crate) fn check_connections(&self, all: usize, theirs: usize) -> Result<(), ChatError> {
+        if all >= self.connections_max {
+            return Err(ChatError::Full("too many people are here: try again soon"));
+        }
+        if theirs >= self.connections_per_account_max {
+            return Err(ChatError::Full("you have too many connections: end one"));
+        }
+        Ok(())
     }
 }
 
@@ -246,19 +259,6 @@ impl ChatService {
         Ok((session, lines, waits))
     }
 
-    /// The event that announces a line; `None` if the person can no longer talk with the character.
-    fn event(
-        &self,
-        world: &World,
-        session: &Session,
-        visitor: &Visitor,
-        line: &NewLine,
-    ) -> Option<OutboxRow> {
-        let id = EventId::derive(line.id.0, "wrote");
-        let request = answer_request(world, session, visitor)?;
-        Some(request.row(id, (line.id, line.text.clone()), None, line.at))
-    }
-
     /// Counts it if this line causes the person to be shown crisis help.
     async fn count_help(&self, world: &World, session: ConversationId, line: &SessionLine) {
         let help = world.crisis.as_ref();
@@ -292,12 +292,7 @@ impl ChatService {
 impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
         let (all, theirs) = self.parts.hub.connections(join.visitor.account);
-        if all >= self.options.connections_max {
-            return Err(ChatError::Full("too many people are here: try again soon"));
-        }
-        if theirs >= self.options.connections_per_account_max {
-            return Err(ChatError::Full("you have too many connections: end one"));
-        }
+        self.options.check_connections(all, theirs)?;
         let world = self.parts.runner.worlds().get(&join.world);
         let me = world
             .as_ref()
@@ -352,10 +347,9 @@ impl Chat for ChatService {
             at: self.parts.runner.clock().now(),
             event: None,
         };
-        line.event = self.event(&world, &session, visitor, &line);
-        if line.event.is_none() {
-            return Err(ChatError::CharacterLeft);
-        }
+        let request = answer_request(&world, &session, visitor).ok_or(ChatError::CharacterLeft)?;
+        let event = EventId::derive(id.0, "wrote");
+        line.event = Some(request.row(event, (id, line.text.clone()), None, line.at));
         if visitor.is_guest() {
             let spending = Some(guests::line(session.id, id));
             guests::admit(&self.parts.runner, visitor.account, &world.name, spending).await?;

@@ -416,14 +416,9 @@ impl RoomHost {
     /// Counts a new connection and returns its number.
     fn count_connection(&self, account: Uuid) -> Result<u64, ChatError> {
         let mut connections = self.connections.lock();
-        if connections.open >= self.options.connections_max {
-            return Err(ChatError::Full("too many people are here: try again soon"));
-        }
-        let theirs = connections.by_account.entry(account).or_default();
-        if *theirs >= self.options.connections_per_account_max {
-            return Err(ChatError::Full("you have too many connections: end one"));
-        }
-        *theirs += 1;
+        let theirs = connections.by_account.get(&account).copied().unwrap_or(0);
+        self.options.check_connections(connections.open, theirs)?;
+        connections.by_account.insert(account, theirs + 1);
         connections.open += 1;
         connections.ever += 1;
         Ok(connections.ever)

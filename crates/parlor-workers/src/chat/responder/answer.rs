@@ -173,13 +173,11 @@ impl Responder {
 
     /// True if a language model speaks for the character, so that the answer may be streamed.
     fn has_model(&self, event: &Envelope) -> bool {
-        self.parts
-            .runner
-            .runtime(&event.world)
-            .is_some_and(|runtime| {
-                let me = runtime.engine.world().character(&event.recipient);
-                me.is_some_and(|me| chat_model(&runtime, me).is_some())
-            })
+        let runtime = self.parts.runner.runtime(&event.world);
+        runtime.is_some_and(|runtime| {
+            let me = runtime.engine.world().character(&event.recipient);
+            me.is_some_and(|me| chat_model(&runtime, me).is_some())
+        })
     }
 
     async fn notify_status(&self, said: &SessionEvent, state: AnswerState, is_over: bool) {

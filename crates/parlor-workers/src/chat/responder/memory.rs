@@ -117,11 +117,8 @@ impl MemoryService {
             return Ok(());
         };
         let prompt = &prepared.prompt;
-        let lines = due
-            .lines
-            .iter()
-            .map(|line| prompt_line(line, &SpeakerPair::of(prompt)));
-        let lines: Vec<_> = lines.collect();
+        let speakers = SpeakerPair::of(prompt);
+        let lines: Vec<_> = due.lines.iter().map(|line| speakers.line(line)).collect();
         let memory = PersonMemory {
             summary: model.summarize(prompt, &due.memory.summary, &lines).await?,
             through: last.at,
@@ -160,17 +157,17 @@ impl SpeakerPair {
             person: prompt.to.first().cloned().unwrap_or_else(|| "".into()),
         }
     }
-}
 
-fn prompt_line(line: &SessionLine, speakers: &SpeakerPair) -> PromptLine {
-    PromptLine {
-        from: match line.role {
-            SpeakerRole::Ai => speakers.character.clone(),
-            SpeakerRole::User => speakers.person.clone(),
-        },
-        text: line.text.clone(),
-        kind: MessageKind::Line,
-        sentiment: 0.0,
+    fn line(&self, line: &SessionLine) -> PromptLine {
+        PromptLine {
+            from: match line.role {
+                SpeakerRole::Ai => self.character.clone(),
+                SpeakerRole::User => self.person.clone(),
+            },
+            text: line.text.clone(),
+            kind: MessageKind::Line,
+            sentiment: 0.0,
+        }
     }
 }
 
@@ -216,7 +213,7 @@ fn choose(
             .into_iter()
             .filter(is_harmless)
             .map(|line| Recollection {
-                line: prompt_line(line, speakers),
+                line: speakers.line(line),
                 at: line.at,
             });
         lines.collect()
