@@ -11,7 +11,7 @@ use futures::FutureExt;
 use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
 use parlor_ports::bus::{Bus, Delivery, SubscribeOptions, Subscription, Verdict};
 use parlor_ports::sessions::{AppendResult, NewLine};
-use parlor_ports::{PortError, PortResult, metric, trace};
+use parlor_ports::{PortError, PortResult, trace};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -144,10 +144,8 @@ impl DispatcherRole {
         deliveries: Vec<Delivery>,
         stored: &mpsc::Sender<LinesBySession>,
     ) {
-        metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
+        lane.count_received(&deliveries);
         let runner = &self.parts.runner;
-        let traffic = runner.traffic();
-        traffic.delivered(deliveries.iter().map(|delivery| delivery.inbox.as_str()));
         let mut lines = Vec::with_capacity(deliveries.len());
         let mut ends = Vec::with_capacity(deliveries.len());
         let mut rows = Vec::with_capacity(deliveries.len());

@@ -23,8 +23,8 @@ use crate::step::PreparedStep;
 use crate::worker::character::{Concurrency, Lane};
 use futures::future::OptionFuture;
 use parlor_model::{ConversationId, OutboxRow, Slug, World};
+use parlor_ports::PortError;
 use parlor_ports::bus::{Bus, Delivery, SubscribeOptions, Verdict};
-use parlor_ports::{PortError, metric};
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -169,9 +169,7 @@ struct SessionQueue {
 
 impl SessionQueue {
     async fn take(&mut self, deliveries: Vec<Delivery>) {
-        metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
-        let traffic = self.responder.parts.runner.traffic();
-        traffic.delivered(deliveries.iter().map(|delivery| delivery.inbox.as_str()));
+        self.lane.count_received(&deliveries);
         let mut refused = Vec::new();
         for delivery in deliveries {
             match session_of(&delivery) {

@@ -4,7 +4,7 @@ use super::spans::StepSpans;
 use super::timing::BatchTimer;
 use super::{
     DecidedStep, DeferredWork, Progress, StepResult, StepRunner, SuppliedWords, defer, refuse,
-    speak,
+    speak, unknown_character, unknown_world,
 };
 use parlor_engine::{Decision, Scene};
 use parlor_model::Envelope;
@@ -23,10 +23,7 @@ impl StepRunner {
         given: Option<SuppliedWords>,
     ) -> ControlFlow<Progress, DecidedStep> {
         let Some(running) = self.running(&event.world) else {
-            return Break(refuse(format!(
-                "there is no world '{}' on this server",
-                event.world
-            )));
+            return Break(refuse(unknown_world(event)));
         };
         let runtime = &running.runtime;
         let world = runtime.engine.world();
@@ -34,10 +31,7 @@ impl StepRunner {
             if world.may_have_left(&event.recipient) {
                 return Break(Progress::Over(StepResult::Nothing));
             }
-            return Break(refuse(format!(
-                "there is no character '{}' in '{}'",
-                event.recipient, world.name
-            )));
+            return Break(refuse(unknown_character(event)));
         };
         let Some(record) = record else {
             return Break(refuse(format!(

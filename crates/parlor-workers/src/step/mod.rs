@@ -226,6 +226,17 @@ fn refuse(reason: String) -> Progress {
     Progress::Over(StepResult::Refused(reason))
 }
 
+/// Why an event for a world that this server doesn't run is refused.
+fn unknown_world(event: &Envelope) -> String {
+    format!("there is no world '{}' on this server", event.world)
+}
+
+/// Why an event for somebody who is not in its world is refused.
+pub(crate) fn unknown_character(event: &Envelope) -> String {
+    let (who, world) = (&event.recipient, &event.world);
+    format!("there is no character '{who}' in '{world}'")
+}
+
 impl StepRunner {
     /// A runner for `runtimes`. `bus_is_durable` says whether the bus keeps what it accepted: if
     /// not, the outbox row of an event stays until the event's step is committed.

@@ -87,20 +87,16 @@ impl StepSpans {
         name: &str,
         work: impl Future<Output = T>,
     ) -> T {
-        match spans {
-            Some(spans) => spans.with(name, work).await,
-            None => ActiveSpan::at(delivered.traceparent).during(work).await,
-        }
-    }
-
-    async fn with<T>(&mut self, name: &str, work: impl Future<Output = T>) -> T {
+        let Some(spans) = spans else {
+            return ActiveSpan::at(delivered.traceparent).during(work).await;
+        };
         let here = ActiveSpan::at(SpanContext {
-            span: self.next_part(),
-            ..self.place()
+            span: spans.next_part(),
+            ..spans.place()
         });
-        let (began, started) = (self.tracer.now(), Instant::now());
+        let (began, started) = (spans.tracer.now(), Instant::now());
         let done = here.during(work).await;
-        self.part(name, began, started.elapsed());
+        spans.part(name, began, started.elapsed());
         done
     }
 

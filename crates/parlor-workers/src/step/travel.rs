@@ -6,7 +6,7 @@ use super::reservations::{PlaceKey, Reservation};
 use super::spans::StepSpans;
 use super::{
     BatchItem, DeferredWork, PendingResult, PreparedStep, Progress, RunningWorld, StepResult,
-    StepRunner, defer, refuse,
+    StepRunner, defer, refuse, unknown_world,
 };
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;
@@ -104,11 +104,8 @@ impl StepRunner {
         let mut open: Vec<_> = arrivals.into_iter().enumerate().collect();
         while let Some((_, first)) = open.first() {
             let place_key = first.place_key();
-            let here = open
-                .iter()
-                .filter(|(_, arrival)| arrival.place_key() == place_key);
-            let here = here.cloned().collect();
-            open.retain(|(_, arrival)| arrival.place_key() != place_key);
+            let here = open.extract_if(.., |(_, arrival)| arrival.place_key() == place_key);
+            let here = here.collect();
             self.receive_at(&place_key, here, &mut taken).await;
         }
         let taken = taken.into_iter();
@@ -267,10 +264,7 @@ impl StepRunner {
     async fn arrive(&self, mut arrival: ArrivalStep, record: &PlaceRecord) -> Progress {
         let event = arrival.event.clone();
         let Some(running) = self.running(&event.world) else {
-            return refuse(format!(
-                "there is no world '{}' on this server",
-                event.world
-            ));
+            return refuse(unknown_world(&event));
         };
         let engine = &running.runtime.engine;
         let world = engine.world();
@@ -438,11 +432,8 @@ impl StepRunner {
             return StepResult::Nothing;
         };
         let prepared = self.retry_arrival(&world, &place, arrival, BUSY_WAIT);
-        let steps = self.write_guarded(vec![prepared]).await;
-        steps
-            .into_iter()
-            .next()
-            .map_or(StepResult::Nothing, |(step, _)| step)
+        let written = self.write_guarded(vec![prepared]).await.pop();
+        written.map_or(StepResult::Nothing, |(step, _)| step)
     }
 
     /// Puts an arrival back into the outbox, to be redelivered after `wait`.

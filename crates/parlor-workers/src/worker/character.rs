@@ -2,7 +2,9 @@
 //! for one character or for a whole cast.
 
 use crate::relay::RelayHandle;
-use crate::step::{BatchItem, DeferredStep, PreparedStep, StepResult, StepRunner};
+use crate::step::{
+    BatchItem, DeferredStep, PreparedStep, StepResult, StepRunner, unknown_character,
+};
 use crate::worker::slow::SlowPath;
 use parlor_model::world::InboxKind;
 use parlor_model::{Envelope, EventId, Slug, World};
@@ -253,12 +255,15 @@ impl Lane {
         }
     }
 
+    pub(crate) fn count_received(&self, deliveries: &[Delivery]) {
+        metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
+        let inboxes = deliveries.iter().map(|delivery| delivery.inbox.as_str());
+        self.runner.traffic().delivered(inboxes);
+    }
+
     /// Handles one batch from delivery to acknowledgement; slow lines go to the slow path.
     async fn handle(&self, deliveries: Vec<Delivery>, slow: &SlowPath) {
-        metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
-        self.runner
-            .traffic()
-            .delivered(deliveries.iter().map(|delivery| delivery.inbox.as_str()));
+        self.count_received(&deliveries);
         let world = self.world(&deliveries).await;
         let mut ends = Vec::with_capacity(deliveries.len());
         let mut events = Vec::with_capacity(deliveries.len());
@@ -444,47 +449,27 @@ pub(crate) fn envelope_of<'a>(
 /// The event in a delivery, or the reason it is invalid for this inbox.
 fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String> {
     let envelope = envelope_of(&world.name, delivery)?;
+    let wrong_inbox = |inbox: String| {
+        let (who, found) = (&envelope.recipient, &delivery.inbox);
+        format!("it is for '{who}', whose inbox is '{inbox}', not '{found}'")
+    };
     if envelope.arriving().is_some() {
-        return arrival_of(world, delivery, envelope);
+        let who = &envelope.recipient;
+        let unknown = || format!("there is no place '{who}' in '{}'", world.name);
+        let inbox = world.inbox_of_place(world.place(who).ok_or_else(unknown)?);
+        if inbox != delivery.inbox {
+            return Err(wrong_inbox(inbox));
+        }
+        return Ok(envelope.clone());
     }
-    let recipient = world.character(&envelope.recipient).ok_or_else(|| {
-        format!(
-            "there is no character '{}' in '{}'",
-            envelope.recipient, world.name
-        )
-    })?;
+    let recipient = world.character(&envelope.recipient);
+    let recipient = recipient.ok_or_else(|| unknown_character(envelope))?;
     // The inbox depends on the conversation, which only the store can confirm.
     if world.routing.inbox == InboxKind::Conversation && recipient.inbox.is_none() {
         return Ok(envelope.clone());
     }
     if !world.is_inbox_of(recipient, &delivery.inbox) {
-        let inbox = world.inbox_of(recipient);
-        return Err(format!(
-            "it is for '{}', whose inbox is '{inbox}', not '{}'",
-            envelope.recipient, delivery.inbox
-        ));
-    }
-    Ok(envelope.clone())
-}
-
-/// The arrival, or the reason it is invalid for this inbox.
-fn arrival_of(
-    world: &World,
-    delivery: &Delivery,
-    envelope: &Arc<Envelope>,
-) -> Result<Arc<Envelope>, String> {
-    let place = world.place(&envelope.recipient).ok_or_else(|| {
-        format!(
-            "there is no place '{}' in '{}'",
-            envelope.recipient, world.name
-        )
-    })?;
-    let inbox = world.inbox_of_place(place);
-    if inbox != delivery.inbox {
-        return Err(format!(
-            "it is for '{}', whose inbox is '{inbox}', not '{}'",
-            place.slug, delivery.inbox
-        ));
+        return Err(wrong_inbox(world.inbox_of(recipient)));
     }
     Ok(envelope.clone())
 }

@@ -6,9 +6,9 @@ use super::writing::{AnswerStreamer, Interruption};
 use super::{ResponseOutcome, commit_step};
 use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
 use crate::chat::parts::ChatParts;
-use crate::step::PreparedStep;
 use crate::step::spans::StepSpans;
 use crate::step::speak::SPEECHLESS;
+use crate::step::{PreparedStep, unknown_character};
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, AnswerTask, ChatTask, Envelope, EventBody, EventId, MessageId, OutboxRow, Purpose,
@@ -224,12 +224,8 @@ impl Responder {
             return Ok(world);
         }
         self.parts.runner.look_for_newcomers(&self.world).await;
-        worlds.get(&self.world).filter(with).ok_or_else(|| {
-            format!(
-                "there is no character '{}' in '{}'",
-                event.recipient, self.world
-            )
-        })
+        let world = worlds.get(&self.world).filter(with);
+        world.ok_or_else(|| unknown_character(event))
     }
 
     /// The step that defers a line whose answer failed; `None` if the line gets a wordless answer instead.
