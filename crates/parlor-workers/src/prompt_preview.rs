@@ -1,6 +1,7 @@
 //! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
 //! decided again, and its prompt is returned instead of spoken.
 
+use crate::step::load::message_of;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::trace::SpanContext;
 use parlor_model::world::Pace;
@@ -158,14 +159,7 @@ async fn scene(
     let unknown = || PreviewError::NotInCast(event.recipient.to_string());
     let me = world.character(&event.recipient);
     let me = me.cloned().ok_or_else(unknown)?;
-    let message = match &event.body {
-        EventBody::Said(message) | EventBody::Overheard(message) => Some(message.id),
-        EventBody::Opening(_)
-        | EventBody::Wrote(_)
-        | EventBody::Answered(_)
-        | EventBody::Arrival(_)
-        | EventBody::Again(_) => None,
-    };
+    let message = message_of(&event.body);
     let request = SceneRequest {
         conversation: event.conversation,
         message,

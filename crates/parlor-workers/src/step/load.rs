@@ -28,7 +28,7 @@ impl StepRunner {
 }
 
 /// The message that an event is about.
-fn message_of(body: &EventBody) -> Option<MessageId> {
+pub(crate) fn message_of(body: &EventBody) -> Option<MessageId> {
     match body {
         EventBody::Opening(_)
         | EventBody::Arrival(_)

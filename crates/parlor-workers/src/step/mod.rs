@@ -6,7 +6,7 @@ mod casting;
 mod chain;
 mod commit;
 mod decide;
-mod load;
+pub(crate) mod load;
 mod local_cast;
 mod place_cache;
 mod requeue;
