@@ -146,17 +146,10 @@ impl ScheduleRole {
     }
 
     async fn work(&self, run: &GenerationRun) -> PortResult<()> {
-        let (sender, mut parts) = mpsc::channel(16);
-        let work = work(
-            &self.producer,
-            &self.store,
-            &self.clock,
-            run,
-            self.options.work,
-            sender,
-        );
-        let (done, ()) = tokio::join!(work, async { while parts.recv().await.is_some() {} });
-        let done = done?;
+        // Nobody reads the reports of progress.
+        let (progress, _) = mpsc::channel(1);
+        let (store, clock, options) = (&self.store, &self.clock, self.options.work);
+        let done = work(&self.producer, store, clock, run, options, progress).await?;
         tracing::info!(
             world = %self.world(),
             run.id = %done.id,

@@ -16,6 +16,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, mpsc};
+use tokio::task::JoinSet;
 
 /// Pause before a worker tries again to claim batches that others may release.
 const AGAIN: Duration = Duration::from_millis(200);
@@ -46,23 +47,20 @@ pub async fn work(
     producer.publish_topics(&**store, run.at).await?;
     let pooled = producer.pooled(&**store, run.at).await?;
     let options = producer.options(options);
-    let agenda = Arc::new(producer.agenda(&pooled, run.at));
-    let mut workers = tokio::task::JoinSet::new();
-    let share = Arc::new(SharedProgress::of(run));
-    for _ in 0..options.workers.max(1) {
-        let worker = Worker {
-            producer: Arc::clone(producer),
-            store: Arc::clone(store),
-            clock: Arc::clone(clock),
-            agenda: Arc::clone(&agenda),
-            run: run.clone(),
-            options,
-            share: Arc::clone(&share),
-            progress: progress.clone(),
-        };
-        workers.spawn(worker.work());
-    }
-    drop(progress);
+    let shared = Arc::new(RunWork {
+        producer: Arc::clone(producer),
+        store: Arc::clone(store),
+        clock: Arc::clone(clock),
+        agenda: Arc::new(producer.agenda(&pooled, run.at)),
+        run: run.clone(),
+        options,
+        unclaimed: AtomicU64::new(run.planned.saturating_sub(run.tally.accounts)),
+        done: Notify::new(),
+        progress,
+    });
+    // The last worker to end drops `progress`, which ends the reports.
+    let workers = std::iter::repeat_n(shared, options.workers.max(1));
+    let mut workers: JoinSet<_> = workers.map(RunWork::work).collect();
     while let Some(ended) = workers.join_next().await {
         ended.map_err(|error| PortError::terminal("a worker ended", error))??;
     }
@@ -71,45 +69,24 @@ pub async fn work(
     finished.ok_or_else(|| PortError::terminal("the run is gone", run.id))
 }
 
-/// Progress shared by the workers of one process.
-struct SharedProgress {
-    /// People not yet claimed, assuming that no other process works on the run.
-    left: AtomicU64,
-    /// Wakes the workers that are waiting for the run to end.
-    done: Notify,
-}
-
-impl SharedProgress {
-    fn of(run: &GenerationRun) -> Self {
-        Self {
-            left: AtomicU64::new(run.planned.saturating_sub(run.tally.accounts)),
-            done: Notify::new(),
-        }
-    }
-
-    fn claimed(&self, people: usize) {
-        let people = u64::try_from(people).unwrap_or(u64::MAX);
-        let less = |left: u64| Some(left.saturating_sub(people));
-        // Can't fail: the closure always returns `Some`.
-        let _ = self
-            .left
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
-    }
-}
-
-struct Worker {
+/// What the workers of one process share.
+struct RunWork {
     producer: Arc<Producer>,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
     agenda: Arc<Agenda>,
     run: GenerationRun,
     options: GenerationOptions,
-    share: Arc<SharedProgress>,
+    /// People not yet claimed, assuming that no other process works on the run.
+    unclaimed: AtomicU64,
+    /// Wakes the workers that are waiting for the run to end.
+    done: Notify,
     progress: mpsc::Sender<RunTotals>,
 }
 
-impl Worker {
-    async fn work(self) -> PortResult<()> {
+impl RunWork {
+    /// The loop of one worker.
+    async fn work(self: Arc<Self>) -> PortResult<()> {
         let mut failing_since: Option<DateTime<Utc>> = None;
         let mut pause = AGAIN;
         loop {
@@ -136,7 +113,7 @@ impl Worker {
 
     /// How many batches to claim: fewer towards the end, so that no worker has much left when the others finish.
     fn batches(&self) -> u32 {
-        let left = self.share.left.load(Ordering::Relaxed);
+        let left = self.unclaimed.load(Ordering::Relaxed);
         let workers = u64::try_from(self.options.workers).unwrap_or(1).max(1);
         let each = left / (2 * workers * u64::from(DEFAULT_BATCH));
         u32::try_from(each).map_or(self.options.batches, |each| {
@@ -153,12 +130,16 @@ impl Worker {
             .claim_batches(&self.run, now, now + lease, self.batches());
         let batches = self.timed("claim", claim).await?;
         let people: usize = batches.iter().map(|batch| batch.households.len()).sum();
-        self.share.claimed(people);
+        let less = |left: u64| Some(left.saturating_sub(people as u64));
+        // Can't fail: the closure always returns `Some`.
+        let _ = self
+            .unclaimed
+            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
         if batches.is_empty() {
-            let done = self.share.done.notified();
+            let done = self.done.notified();
             let run = self.store.finish_run(self.run.id, now).await?;
             if run.is_none_or(|run| run.status == RunStatus::Done) {
-                self.share.done.notify_waiters();
+                self.done.notify_waiters();
                 return Ok(true);
             }
             let _ = tokio::time::timeout(AGAIN, done).await;
