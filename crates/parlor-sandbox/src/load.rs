@@ -75,9 +75,6 @@ impl Openings {
     }
 
     /// Asks all first speakers to begin.
-    ///
-    /// # Errors
-    /// Fails if the bus doesn't accept an envelope.
     pub async fn release(&self, bus: &dyn Bus) -> anyhow::Result<()> {
         let outgoing = |row: &OutboxRow| OutgoingEnvelope {
             inbox: row.inbox.clone(),
@@ -92,9 +89,6 @@ impl Openings {
 
     /// Clears the outbox rows, as a sender does; otherwise a relay would resend them a few seconds later. Not for a
     /// non-durable bus, where a row is cleared when its delivery is settled.
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable.
     pub async fn clear(&self, store: &dyn Store) -> anyhow::Result<()> {
         let ids: Vec<_> = self.rows.iter().map(|row| row.envelope.id).collect();
         Ok(store.clear_outbox(&ids).await?)
@@ -154,9 +148,6 @@ pub async fn until_sent(store: &dyn Store, world: &Slug, patience: Duration) -> 
 }
 
 /// Counts the stored conversations and messages, page by page, as a reader would.
-///
-/// # Errors
-/// Fails if the store is unavailable.
 pub async fn count(store: &dyn Store, world: &Slug) -> anyhow::Result<Counts> {
     let mut counts = Counts::default();
     let filter = ConversationFilter {
@@ -210,9 +201,6 @@ pub fn check(counts: &Counts) -> anyhow::Result<()> {
 }
 
 /// A salt unique to this run on this machine, derived from the clock and the process id.
-///
-/// # Errors
-/// Fails only if the clock is set before 1970.
 pub fn salt(clock: &dyn Clock) -> anyhow::Result<Uuid> {
     let moment = clock.now().timestamp_micros();
     let moment = u64::try_from(moment).context("the clock is set before 1970")?;

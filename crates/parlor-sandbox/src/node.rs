@@ -37,18 +37,12 @@ pub struct Node {
 
 impl Node {
     /// Declares the world's inboxes and starts the roles.
-    ///
-    /// # Errors
-    /// The world can't be built, or the bus refuses it.
     pub async fn start(options: NodeOptions) -> anyhow::Result<Self> {
         let runtime = runtime(&options.world, options.pace)?;
         Self::start_with(options, runtime).await
     }
 
     /// Like [`Node::start`], but with the caller's own dialects or rules for the world in `options`.
-    ///
-    /// # Errors
-    /// Fails if the bus refuses the world.
     pub async fn start_with(options: NodeOptions, runtime: WorldRuntime) -> anyhow::Result<Self> {
         let (world, bus) = (&options.world, &options.bus);
         bus.declare(&world.topology()).await?;

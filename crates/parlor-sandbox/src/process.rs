@@ -21,17 +21,11 @@ pub struct ServerProcess {
 impl ServerProcess {
     /// Starts `program` with these arguments. Its settings come only from the arguments: Parlor's variables and
     /// their aliases are removed from the environment.
-    ///
-    /// # Errors
-    /// Fails if the program can't be started.
     pub fn start(program: &Path, args: &[String], dir: &Path) -> anyhow::Result<Self> {
         Self::start_with(program, args, dir, &[])
     }
 
     /// Like [`ServerProcess::start`], with these variables added to the environment.
-    ///
-    /// # Errors
-    /// Fails if the program can't be started.
     pub fn start_with(
         program: &Path,
         args: &[String],
@@ -98,9 +92,6 @@ impl ServerProcess {
         RunningServer { child, reader }
     }
 
-    /// Stops the process gracefully.
-    ///
-    /// # Errors
     /// See [`RunningServer::stop`].
     pub async fn stop(self) -> anyhow::Result<()> {
         self.drain().stop().await
@@ -114,10 +105,6 @@ pub struct RunningServer {
 }
 
 impl RunningServer {
-    /// The server's process id.
-    ///
-    /// # Errors
-    /// Fails if the process has exited.
     pub fn pid(&self) -> anyhow::Result<u32> {
         self.child.id().context("the server has ended")
     }

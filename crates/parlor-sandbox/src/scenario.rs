@@ -22,9 +22,6 @@ pub struct Scenario {
 
 impl Scenario {
     /// Loads the bundled world called `name` (such as `friends`).
-    ///
-    /// # Errors
-    /// Fails if the file doesn't exist or is not valid TOML.
     pub fn bundled(name: &str) -> anyhow::Result<Self> {
         let source_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../worlds");
         let path = source_dir.join(name).with_extension("toml");
@@ -88,9 +85,6 @@ impl Scenario {
     }
 
     /// Writes the world file and the files it refers to into `dir`. Returns the world file's path.
-    ///
-    /// # Errors
-    /// Fails if a file can't be read or written.
     pub fn write(&self, dir: &Path) -> anyhow::Result<PathBuf> {
         for file in self.files() {
             std::fs::copy(self.source_dir.join(&file), dir.join(&file))
@@ -154,9 +148,6 @@ impl Scenario {
 }
 
 /// A world ready to run, with the dice of [`SEED`] and a pause of `pace` between lines.
-///
-/// # Errors
-/// Its dialects or mechanics can't be built.
 pub fn runtime(world: &Arc<World>, pace: Duration) -> anyhow::Result<WorldRuntime> {
     use parlor_dialect::registry;
     let dialects = registry::build(world, &registry::BuildOptions::default())?;
