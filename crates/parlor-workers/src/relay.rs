@@ -394,7 +394,9 @@ impl RelayState {
         } else if found.is_active() {
             let topology = world.topology_of_conversations(std::slice::from_ref(&outgoing.inbox));
             let served = self.runner.served();
-            served.lend(&self.bus, &topology, self.send(one)).await?
+            served
+                .while_declared(&self.bus, &topology, self.send(one))
+                .await?
         } else {
             return Ok(());
         };

@@ -17,7 +17,7 @@ impl ServedInboxes {
     }
 
     /// Declares inboxes, awaits `send`, then forgets those that this process doesn't consume.
-    pub(crate) async fn lend<T>(
+    pub(crate) async fn while_declared<T>(
         &self,
         bus: &Arc<dyn Bus>,
         topology: &Topology,
@@ -27,8 +27,8 @@ impl ServedInboxes {
         bus.declare(topology).await?;
         let sent = send.await;
         let inboxes = topology.inboxes.iter().map(|binding| &binding.inbox);
-        let strange = inboxes.filter(|inbox| !served.contains(*inbox));
-        bus.forget(&topology.world, &strange.cloned().collect::<Vec<_>>());
+        let foreign = inboxes.filter(|inbox| !served.contains(*inbox));
+        bus.forget(&topology.world, &foreign.cloned().collect::<Vec<_>>());
         Ok(sent)
     }
 }

@@ -24,7 +24,7 @@ impl ConsumerGroups {
     pub(crate) fn add(
         &mut self,
         mut bots: Vec<Slug>,
-        stay: &CancellationToken,
+        parent: &CancellationToken,
     ) -> (Vec<Slug>, CancellationToken) {
         if self.0.len() >= GROUPS_MAX {
             self.0
@@ -34,7 +34,7 @@ impl ConsumerGroups {
                 bots.extend(group.bots);
             }
         }
-        let end = stay.child_token();
+        let end = parent.child_token();
         self.0.push(ConsumerGroup {
             bots: bots.iter().cloned().collect(),
             end: end.clone(),
@@ -71,20 +71,20 @@ mod tests {
 
     #[test]
     fn a_role_ends_with_the_last_of_its_bots() {
-        let (mut groups, stay) = (ConsumerGroups::default(), CancellationToken::new());
-        let (_, end) = groups.add(vec![bot(1), bot(2)], &stay);
+        let (mut groups, parent) = (ConsumerGroups::default(), CancellationToken::new());
+        let (_, end) = groups.add(vec![bot(1), bot(2)], &parent);
         groups.leave(&[bot(1), bot(3)]);
         assert!(!end.is_cancelled());
         groups.leave(&[bot(2)]);
-        assert!(end.is_cancelled() && !stay.is_cancelled());
+        assert!(end.is_cancelled() && !parent.is_cancelled());
     }
 
     #[test]
     fn however_many_come_one_by_one_few_roles_act_for_all() {
-        let (mut groups, stay) = (ConsumerGroups::default(), CancellationToken::new());
+        let (mut groups, parent) = (ConsumerGroups::default(), CancellationToken::new());
         let mut roles = Vec::new();
         for n in 0..1_000 {
-            roles.push(groups.add(vec![bot(n)], &stay));
+            roles.push(groups.add(vec![bot(n)], &parent));
         }
         roles.retain(|(_, end)| !end.is_cancelled());
         assert!(roles.len() <= GROUPS_MAX, "{}", roles.len());

@@ -18,10 +18,10 @@ use tokio_util::sync::CancellationToken;
 /// How often to check for expired bots.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Silent conversations are searched for once in this many checks.
-const LOOKS_TO_SILENCE: u32 = 5;
+const LOOKS_PER_SILENCE_CHECK: u32 = 5;
 /// Maximum age of a closed conversation whose leftover inbox is still looked for. Older inboxes are left to the
 /// broker.
-const OF_LATE: TimeDelta = TimeDelta::minutes(10);
+const CLOSED_AGE_MAX: TimeDelta = TimeDelta::minutes(10);
 
 pub struct DirectoryRole {
     world: Slug,
@@ -56,7 +56,10 @@ impl DirectoryRole {
         loop {
             tick.tick().await;
             looks = looks.wrapping_add(1);
-            if let Err(error) = self.look(looks.is_multiple_of(LOOKS_TO_SILENCE)).await {
+            if let Err(error) = self
+                .look(looks.is_multiple_of(LOOKS_PER_SILENCE_CHECK))
+                .await
+            {
                 tracing::warn!(world.name = %self.world, %error, "the directory can't be swept for now");
             }
         }
@@ -78,10 +81,10 @@ impl DirectoryRole {
             metrics::counter!(metric::BOTS_LOST).increment(bots.len() as u64);
             tracing::info!(world.name = %name, bots = bots.len(), "bots disappeared without leaving");
             if let Some(world) = self.runner.worlds().get(&name) {
-                let ended = see_off(&world, &bots, store, &self.bus, now).await?;
-                let unheard = unheard(&world, &bots, ended, store, now).await?;
-                if !unheard.is_empty() {
-                    self.bus.remove(&world.name, &unheard).await?;
+                let ended = clean_up_after(&world, &bots, store, &self.bus, now).await?;
+                let inboxes = orphaned_inboxes(&world, &bots, ended, store, now).await?;
+                if !inboxes.is_empty() {
+                    self.bus.remove(&world.name, &inboxes).await?;
                 }
             }
         }
@@ -127,7 +130,7 @@ impl DirectoryRole {
 /// The inboxes of conversations that these bots began. The process that consumed them, and would have removed them,
 /// is gone too. Some of `ended` were open until now; others closed just before, and their inboxes may still exist.
 /// (If an outside program began a conversation, its partner's process consumes the inbox and notices the end.)
-async fn unheard(
+async fn orphaned_inboxes(
     world: &World,
     bots: &[Slug],
     mut ended: Vec<Conversation>,
@@ -141,7 +144,7 @@ async fn unheard(
     while let Some(page) = pages.next().await? {
         let is_old = page
             .last()
-            .is_some_and(|last| now - last.created_at > OF_LATE);
+            .is_some_and(|last| now - last.created_at > CLOSED_AGE_MAX);
         ended.extend(page);
         if is_old {
             break;
@@ -158,7 +161,7 @@ async fn unheard(
 }
 
 /// Closes these bots' conversations and removes their inboxes. Returns the closed conversations.
-pub(crate) async fn see_off(
+pub(crate) async fn clean_up_after(
     world: &World,
     bots: &[Slug],
     store: &Arc<dyn Store>,

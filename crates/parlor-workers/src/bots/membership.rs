@@ -13,7 +13,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 impl BotsRole {
     /// Handles all of this host's bots having been swept out of the directory.
-    pub(super) fn fall_out(&mut self, cancel: &CancellationToken) {
+    pub(super) fn handle_lost_lease(&mut self, cancel: &CancellationToken) {
         let name = &self.options.world;
         tracing::warn!(world.name = %name, "the bots were silent for too long and come again");
         let earlier = self.returning.take().map(|(names, _)| names);
@@ -24,14 +24,14 @@ impl BotsRole {
         // Their inboxes are being removed. Cancel the roles that consumed them and ignore their results.
         self.served.clear();
         self.groups.clear();
-        self.stay.cancel();
+        self.stop_acting.cancel();
         self.acting.detach_all();
-        self.stay = cancel.child_token();
+        self.stop_acting = cancel.child_token();
     }
 
     /// Registers swept-out bots again, once the sweeper has removed their inboxes. Otherwise the new inboxes, which
     /// have the same names, would be removed with the old. Returns false while still waiting.
-    pub(super) async fn come_again(&mut self) -> PortResult<bool> {
+    pub(super) async fn rejoin(&mut self) -> PortResult<bool> {
         let Some((names, since)) = &self.returning else {
             return Ok(true);
         };
@@ -70,7 +70,7 @@ impl BotsRole {
 
     /// Registers some of the missing bots. They join the cast in growing batches, because each batch rebuilds the
     /// cast, at a cost proportional to its full size.
-    pub(super) async fn complete(&mut self, wanted: usize) -> PortResult<()> {
+    pub(super) async fn add_missing(&mut self, wanted: usize) -> PortResult<()> {
         let mut fixed = self.options.names.clone();
         fixed.retain(|name| !self.held.contains(name));
         if let Some(name) = self.take_in(&fixed).await?.first() {
@@ -82,7 +82,7 @@ impl BotsRole {
         }
         let settled = self.held.len() - self.arriving.len();
         let part = wanted.min(self.held.len() + settled.max(AT_ONCE));
-        let mut in_vain = 0;
+        let mut failed_draws = 0;
         while self.held.len() < part {
             let missing = part - self.held.len();
             let mut names = HashSet::new();
@@ -93,13 +93,13 @@ impl BotsRole {
             let before = self.held.len();
             self.take_in(&names).await?;
             let has_grown = self.held.len() > before;
-            in_vain = if has_grown { 0 } else { in_vain + 1 };
-            if in_vain == DRAWS_MAX {
+            failed_draws = if has_grown { 0 } else { failed_draws + 1 };
+            if failed_draws == DRAWS_MAX {
                 let context = format!("bots of '{}'", self.options.world);
                 return Err(PortError::retryable(&context, "no name is free"));
             }
         }
-        self.settle_in().await
+        self.start_arrivals().await
     }
 
     /// Registers these bots in the directory. Returns the names that were already taken.
@@ -128,7 +128,7 @@ impl BotsRole {
 
     /// Creates the inboxes of arriving bots, adds the bots to the cast, and starts acting for them. Failures are
     /// retried on the next turn.
-    pub(super) async fn settle_in(&mut self) -> PortResult<()> {
+    pub(super) async fn start_arrivals(&mut self) -> PortResult<()> {
         if self.arriving.is_empty() {
             return Ok(());
         }
@@ -143,7 +143,7 @@ impl BotsRole {
         self.runner.look_for_newcomers(name).await;
         metrics::counter!(metric::BOTS_CAME).increment(self.arriving.len() as u64);
         let arrived = std::mem::take(&mut self.arriving);
-        // Where bots are told how to handle a message, each has to come by the bus.
+        // Bots with their own settings for acknowledgement or effort get every message from the bus.
         if self.options.load.chain > 1 && self.factory.handling == Handling::default() {
             self.runner.local_cast().add(name, &arrived);
         }
@@ -151,11 +151,11 @@ impl BotsRole {
         // A bot's own inbox is new; shared ones may be served already.
         let own = world.routing.inbox == InboxKind::Character;
         let (inboxes, end) = if own && self.rules.leaves_per_hour > 0.0 {
-            let (consumer_group, end) = self.groups.add(arrived, &self.stay);
+            let (consumer_group, end) = self.groups.add(arrived, &self.stop_acting);
             (world.inboxes_of_bots(&consumer_group), end)
         } else {
             let inboxes = new.filter(|inbox| own || self.served.insert(inbox.clone()));
-            (inboxes.collect(), self.stay.clone())
+            (inboxes.collect(), self.stop_acting.clone())
         };
         if inboxes.is_empty() {
             return Ok(());
@@ -196,7 +196,7 @@ impl BotsRole {
         let (store, host) = (self.runner.store().clone(), self.options.host);
         let now = self.runner.clock().now();
         self.runner.local_cast().remove(&name, &self.leaving);
-        directory::see_off(&world, &self.leaving, &store, &self.bus, now).await?;
+        directory::clean_up_after(&world, &self.leaving, &store, &self.bus, now).await?;
         store.let_go(&name, host, &self.leaving).await?;
         for inbox in world.inboxes_of_bots(&self.leaving) {
             self.served.remove(&inbox);

@@ -41,13 +41,13 @@ use uuid::Uuid;
 /// How often bots decide what to do.
 const TICK: Duration = Duration::from_millis(250);
 /// How often the counts of who is busy are refreshed from the store.
-const ASK_EVERY: Duration = Duration::from_secs(1);
+const READ_BUSY_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of bots registered in one call.
 const AT_ONCE: usize = 5_000;
 /// Maximum number of conversations being opened at once. Under load each waits for a transaction that many share.
 const OPENING_MAX: usize = 512;
 /// The same limit when each pair has its own inbox.
-const LENT_MAX: usize = 64;
+const OPENING_WITH_INBOX_MAX: usize = 64;
 /// After this many bots in a row find no partner, the rest are skipped: in a crowd, each considers only a few
 /// others.
 const MISSED_MAX: u32 = 8;
@@ -87,7 +87,7 @@ pub struct BotsRole {
     returning: Option<(Vec<Slug>, Instant)>,
     /// The roles that act at their inboxes, and the token that cancels them when the inboxes are lost.
     acting: JoinSet<PortResult<()>>,
-    stay: CancellationToken,
+    stop_acting: CancellationToken,
     /// Which bots each role acts for, when bots have their own inboxes and leave individually.
     groups: ConsumerGroups,
     /// The shared inboxes that are being consumed.
@@ -96,7 +96,7 @@ pub struct BotsRole {
     listeners: Listeners,
     /// Each bot's number of conversations at the last refresh, plus those begun since.
     busy: foldhash::HashMap<Name, u32>,
-    asked: Option<Instant>,
+    busy_read_at: Option<Instant>,
     /// The partners that bots may pick, as of the world in `seen`.
     others: Vec<Arc<Character>>,
     seen: Option<Arc<World>>,
@@ -155,11 +155,11 @@ impl BotsRole {
             leaving: Vec::new(),
             returning: None,
             acting: JoinSet::new(),
-            stay: CancellationToken::new(),
+            stop_acting: CancellationToken::new(),
             groups: ConsumerGroups::default(),
             served: HashSet::new(),
             busy: foldhash::HashMap::default(),
-            asked: None,
+            busy_read_at: None,
             others: Vec::new(),
             seen: None,
             opening: None,
@@ -172,18 +172,18 @@ impl BotsRole {
     /// When the bus refuses a subscription for good, or no name is free.
     pub async fn run(mut self, cancel: CancellationToken) -> PortResult<()> {
         let ending = cancel.child_token();
-        let ended = self.live(&ending).await;
+        let ended = self.take_turns(&ending).await;
         ending.cancel();
         while self.acting.join_next().await.is_some() {}
         self.leaving.append(&mut self.held);
-        if let Err(error) = self.take_leave().await {
+        if let Err(error) = self.clean_up().await {
             tracing::debug!(%error, "these bots could not be removed; their lease will expire");
         }
         ended
     }
 
     /// The final cleanup: all bots leave, and the inboxes of their conversations are removed.
-    async fn take_leave(&mut self) -> PortResult<()> {
+    async fn clean_up(&mut self) -> PortResult<()> {
         self.let_go().await?;
         match self.runner.worlds().get(&self.options.world) {
             Some(world) => self.listeners.end(&world).await,
@@ -191,24 +191,24 @@ impl BotsRole {
         }
     }
 
-    async fn live(&mut self, cancel: &CancellationToken) -> PortResult<()> {
+    async fn take_turns(&mut self, cancel: &CancellationToken) -> PortResult<()> {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut backoff = Backoff::new(self.options.host);
-        let (mut renewed, mut thought) = (Instant::now(), Instant::now());
-        self.stay = cancel.child_token();
+        let (mut renewed_at, mut acted_at) = (Instant::now(), Instant::now());
+        self.stop_acting = cancel.child_token();
         loop {
             tokio::select! {
                 () = cancel.cancelled() => return Ok(()),
                 _ = tick.tick() => {}
                 Some(ended) = self.acting.join_next() => {
-                    self.hear_of_end(ended, cancel).await?;
+                    self.handle_role_end(ended, cancel).await?;
                     continue;
                 }
             }
             let done = tokio::select! {
                 () = cancel.cancelled() => return Ok(()),
-                done = self.turn(&mut renewed, &mut thought, cancel) => done,
+                done = self.turn(&mut renewed_at, &mut acted_at, cancel) => done,
             };
             match done {
                 Ok(()) => backoff = Backoff::new(self.options.host),
@@ -227,30 +227,30 @@ impl BotsRole {
     /// One turn: renews the lease if due, adds missing bots, and lets each bot act.
     async fn turn(
         &mut self,
-        renewed: &mut Instant,
-        thought: &mut Instant,
+        renewed_at: &mut Instant,
+        acted_at: &mut Instant,
         cancel: &CancellationToken,
     ) -> PortResult<()> {
         let wanted = usize::try_from(self.options.count).unwrap_or(usize::MAX);
         let lease = Duration::from_secs(self.rules.lease_seconds.into());
-        if renewed.elapsed() >= lease / 4 && !self.held.is_empty() {
+        if renewed_at.elapsed() >= lease / 4 && !self.held.is_empty() {
             let kept = self.runner.store().renew_lease(self.lease()).await?;
-            *renewed = Instant::now();
+            *renewed_at = Instant::now();
             if !kept {
-                self.fall_out(cancel);
+                self.handle_lost_lease(cancel);
             }
         }
-        if !self.come_again().await? {
+        if !self.rejoin().await? {
             return Ok(());
         }
-        self.settle_in().await?;
+        self.start_arrivals().await?;
         self.let_go().await?;
         if self.held.len() < wanted {
-            self.complete(wanted).await?;
-            *renewed = Instant::now();
+            self.add_missing(wanted).await?;
+            *renewed_at = Instant::now();
         }
-        let span = thought.elapsed();
-        *thought = Instant::now();
+        let span = acted_at.elapsed();
+        *acted_at = Instant::now();
         self.act(span, cancel).await
     }
 
@@ -259,7 +259,7 @@ impl BotsRole {
     ///
     /// # Errors
     /// Returns the role's error if the bots were not swept out.
-    async fn hear_of_end(
+    async fn handle_role_end(
         &mut self,
         ended: Result<PortResult<()>, JoinError>,
         cancel: &CancellationToken,
@@ -272,7 +272,7 @@ impl BotsRole {
         if self.runner.store().renew_lease(self.lease()).await != Ok(false) {
             return Err(error);
         }
-        self.fall_out(cancel);
+        self.handle_lost_lease(cancel);
         Ok(())
     }
 
@@ -296,19 +296,22 @@ impl BotsRole {
         let openers = self.roll.which(self.held.len(), opening);
         let is_over = |task: &AbortOnDropHandle<()>| task.is_finished();
         if !openers.is_empty() && self.opening.as_ref().is_none_or(is_over) {
-            if self.asked.is_none_or(|asked| asked.elapsed() >= ASK_EVERY) {
+            if self
+                .busy_read_at
+                .is_none_or(|busy_read_at| busy_read_at.elapsed() >= READ_BUSY_EVERY)
+            {
                 self.busy = self.runner.store().busy(&name).await?;
-                self.asked = Some(Instant::now());
+                self.busy_read_at = Some(Instant::now());
             }
-            let begun = self.begin(&world, &openers);
-            self.open(&world, begun, cancel).await?;
+            let pairs = self.pick_partners(&world, &openers);
+            self.open(&world, pairs, cancel).await?;
         }
         self.habits.act(&self.held, span, &mut self.roll);
         self.let_go().await
     }
 
     /// Picks a partner, where there is one, for each of these openers (indexes into `held`).
-    fn begin(&mut self, world: &Arc<World>, openers: &[usize]) -> Vec<[Name; 2]> {
+    fn pick_partners(&mut self, world: &Arc<World>, openers: &[usize]) -> Vec<[Name; 2]> {
         let known = self.seen.as_ref();
         if !known.is_some_and(|seen| Arc::ptr_eq(seen, world)) {
             self.others = world.registered().cloned().collect();
@@ -316,10 +319,10 @@ impl BotsRole {
         }
         // Conversation inboxes are created first, and must still be young when their conversations are stored.
         let most = match world.routing.inbox {
-            InboxKind::Conversation => LENT_MAX,
+            InboxKind::Conversation => OPENING_WITH_INBOX_MAX,
             _ => usize::MAX,
         };
-        let (mut begun, mut missed) = (Vec::new(), 0);
+        let (mut pairs, mut missed) = (Vec::new(), 0);
         for place in openers {
             let Some(bot) = self.held.get(*place) else {
                 continue;
@@ -328,7 +331,7 @@ impl BotsRole {
             if self.busy.get(bot.as_str()).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
             }
-            if begun.len() == most {
+            if pairs.len() == most {
                 break;
             }
             let Some(other) = self.rules.pick(&self.others, &self.busy, &mut self.roll) else {
@@ -346,21 +349,21 @@ impl BotsRole {
             for name in &names {
                 *self.busy.entry(name.clone()).or_default() += 1;
             }
-            begun.push(names);
+            pairs.push(names);
         }
-        begun
+        pairs
     }
 
     /// Opens these conversations, a limited number at a time. No others are begun until they are open.
     async fn open(
         &mut self,
         world: &Arc<World>,
-        begun: Vec<[Name; 2]>,
+        pairs: Vec<[Name; 2]>,
         cancel: &CancellationToken,
     ) -> PortResult<()> {
         if world.routing.inbox == InboxKind::Conversation {
             // Subscribe to the inboxes before opening the conversations.
-            let inboxes: Vec<_> = begun.iter().map(|two| world.inbox_between(two)).collect();
+            let inboxes: Vec<_> = pairs.iter().map(|two| world.inbox_between(two)).collect();
             let roles = (&mut self.acting, cancel);
             self.listeners.listen(world, inboxes, roles).await?;
         }
@@ -370,12 +373,12 @@ impl BotsRole {
             key: (self.options.keys)(),
             ..StartRequest::default()
         };
-        let requests: Vec<_> = begun.into_iter().map(request).collect();
+        let requests: Vec<_> = pairs.into_iter().map(request).collect();
         let (director, world) = (self.director.clone(), world.name.clone());
-        let stay = self.stay.clone();
+        let stop_acting = self.stop_acting.clone();
         let opening = async move {
             let start = |request| start(&*director, &world, request);
-            let requests = futures::stream::iter(requests).take_until(stay.cancelled());
+            let requests = futures::stream::iter(requests).take_until(stop_acting.cancelled());
             requests.for_each_concurrent(OPENING_MAX, start).await;
         };
         self.opening = Some(AbortOnDropHandle::new(tokio::spawn(opening)));

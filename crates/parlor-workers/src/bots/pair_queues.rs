@@ -65,7 +65,7 @@ impl Listeners {
             return Ok(());
         }
         self.looked = Some(Instant::now());
-        // What came before an inbox was taken away has been handled by now.
+        // Messages that arrived before an inbox was removed have been handled by now.
         let since = &mut self.since;
         self.groups.retain(|group| {
             if group.end.is_cancelled() {
@@ -84,7 +84,7 @@ impl Listeners {
             .iter()
             .filter(|(inbox, since)| !open.all.contains(*inbox) && since.elapsed() >= YOUNG);
         let over: Vec<_> = over.map(|(inbox, _)| inbox.clone()).collect();
-        self.leave(world, over).await?;
+        self.remove(world, over).await?;
         self.listen(world, open.ours, (roles, cancel)).await
     }
 
@@ -97,7 +97,7 @@ impl Listeners {
     ) -> PortResult<()> {
         let new = inboxes.into_iter();
         let new: Vec<_> = new.filter(|i| !self.since.contains_key(i)).collect();
-        let inboxes = self.made(world, new).await?;
+        let inboxes = self.declare(world, new).await?;
         if inboxes.is_empty() {
             return Ok(());
         }
@@ -123,7 +123,7 @@ impl Listeners {
 
     /// Declares inboxes and returns those that now exist. A name that clashes with something else affects only its
     /// own conversation.
-    async fn made(&self, world: &World, inboxes: Vec<String>) -> PortResult<Vec<String>> {
+    async fn declare(&self, world: &World, inboxes: Vec<String>) -> PortResult<Vec<String>> {
         if inboxes.is_empty() {
             return Ok(inboxes);
         }
@@ -132,27 +132,27 @@ impl Listeners {
             let topology = world.topology_of_conversations(some);
             async move { self.factory.bus.declare(&topology).await }
         };
-        let made = match declare(&inboxes).await {
+        let declared = match declare(&inboxes).await {
             Ok(()) => inboxes,
             Err(error) if error.is_retryable() => return Err(error),
             Err(_) => {
-                let mut made = Vec::with_capacity(inboxes.len());
+                let mut declared = Vec::with_capacity(inboxes.len());
                 for inbox in inboxes {
                     match declare(std::slice::from_ref(&inbox)).await {
-                        Ok(()) => made.push(inbox),
+                        Ok(()) => declared.push(inbox),
                         Err(error) if error.is_retryable() => return Err(error),
                         Err(error) => tracing::warn!(%inbox, %error, "a conversation has no inbox"),
                     }
                 }
-                made
+                declared
             }
         };
-        served.extend(made.iter().cloned());
-        Ok(made)
+        served.extend(declared.iter().cloned());
+        Ok(declared)
     }
 
     /// Removes inboxes.
-    async fn leave(&mut self, world: &World, inboxes: Vec<String>) -> PortResult<()> {
+    async fn remove(&mut self, world: &World, inboxes: Vec<String>) -> PortResult<()> {
         if inboxes.is_empty() {
             return Ok(());
         }
@@ -171,7 +171,7 @@ impl Listeners {
     /// Removes all inboxes, after the bots that used them have left.
     pub(crate) async fn end(&mut self, world: &World) -> PortResult<()> {
         let all = self.since.keys().cloned().collect();
-        self.leave(world, all).await
+        self.remove(world, all).await
     }
 
     async fn open(&self, world: &World, held: &[Slug]) -> PortResult<OpenConversations> {

@@ -85,7 +85,7 @@ impl BotApiRole {
             return Verdict::Ack;
         };
         let world = self.api.world(&self.world);
-        if !world.is_ok_and(|(world, _)| is_a_place_for_replies(to, &world)) {
+        if !world.is_ok_and(|(world, _)| is_reply_address(to, &world)) {
             return Verdict::DeadLetter(format!("replies don't go to '{to}'"));
         }
         let body = Bytes::from(in_json(&outcome).to_string());
@@ -114,6 +114,6 @@ fn header<'a>(foreign: &'a ForeignMessage, name: &str) -> Option<&'a str> {
 }
 
 /// Restricts reply addresses, so that a request can't make the server write into another inbox.
-fn is_a_place_for_replies(to: &str, world: &World) -> bool {
+fn is_reply_address(to: &str, world: &World) -> bool {
     to.starts_with("amq.") || to.starts_with(&format!("{}.reply.", world.bus_name()))
 }

@@ -134,7 +134,7 @@ impl BotService {
         let bot = store.bot(&world.name, &name, now).await?;
         let has_key = |bot: &BotRecord| {
             let kept = bot.key_digest.as_deref();
-            kept.is_some_and(|kept| same(kept, &digest(key)))
+            kept.is_some_and(|kept| is_same_digest(kept, &digest(key)))
         };
         let bot = bot.filter(has_key).ok_or_else(unknown)?;
         let lease = lease(&self.runner, bot.host, bots.lease_seconds);
@@ -175,7 +175,7 @@ impl BotService {
         let world = self.runner.worlds().get(&world.name).unwrap_or(world);
         let to = match to {
             Some(to) => to,
-            None => self.somebody(&world, &bots, &bot.name).await?,
+            None => self.pick_partner(&world, &bots, &bot.name).await?,
         };
         let request = StartRequest {
             from: Some(bot.name.to_string()),
@@ -199,7 +199,12 @@ impl BotService {
     }
 
     /// Picks a conversation partner by the world's rule.
-    async fn somebody(&self, world: &World, bots: &Bots, me: &Slug) -> Result<String, BotError> {
+    async fn pick_partner(
+        &self,
+        world: &World,
+        bots: &Bots,
+        me: &Slug,
+    ) -> Result<String, BotError> {
         let busy = self.runner.store().busy(&world.name).await?;
         let others = world.registered().filter(|other| other.slug != *me);
         let others: Vec<_> = others.cloned().collect();
@@ -280,7 +285,7 @@ impl BotService {
         let names = [bot.name.clone()];
         let store = self.runner.store();
         let now = self.runner.clock().now();
-        directory::see_off(&world, &names, store, &self.bus, now).await?;
+        directory::clean_up_after(&world, &names, store, &self.bus, now).await?;
         store.let_go(&world.name, bot.host, &names).await?;
         Ok(BotReply::Left)
     }
@@ -450,6 +455,6 @@ fn digest(key: &str) -> Vec<u8> {
 }
 
 /// Compares two digests in constant time.
-fn same(one: &[u8], other: &[u8]) -> bool {
+fn is_same_digest(one: &[u8], other: &[u8]) -> bool {
     one.len() == other.len() && one.iter().zip(other).fold(0, |sum, (a, b)| sum | (a ^ b)) == 0
 }

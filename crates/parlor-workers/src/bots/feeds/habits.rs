@@ -138,7 +138,7 @@ impl FeedService {
 
     /// Reads new posts, and reacts to each as the dice for that reader and post decide.
     async fn read(&self, me: &Arc<Character>, seen: &Mutex<SeenPosts>) -> Result<(), BotError> {
-        self.must_run().await?;
+        self.check_running().await?;
         let limit = self.rules.sees + u32::try_from(SEEN_MAX).unwrap_or(0);
         let name = &me.slug;
         let mut posts = self.timeline(name, self.rules.by, None, limit).await?.items;

@@ -70,7 +70,7 @@ impl FeedService {
         text: String,
         about: Option<&Post>,
     ) -> Result<Uuid, BotError> {
-        self.must_run().await?;
+        self.check_running().await?;
         let feed = feed_of(self.world(), &author.slug);
         let id = MessageId::derive(feed.0, &key.simple().to_string());
         let now = self.runner.clock().now();
@@ -80,7 +80,7 @@ impl FeedService {
 
     /// Reposts a post to `author`'s followers. Reposting it again has no effect.
     pub(crate) async fn repost(&self, author: &Character, about: &Post) -> Result<Uuid, BotError> {
-        self.must_run().await?;
+        self.check_running().await?;
         let now = self.runner.clock().now();
         self.put(self.runtime.engine.repost(author, about, now))
             .await
@@ -118,7 +118,7 @@ impl FeedService {
         }
         let (store, world) = (self.runner.store(), self.world());
         if follows {
-            self.must_know(whom).await?;
+            self.check_known(whom).await?;
         }
         let now = self.runner.clock().now();
         let changed = store.set_follows(world, who, whom, follows, now).await?;
@@ -151,7 +151,7 @@ impl FeedService {
             .posts(PostFilter::Of(name.clone()), after, limit)
             .await?;
         if page.items.is_empty() && after.is_none() {
-            self.must_know(name).await?;
+            self.check_known(name).await?;
         }
         Ok(page)
     }
@@ -169,7 +169,7 @@ impl FeedService {
 
     /// A bot's profile: its counts, follows and followers.
     pub(crate) async fn profile(&self, name: &Slug) -> Result<BotProfile, BotError> {
-        self.must_know(name).await?;
+        self.check_known(name).await?;
         let (store, world) = (self.runner.store(), self.world());
         let standing = store.standing(world, name).await?;
         let ties = store.ties(world, name, TIES_MAX).await?;
@@ -195,19 +195,19 @@ impl FeedService {
         let page = match by {
             By::Time => self.posts(followed, after, limit).await?,
             By::Interest => Page {
-                items: self.chosen(name, limit).await?,
+                items: self.recommended(name, limit).await?,
                 next: None,
             },
         };
         if page.items.is_empty() && after.is_none() {
-            self.must_know(name).await?;
+            self.check_known(name).await?;
         }
         Ok(page)
     }
 
     /// The recommender's picks for a reader from the latest posts: each post once, however often it was reposted,
     /// and none of the reader's own.
-    async fn chosen(&self, name: &Slug, limit: u32) -> Result<Vec<Post>, BotError> {
+    async fn recommended(&self, name: &Slug, limit: u32) -> Result<Vec<Post>, BotError> {
         let followed = PostFilter::FollowedBy(name.clone());
         let near = self.posts(followed, None, CANDIDATES_MAX).await?;
         let any = self.posts(PostFilter::All, None, CANDIDATES_MAX).await?;
@@ -257,7 +257,7 @@ impl FeedService {
     }
 
     /// Fails if the world is paused, since nothing is posted then.
-    pub(crate) async fn must_run(&self) -> Result<(), BotError> {
+    pub(crate) async fn check_running(&self) -> Result<(), BotError> {
         if !self.runner.store().is_paused(self.world()).await? {
             return Ok(());
         }
@@ -266,7 +266,7 @@ impl FeedService {
     }
 
     /// Fails unless the name belongs to a current character or bot, or has posts or follows.
-    async fn must_know(&self, name: &Slug) -> Result<(), BotError> {
+    async fn check_known(&self, name: &Slug) -> Result<(), BotError> {
         let (store, world) = (self.runner.store(), self.runtime.engine.world());
         let now = self.runner.clock().now();
         let known = world.character(name).is_some()
