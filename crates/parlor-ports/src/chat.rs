@@ -246,5 +246,5 @@ pub trait Courier: Send + Sync {
     ///
     /// # Errors
     /// Retryable if the holder can't be reached; some updates may have been delivered.
-    async fn hand(&self, to: &SessionHolder, news: Vec<SessionPush>) -> PortResult<()>;
+    async fn hand(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()>;
 }

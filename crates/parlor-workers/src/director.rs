@@ -38,7 +38,7 @@ impl WorldDirector {
 
     async fn begin(&self, run: NewTravelRun) -> Result<RunId, DirectorError> {
         let (id, sends) = (run.id, run.sends.clone());
-        let watch = RootSpan::begin(&self.runner);
+        let span = RootSpan::begin(&self.runner);
         let store = self.runner.store().clone();
         let begin = async move { store.begin_journeys(run).await };
         if self.relay.write_and_send(sends.clone(), begin).await? {
@@ -46,7 +46,7 @@ impl WorldDirector {
             let _ = ActiveSpan::now().map(|here| here.place());
             for group in &sends {
                 let (world, trace) = (&group.envelope.world, group.envelope.trace_id());
-                watch.started("start journey", world, trace, slice::from_ref(group));
+                span.started("start journey", world, trace, slice::from_ref(group));
             }
         }
         Ok(id)
@@ -62,7 +62,7 @@ impl WorldDirector {
         self.relay.write_and_send(sends, commit).await
     }
 
-    async fn by_hand(&self, engine: &Engine, wish: MoveWish) -> Result<Move, DirectorError> {
+    async fn by_hand(&self, engine: &Engine, request: MoveWish) -> Result<Move, DirectorError> {
         let world = engine.world();
         let store = self.runner.store();
         let Some(run) = store.run(&world.name).await? else {
@@ -70,8 +70,8 @@ impl WorldDirector {
                 "nobody is anywhere yet: begin a run first".to_owned(),
             ));
         };
-        let group = TravelParty::of(engine, &wish)?;
-        let id = EventId::derive(wish.key, "by hand");
+        let group = TravelParty::of(engine, &request)?;
+        let id = EventId::derive(request.key, "by hand");
         let mut whereabouts = Vec::with_capacity(group.go.len());
         for character in &group.go {
             let found = store.where_is(&world.name, &character.slug).await?;
@@ -95,7 +95,7 @@ impl WorldDirector {
         effects.sends = vec![row.clone()];
         let result = made.made.clone();
         effects.moves = vec![made];
-        let watch = RootSpan::begin(&self.runner);
+        let span = RootSpan::begin(&self.runner);
         if !self.commit(effects).await? {
             let refusal = DirectorError::NotTogether(format!(
                 "one of them has just left, or there is no room for them at {}: look who is where and try again",
@@ -104,7 +104,7 @@ impl WorldDirector {
             return self.made_before(world, &group, id).await?.ok_or(refusal);
         }
         metrics::counter!(parlor_ports::metric::MOVES, "by" => MovedBy::Hand.as_str()).increment(1);
-        watch.started("start journey", &world.name, result.group.0, &[row]);
+        span.started("start journey", &world.name, result.group.0, &[row]);
         Ok(result)
     }
 
@@ -120,12 +120,12 @@ impl WorldDirector {
         };
         let (store, world, who) = (self.runner.store(), &world.name, &first.slug);
         let latest = store.where_is(world, who).await?;
-        let before = latest.map_or(0, |found| found.moves.saturating_sub(LATELY.into()));
+        let before = latest.map_or(0, |found| found.moves.saturating_sub(RECENT_MOVES.into()));
         let after = Cursor {
             major: 0,
             minor: i64::try_from(before).unwrap_or(i64::MAX),
         };
-        let journey = store.journey(world, who, RunFilter::Latest, Some(after), LATELY);
+        let journey = store.journey(world, who, RunFilter::Latest, Some(after), RECENT_MOVES);
         Ok(journey.await?.items.into_iter().find(|made| made.id == id))
     }
 
@@ -137,7 +137,7 @@ impl WorldDirector {
 }
 
 /// How many of a character's latest moves are searched to recognise a repeated request.
-const LATELY: u32 = 20;
+const RECENT_MOVES: u32 = 20;
 /// Most characters that can be sent by hand in one message.
 const BY_HAND_MAX: usize = 20;
 
@@ -148,10 +148,10 @@ struct TravelParty {
 }
 
 impl TravelParty {
-    fn of(engine: &Engine, wish: &MoveWish) -> Result<Self, DirectorError> {
+    fn of(engine: &Engine, request: &MoveWish) -> Result<Self, DirectorError> {
         let world = engine.world();
-        let mut go: Vec<Arc<Character>> = Vec::with_capacity(wish.who.len().min(BY_HAND_MAX));
-        for name in &wish.who {
+        let mut go: Vec<Arc<Character>> = Vec::with_capacity(request.who.len().min(BY_HAND_MAX));
+        for name in &request.who {
             if let Some(found) = character(engine, Some(name))?
                 && !go.iter().any(|known| known.slug == found.slug)
             {
@@ -162,10 +162,10 @@ impl TravelParty {
                 return Err(DirectorError::Refused(reason));
             }
         }
-        let to = world.find_place(&wish.to).cloned().ok_or_else(|| {
+        let to = world.find_place(&request.to).cloned().ok_or_else(|| {
             let slugs = world.places.iter().map(|place| &place.slug);
             DirectorError::UnknownPlace {
-                name: wish.to.chars().take(80).collect(),
+                name: request.to.chars().take(80).collect(),
                 world: world.name.clone(),
                 places: some_of(slugs),
             }
@@ -284,7 +284,7 @@ impl Director for WorldDirector {
     ) -> Result<StartResult, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
-        let wish = OpeningRequest {
+        let opening = OpeningRequest {
             from: character(engine, request.from.as_ref())?,
             to: character(engine, request.to.as_ref())?,
             topic: request.topic,
@@ -292,14 +292,14 @@ impl Director for WorldDirector {
             scripted: request.scripted,
         };
         let opened = engine
-            .open(wish, request.key, self.runner.clock().now())
+            .open(opening, request.key, self.runner.clock().now())
             .map_err(|error| DirectorError::Refused(error.to_string()))?;
         let sends = opened.effects.sends.clone();
-        let watch = RootSpan::begin(&self.runner);
+        let span = RootSpan::begin(&self.runner);
         let conversation = if self.commit(opened.effects).await? {
             metrics::counter!(parlor_ports::metric::CONVERSATIONS_OPENED).increment(1);
             let trace = opened.conversation.id.0;
-            watch.started("start conversation", world, trace, &sends);
+            span.started("start conversation", world, trace, &sends);
             self.runner.activity().opened(&opened.conversation);
             opened.conversation
         } else {
@@ -358,11 +358,11 @@ impl Director for WorldDirector {
             .await
     }
 
-    async fn send_by_hand(&self, world: &Slug, wish: MoveWish) -> Result<Move, DirectorError> {
+    async fn send_by_hand(&self, world: &Slug, request: MoveWish) -> Result<Move, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
         travels(engine)?;
-        self.by_hand(engine, wish).await
+        self.by_hand(engine, request).await
     }
 
     async fn look_for_newcomers(&self, world: &Slug) {

@@ -40,14 +40,14 @@ pub async fn play(
     runner: &StepRunner,
     clock: &ManualClock,
     world: &Slug,
-    wish: OpeningRequest,
+    opening: OpeningRequest,
     key: Uuid,
     show: impl FnMut(&Change),
 ) -> Result<(), PlayError> {
     let runtime = runner
         .runtime(world)
         .ok_or_else(|| PlayError::UnknownWorld(world.clone()))?;
-    let opened = runtime.engine.open(wish, key, runner.clock().now())?;
+    let opened = runtime.engine.open(opening, key, runner.clock().now())?;
     let mut queue = DueQueue::default();
     let steps = [opened.effects];
     let outcomes = runner.store().commit(&steps).await?;

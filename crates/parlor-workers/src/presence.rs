@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// Longest that a stopping process waits for its departure to be recorded.
-const FAREWELL_MAX: Duration = Duration::from_secs(1);
+const LEAVE_WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// What a process reports about itself.
 pub struct PresenceOptions {
@@ -33,8 +33,8 @@ impl PresenceRole {
     /// Runs until cancelled. An unavailable store does not stop it; the process just goes unreported for a while.
     pub async fn run(mut self, cancel: CancellationToken) {
         cancel.run_until_cancelled(self.keep_reporting()).await;
-        let farewell = self.runner.store().leave(self.options.id);
-        if let Ok(Err(error)) = tokio::time::timeout(FAREWELL_MAX, farewell).await {
+        let leave = self.runner.store().leave(self.options.id);
+        if let Ok(Err(error)) = tokio::time::timeout(LEAVE_WAIT_MAX, leave).await {
             tracing::debug!(%error, "this process's exit can't be recorded");
         }
     }

@@ -33,12 +33,12 @@ const FEED_TICK: Duration = Duration::from_secs(1);
 const BATCH_MAX: usize = 256;
 /// Tries to find somebody else to talk with.
 const PICKS_MAX: usize = 16;
-/// Posts by which the feeds may be ahead. Few, since a language model may be paid for them.
+/// How many posts the feeds may run ahead. Few, since each may be a paid call to a language model.
 const POSTS_AHEAD_MAX: usize = 64;
 
 /// A runner with a new store, and its clock.
 pub struct SimulatedServer {
-    /// Has the world.
+    /// Must have the world.
     pub runner: Arc<StepRunner>,
     pub clock: Arc<ManualClock>,
 }
@@ -57,7 +57,7 @@ pub struct TimeLapseOptions {
 /// What happened in a time lapse.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct TimeLapseTotals {
-    /// Conversations that were opened, side threads among them.
+    /// Conversations that were opened, including side threads.
     pub conversations: u64,
     /// Lines and asides.
     pub lines: u64,
@@ -77,7 +77,7 @@ struct TimeLapse {
     queue: DueQueue,
     /// How far the log of changes has been shown.
     cursor: Cursor,
-    /// In how many conversations each character is.
+    /// Each character's number of conversations.
     busy: HashMap<Name, u32>,
     totals: TimeLapseTotals,
 }
@@ -176,7 +176,7 @@ impl TimeLapse {
             if self.busy.get(&from.name).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
             }
-            // In a small cast the dice often fall on the one who begins.
+            // In a small cast the dice often pick the opener.
             let pick = || self.rules.pick(&self.cast, &self.busy, &mut self.roll);
             let mut picks = std::iter::from_fn(pick).take(PICKS_MAX);
             let Some(to) = picks.find(|to| to.slug != from.slug) else {

@@ -29,8 +29,12 @@ impl Cafe {
         let world = scenario.world().unwrap();
         let runtime = scenario::runtime(&world, pace).unwrap();
         let open = |n| {
-            let (wish, key) = (OpeningRequest::default(), Uuid::from_u128(n));
-            runtime.engine.open(wish, key, clock.now()).unwrap().effects
+            let (opening, key) = (OpeningRequest::default(), Uuid::from_u128(n));
+            runtime
+                .engine
+                .open(opening, key, clock.now())
+                .unwrap()
+                .effects
         };
         let openings: Vec<_> = (0..CONVERSATIONS).map(open).collect();
         store.commit(&openings).await.unwrap();

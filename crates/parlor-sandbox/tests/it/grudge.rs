@@ -85,7 +85,7 @@ impl House {
     /// lines.
     async fn talk(&self, from: &str, to: &str, message: &str) -> Vec<Prompt> {
         let world = self.runner.worlds().all()[0].clone();
-        let wish = OpeningRequest {
+        let opening = OpeningRequest {
             scripted: false,
             from: world.find(from).cloned(),
             to: world.find(to).cloned(),
@@ -97,7 +97,7 @@ impl House {
             *talks += 1;
             Uuid::from_u128(*talks)
         };
-        play(&self.runner, &self.clock, &world.name, wish, key, |_| {})
+        play(&self.runner, &self.clock, &world.name, opening, key, |_| {})
             .await
             .unwrap();
         while self.runner.store().index_words(100).await.unwrap() > 0 {}

@@ -67,7 +67,7 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
 
     let mut messages = Vec::new();
     for key in 0..4 {
-        let wish = OpeningRequest {
+        let opening = OpeningRequest {
             from: world.find("ross").cloned(),
             to: world.find("rachel").cloned(),
             message: Some(first.to_owned()),
@@ -82,7 +82,7 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
             &runner,
             &clock,
             &world.name,
-            wish,
+            opening,
             Uuid::from_u128(key),
             collect,
         )

@@ -186,14 +186,14 @@ async fn what_waits_and_is_delivered_twice_is_said_once() {
     let house = House::new(scenario, Moody::new(&gate, 1)).await;
     let (store, clock) = (house.store.clone(), house.clock().clone());
     let runner = StepRunner::new(vec![house.runtime()], store, clock, true);
-    let wish = OpeningRequest {
+    let opening = OpeningRequest {
         from: house.world.find("ross").cloned(),
         to: house.world.find("rachel").cloned(),
         ..OpeningRequest::default()
     };
     let opened = house
         .engine()
-        .open(wish, Uuid::from_u128(1), house.clock().now())
+        .open(opening, Uuid::from_u128(1), house.clock().now())
         .unwrap();
     let opening = opened.effects.sends[0].envelope.clone();
     house.store.commit(&[opened.effects]).await.unwrap();

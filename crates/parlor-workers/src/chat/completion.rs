@@ -87,14 +87,18 @@ impl CompletionService {
     /// Builds the prompt for a request.
     pub(super) async fn prepare(
         &self,
-        asked: &CompletionRequest,
+        request: &CompletionRequest,
     ) -> Result<PreparedAnswer, CompletionError> {
         let unknown =
-            || CompletionError::UnknownCharacter(asked.world.clone(), asked.character.clone());
-        let runtime = self.runner.runtime(&asked.world).ok_or_else(unknown)?;
-        let me = runtime.engine.world().character(&asked.character).cloned();
+            || CompletionError::UnknownCharacter(request.world.clone(), request.character.clone());
+        let runtime = self.runner.runtime(&request.world).ok_or_else(unknown)?;
+        let me = runtime
+            .engine
+            .world()
+            .character(&request.character)
+            .cloned();
         let me = me.ok_or_else(unknown)?;
-        Ok(self.prepare_for(runtime, &me, asked).await?)
+        Ok(self.prepare_for(runtime, &me, request).await?)
     }
 
     /// The same, for a character whose name may differ from the one in the world.
@@ -102,11 +106,11 @@ impl CompletionService {
         &self,
         runtime: Arc<WorldRuntime>,
         me: &Arc<Character>,
-        asked: &CompletionRequest,
+        request: &CompletionRequest,
     ) -> Result<PreparedAnswer, PortError> {
-        let talk = CompletionContext::new(asked, me, &mut self.treatments.lock());
-        let scene = self.scene(&runtime, &talk).await?;
-        let prompt = talk.prompt(&runtime, &scene);
+        let context = CompletionContext::new(request, me, &mut self.treatments.lock());
+        let scene = self.scene(&runtime, &context).await?;
+        let prompt = context.prompt(&runtime, &scene);
         Ok(PreparedAnswer { runtime, prompt })
     }
 
@@ -114,14 +118,14 @@ impl CompletionService {
     async fn scene(
         &self,
         runtime: &WorldRuntime,
-        talk: &CompletionContext<'_>,
+        context: &CompletionContext<'_>,
     ) -> Result<Scene, PortError> {
         let now = self.runner.clock().now();
-        let memory = talk.memory(now);
+        let memory = context.memory(now);
         let scene = Scene {
-            envelope: Arc::new(talk.envelope(now)),
-            me: talk.me.clone(),
-            conversation: Arc::new(talk.conversation(now)),
+            envelope: Arc::new(context.envelope(now)),
+            me: context.me.clone(),
+            conversation: Arc::new(context.conversation(now)),
             heard: memory.last().cloned(),
             recalled: Vec::new(),
             memory,
@@ -129,12 +133,12 @@ impl CompletionService {
             speaks_itself: false,
             shows_feelings: true,
         };
-        let mut recalled = match reminder(runtime, &scene, talk) {
+        let mut recalled = match reminder(runtime, &scene, context) {
             Some(reminder) => self.runner.store().remind(&reminder).await?,
             None => Vec::new(),
         };
         let world = runtime.engine.world();
-        recalled.retain(|line| world.may_remember(talk.me, line));
+        recalled.retain(|line| world.may_remember(context.me, line));
         Ok(Scene { recalled, ..scene })
     }
 }
@@ -143,14 +147,14 @@ impl CompletionService {
 impl CharacterCompletion for CompletionService {
     async fn answer_to(
         &self,
-        asked: CompletionRequest,
+        request: CompletionRequest,
         listener: CompletionListener,
     ) -> Result<CharacterAnswer, CompletionError> {
         let _slot = self
             .slots
             .try_acquire()
             .map_err(|_| CompletionError::Busy)?;
-        let prepared = self.prepare(&asked).await?;
+        let prepared = self.prepare(&request).await?;
         let tokens_in = tokens(&prepared.prompt);
         if let Some(listener) = listener.tokens_in {
             // An error only means that the receiver is gone.
@@ -234,20 +238,20 @@ fn greeting(prompt: &Prompt) -> Option<String> {
 fn reminder(
     runtime: &WorldRuntime,
     scene: &Scene,
-    talk: &CompletionContext<'_>,
+    context: &CompletionContext<'_>,
 ) -> Option<Reminder> {
     let world = runtime.engine.world();
     let heard = scene.heard.as_ref()?;
-    let words = Reminder::words_of(&heard.text, &[&talk.me.name, talk.person]);
+    let words = Reminder::words_of(&heard.text, &[&context.me.name, context.person]);
     if world.memory.recall == 0 || words.is_empty() {
         return None;
     }
     let cast = world.cast.iter().map(|character| &character.name);
-    let others = cast.filter(|name| **name != talk.me.name).cloned();
+    let others = cast.filter(|name| **name != context.me.name).cloned();
     Some(Reminder {
         world: world.name.clone(),
-        viewer: talk.me.name.clone(),
-        with: others.chain([talk.person.into()]).collect(),
+        viewer: context.me.name.clone(),
+        with: others.chain([context.person.into()]).collect(),
         words,
         known: Vec::new(),
         at: heard.created_at,
@@ -274,7 +278,7 @@ fn tokens(prompt: &Prompt) -> usize {
 
 /// A request, and the character it is for.
 struct CompletionContext<'a> {
-    asked: &'a CompletionRequest,
+    request: &'a CompletionRequest,
     me: &'a Arc<Character>,
     /// The name of the person asking.
     person: &'a str,
@@ -284,23 +288,23 @@ struct CompletionContext<'a> {
 }
 
 impl<'a> CompletionContext<'a> {
-    fn new(asked: &'a CompletionRequest, me: &'a Arc<Character>, known: &mut Treatments) -> Self {
+    fn new(request: &'a CompletionRequest, me: &'a Arc<Character>, known: &mut Treatments) -> Self {
         // A person with the character's own name would be mistaken for it.
         let is_another = |name: &&str| name.to_lowercase() != me.name.to_lowercase();
-        let person = asked.person.as_deref().filter(is_another);
+        let person = request.person.as_deref().filter(is_another);
         let person = person.unwrap_or(NAMELESS);
-        let unseen = asked.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
-        let lines = asked.lines.iter().enumerate();
+        let unseen = request.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
+        let lines = request.lines.iter().enumerate();
         let treatments = lines.map(|(n, line)| {
             let is_seen = n >= unseen && line.by != HistorySpeaker::Character;
             is_seen.then(|| known.of(&line.text, &me.name)).flatten()
         });
         Self {
             treatments: treatments.collect(),
-            asked,
+            request,
             me,
             person,
-            id: conversation_id(asked, person),
+            id: conversation_id(request, person),
         }
     }
 
@@ -315,7 +319,7 @@ impl<'a> CompletionContext<'a> {
     /// All participants, starting with the person asking.
     fn participants(&self) -> Vec<Name> {
         let mut names = vec![self.person.into(), self.me.name.clone()];
-        for name in self.asked.lines.iter().map(|line| self.name_of(line)) {
+        for name in self.request.lines.iter().map(|line| self.name_of(line)) {
             if !names.contains(&name) && names.len() < PARTICIPANTS_MAX {
                 names.push(name);
             }
@@ -326,13 +330,13 @@ impl<'a> CompletionContext<'a> {
     fn conversation(&self, now: DateTime<Utc>) -> Conversation {
         Conversation {
             id: self.id,
-            world: self.asked.world.clone(),
+            world: self.request.world.clone(),
             kind: ConversationKind::Session,
             parent_id: None,
             status: ConversationStatus::Active,
             participants: self.participants(),
             topic: None,
-            exchanges: u32::try_from(self.asked.lines.len()).unwrap_or(u32::MAX),
+            exchanges: u32::try_from(self.request.lines.len()).unwrap_or(u32::MAX),
             carried: 0,
             created_at: now,
             ended_at: None,
@@ -340,12 +344,12 @@ impl<'a> CompletionContext<'a> {
     }
 
     fn envelope(&self, now: DateTime<Utc>) -> Envelope {
-        let id = EventId(self.asked.id);
+        let id = EventId(self.request.id);
         Envelope {
             id,
-            world: self.asked.world.clone(),
+            world: self.request.world.clone(),
             conversation: self.id,
-            recipient: self.asked.character.clone(),
+            recipient: self.request.character.clone(),
             time: now,
             traceparent: SpanContext::made(self.id.0, id),
             body: EventBody::Opening(Opening { text: None }),
@@ -354,8 +358,8 @@ impl<'a> CompletionContext<'a> {
 
     /// The request's lines, as the character's memory.
     fn memory(&self, now: DateTime<Utc>) -> Vec<Arc<Message>> {
-        let count = self.asked.lines.len();
-        let lines = self.asked.lines.iter().enumerate();
+        let count = self.request.lines.len();
+        let lines = self.request.lines.iter().enumerate();
         lines
             .map(|(n, line)| {
                 let from = self.name_of(line);
@@ -394,18 +398,18 @@ impl<'a> CompletionContext<'a> {
         } else {
             Purpose::Open
         };
-        let dice = match self.asked.seed {
+        let dice = match self.request.seed {
             Some(seed) => Dice::new(seed, self.id.0),
-            None => Dice::new(engine.seed(), self.asked.id),
+            None => Dice::new(engine.seed(), self.request.id),
         };
         let to = vec![self.person.into()];
         let mut prompt = Prompt {
             bond: mood::bond_treated(self.treatments_by(Some(self.person))),
             mood: mood::treated(self.treatments_by(None)),
             order: scene.conversation.exchanges.saturating_add(1),
-            note: self.asked.note.clone(),
+            note: self.request.note.clone(),
             chat: Some(Box::new(ChatPrompt {
-                payer: self.asked.payer,
+                payer: self.request.payer,
                 ..ChatPrompt::default()
             })),
             to,
@@ -422,7 +426,7 @@ impl<'a> CompletionContext<'a> {
 
     /// How the lines of one person, or of everybody, treat the character.
     fn treatments_by(&self, person: Option<&str>) -> Vec<Option<Treatment>> {
-        let lines = self.asked.lines.iter().zip(&self.treatments);
+        let lines = self.request.lines.iter().zip(&self.treatments);
         let theirs = lines.filter(|(line, _)| {
             line.by != HistorySpeaker::Character
                 && person.is_none_or(|name| self.name_of(line) == *name)
@@ -435,15 +439,15 @@ impl<'a> CompletionContext<'a> {
         let Some(help) = &world.crisis else {
             return Crisis::Unwatched;
         };
-        let lines = self.asked.lines.iter().rev();
+        let lines = self.request.lines.iter().rev();
         help.look_back(lines.map(|line| (line.by != HistorySpeaker::Character, line.text.as_str())))
     }
 }
 
 /// The same id for every request of one chat, so that a card's per-conversation picks stay stable.
-fn conversation_id(asked: &CompletionRequest, person: &str) -> ConversationId {
-    let (world, character) = (&asked.world, &asked.character);
-    let first = asked.lines.first().map_or("", |line| line.text.as_str());
+fn conversation_id(request: &CompletionRequest, person: &str) -> ConversationId {
+    let (world, character) = (&request.world, &request.character);
+    let first = request.lines.first().map_or("", |line| line.text.as_str());
     ConversationId::derive(
         Uuid::nil(),
         &format!("{world}/{character}\n{person}\n{first}"),

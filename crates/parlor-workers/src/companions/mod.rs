@@ -89,11 +89,11 @@ impl Producer {
     /// Fails if the world has no companions, or a character has no such dialect.
     pub fn new(
         world: Arc<World>,
-        books: &BTreeMap<String, Arc<dyn Phrasing>>,
+        phrasings: &BTreeMap<String, Arc<dyn Phrasing>>,
     ) -> Result<Self, ProducerError> {
         let generator = Generator::new(&world)?
             .ok_or_else(|| ProducerError::NoCompanions(world.name.to_string()))?;
-        let wording = Wording::new(&world, books)
+        let wording = Wording::new(&world, phrasings)
             .map_err(|name| ProducerError::NoWords(name, world.name.to_string()))?;
         Ok(Self {
             world,

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 /// The phrasing that each character uses.
 pub struct Wording {
-    books: Vec<SpeakerPhrasing>,
-    /// Each character's index into `books`.
+    phrasings: Vec<SpeakerPhrasing>,
+    /// Each character's index into `phrasings`.
     of: HashMap<Slug, usize>,
 }
 
@@ -28,7 +28,7 @@ impl Wording {
     /// Returns the name of a character that has no phrasing.
     pub fn new(world: &World, given: &BTreeMap<String, Arc<dyn Phrasing>>) -> Result<Self, String> {
         let mut places: BTreeMap<&str, usize> = BTreeMap::new();
-        let mut books = Vec::new();
+        let mut phrasings = Vec::new();
         let mut of = HashMap::new();
         for character in &world.cast {
             let phrasing = given
@@ -36,15 +36,15 @@ impl Wording {
                 .ok_or_else(|| character.name.clone())?;
             let place = *places.entry(&character.dialect).or_insert_with(|| {
                 let samples = phrasing.samples();
-                books.push(SpeakerPhrasing {
+                phrasings.push(SpeakerPhrasing {
                     phrasing: Arc::clone(phrasing),
                     sentiments: samples.iter().map(|text| sentiment::score(text)).collect(),
                 });
-                books.len() - 1
+                phrasings.len() - 1
             });
             of.insert(character.slug.clone(), place);
         }
-        Ok(Self { books, of })
+        Ok(Self { phrasings, of })
     }
 
     /// The lines of a conversation. No template is repeated while unused ones remain.
@@ -56,7 +56,7 @@ impl Wording {
         dice: Dice,
     ) -> Vec<BulkLine> {
         let mut roll = dice.roll("words");
-        let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.books.len()];
+        let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.phrasings.len()];
         let companion = |place: usize| -> &Companion {
             &household.companions[talk.participants[place].companion]
         };
@@ -73,10 +73,10 @@ impl Wording {
             };
             // A companion whose character has left the cast speaks like the cast's first member.
             let place = self.of.get(&me.character).copied().unwrap_or(0);
-            let book = &self.books[place];
-            let (number, text) = book.phrasing.say(&phrase, &used[place], &mut roll);
+            let speaker = &self.phrasings[place];
+            let (number, text) = speaker.phrasing.say(&phrase, &used[place], &mut roll);
             used[place].push(number);
-            let sentiment = book.sentiments.get(number as usize).copied();
+            let sentiment = speaker.sentiments.get(number as usize).copied();
             BulkLine {
                 speaker: cue.speaker,
                 to: cue.to,

@@ -58,7 +58,7 @@ struct RecordedWords {
     /// The first line of each conversation.
     firsts: HashMap<ConversationId, MessageId>,
     /// Prompts that differed from the recording.
-    strays: Mutex<Vec<(MessageId, String)>>,
+    changed_prompts: Mutex<Vec<(MessageId, String)>>,
 }
 
 /// Speaks from the recording.
@@ -77,7 +77,7 @@ impl Dialect for RecordedDialect {
         if let Some(then) = &said.prompt {
             let now = digest(prompt);
             if now != *then {
-                self.0.strays.lock().push((id, now));
+                self.0.changed_prompts.lock().push((id, now));
             }
         }
         Ok(Utterance {
@@ -100,7 +100,7 @@ pub struct Playback {
 
 pub struct Player<'a> {
     recording: &'a Recording,
-    script: Arc<RecordedWords>,
+    words: Arc<RecordedWords>,
     queue: DueQueue,
     cursor: Cursor,
     done: HashSet<MessageId>,
@@ -117,10 +117,10 @@ impl<'a> Player<'a> {
             .filter(|m| m.kind == MessageKind::Line && m.order == 1);
         Self {
             recording,
-            script: Arc::new(RecordedWords {
+            words: Arc::new(RecordedWords {
                 lines: lines.collect(),
                 firsts: firsts.map(|m| (m.conversation_id, m.id)).collect(),
-                strays: Mutex::default(),
+                changed_prompts: Mutex::default(),
             }),
             queue: DueQueue::default(),
             cursor: Cursor::START,
@@ -131,7 +131,7 @@ impl<'a> Player<'a> {
     /// Dialects with these names that read from the recording.
     #[must_use]
     pub fn dialects(&self, names: impl IntoIterator<Item = String>) -> Dialects {
-        let reader: Arc<dyn Dialect> = Arc::new(RecordedDialect(self.script.clone()));
+        let reader: Arc<dyn Dialect> = Arc::new(RecordedDialect(self.words.clone()));
         let named = |name| (name, reader.clone());
         names.into_iter().map(named).collect()
     }
@@ -139,7 +139,7 @@ impl<'a> Player<'a> {
     /// Finds a message by its id, or a line by `CONVERSATION:ORDER`, where a prefix of the conversation's id is
     /// enough.
     pub fn find(&self, text: &str) -> Result<MessageId, ReplayError> {
-        let said = self.script.lines.values().map(|said| &said.message);
+        let said = self.words.lines.values().map(|said| &said.message);
         let mut found = said.filter(|message| is_meant(message, text));
         let shown = || text.chars().take(100).collect();
         match (found.next(), found.next()) {
@@ -219,8 +219,8 @@ impl<'a> Player<'a> {
 
     /// A conversation's first line, if the caller supplied it and so no dialect was asked.
     fn given(&self, conversation: &Conversation) -> Option<String> {
-        let id = self.script.firsts.get(&conversation.id)?;
-        let first = self.script.lines.get(id)?;
+        let id = self.words.firsts.get(&conversation.id)?;
+        let first = self.words.lines.get(id)?;
         first.prompt.is_none().then(|| first.message.text.clone())
     }
 
@@ -279,7 +279,7 @@ impl<'a> Player<'a> {
     }
 
     fn compare(&self, now: &Message) -> Result<(), ReplayError> {
-        let Some(said) = self.script.lines.get(&now.id) else {
+        let Some(said) = self.words.lines.get(&now.id) else {
             return Err(ReplayError::Unexplained(now.id));
         };
         let differs = |field, now: String, then: String| {
@@ -290,8 +290,8 @@ impl<'a> Player<'a> {
                 then,
             })
         };
-        let mut strays = self.script.strays.lock();
-        if let Some((_, digest)) = strays.drain(..).find(|(id, _)| *id == now.id) {
+        let mut changed_prompts = self.words.changed_prompts.lock();
+        if let Some((_, digest)) = changed_prompts.drain(..).find(|(id, _)| *id == now.id) {
             let then = said.prompt.clone().unwrap_or_default();
             return differs("the digest of its prompt", digest, then);
         }

@@ -33,15 +33,15 @@ impl PromptNotes {
     /// Wraps the dialects so that their prompts are noted.
     #[must_use]
     pub fn listen_to(&self, dialects: Dialects) -> Dialects {
-        let listened = |voice| -> Arc<dyn Dialect> {
+        let wrap = |dialect| -> Arc<dyn Dialect> {
             Arc::new(NotingDialect {
-                voice,
-                listener: self.clone(),
+                dialect,
+                notes: self.clone(),
             })
         };
         dialects
             .into_iter()
-            .map(|(name, voice)| (name, listened(voice)))
+            .map(|(name, dialect)| (name, wrap(dialect)))
             .collect()
     }
 
@@ -69,24 +69,24 @@ pub(super) fn message_of(prompt: &Prompt) -> MessageId {
 }
 
 struct NotingDialect {
-    voice: Arc<dyn Dialect>,
-    listener: PromptNotes,
+    dialect: Arc<dyn Dialect>,
+    notes: PromptNotes,
 }
 
 #[async_trait]
 impl Dialect for NotingDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
-        let said = self.voice.speak(prompt).await?;
-        self.listener.note(prompt, &said);
+        let said = self.dialect.speak(prompt).await?;
+        self.notes.note(prompt, &said);
         Ok(said)
     }
 
     fn is_slow(&self) -> bool {
-        self.voice.is_slow()
+        self.dialect.is_slow()
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
-        self.voice.chat_model(speaker)
+        self.dialect.chat_model(speaker)
     }
 
     async fn speak_in_pieces(
@@ -94,6 +94,6 @@ impl Dialect for NotingDialect {
         prompt: &Prompt,
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
-        self.voice.speak_in_pieces(prompt, pieces).await
+        self.dialect.speak_in_pieces(prompt, pieces).await
     }
 }

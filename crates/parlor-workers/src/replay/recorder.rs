@@ -24,7 +24,7 @@ const CHANGES_MAX: u32 = 512;
 #[derive(Debug)]
 pub struct Recorder {
     file: File,
-    listener: PromptNotes,
+    notes: PromptNotes,
     /// Conversations that are recorded from their beginning.
     known: HashSet<ConversationId>,
     /// The last change in the recording.
@@ -42,7 +42,7 @@ impl Recorder {
     pub fn open(
         path: &Path,
         header: &RecordingHeader,
-        listener: PromptNotes,
+        notes: PromptNotes,
     ) -> Result<Self, RecordingError> {
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
@@ -65,7 +65,7 @@ impl Recorder {
         let end = entries.pop();
         Ok(Self {
             file,
-            listener,
+            notes,
             known,
             last: end.as_ref().and_then(|entry| entry.cursor.parse().ok()),
             end,
@@ -121,7 +121,7 @@ impl Recorder {
         let mut lines = Vec::new();
         for change in changes.iter().filter(|change| change.world == *world) {
             let note = match &change.what {
-                Happening::Message(message) => self.listener.take(message.id),
+                Happening::Message(message) => self.notes.take(message.id),
                 _ => None,
             };
             let Some(entry) = RecordedChange::of(change, note) else {

@@ -119,10 +119,10 @@ fn fitting(
         .iter()
         .filter(|past| person.is_some() && past.person == person);
     let theirs = PastTalks::new(theirs.map(|past| &past.line));
-    let told = theirs.disclosures().into_iter().filter_map(with_speaker);
+    let disclosures = theirs.disclosures().into_iter().filter_map(with_speaker);
     (
         chosen.into_iter().map(PastRoomLine::recollection).collect(),
-        told.map(PastRoomLine::recollection).collect(),
+        disclosures.map(PastRoomLine::recollection).collect(),
     )
 }
 

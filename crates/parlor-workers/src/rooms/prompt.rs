@@ -91,9 +91,9 @@ impl RoomHost {
         if let Some(model) = prepared.model() {
             let unseen = model.lines_out_of_sight(&prepared.prompt).await;
             past.extend(history.into_iter().take(unseen));
-            let (recalled, told) = memory::recall(&**store, &world, context, past).await?;
+            let (recalled, disclosures) = memory::recall(&**store, &world, context, past).await?;
             prepared.prompt.recalled.splice(..0, recalled);
-            prepared.prompt.chat.get_or_insert_default().disclosures = told;
+            prepared.prompt.chat.get_or_insert_default().disclosures = disclosures;
         } else if !room.member(turn.to).is_some_and(RoomMember::is_person) {
             // A scripted dialect uses different lines when it addresses another character.
             prepared.prompt.chat = None;

@@ -32,7 +32,7 @@ struct Draft {
     is_whole: bool,
     /// What was said since, each message with its audience.
     added: Vec<(Arc<Message>, Arc<[Name]>)>,
-    /// Those of whom it is known that this process acts for them.
+    /// The characters that this process is known to act for.
     local: Vec<Arc<Character>>,
 }
 
@@ -59,7 +59,7 @@ impl StepRunner {
         wanted.min(LINES_MAX).into()
     }
 
-    /// Settles a step, and as many as `steps_max` allows of those that follow from it at once.
+    /// Settles a step and those that follow directly from it, up to `steps_max` in all.
     pub(super) async fn settle_chain(
         &self,
         first: SpokenStep,
@@ -93,7 +93,7 @@ impl StepRunner {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
                 Link::Step(effects) => Some(follower(&latest, effects)),
                 Link::Nothing => None,
-                // The remark is to come before the answer.
+                // The aside must come before the answer.
                 Link::Send => break,
             };
             let answer = match self.follow(&mut draft, &mut latest, is_said).await {
@@ -194,7 +194,7 @@ impl Draft {
         let (running, scene) = (&first.lines.running, &first.lines.scene);
         let engine = &running.runtime.engine;
         // Among more than two, the bus decides who answers first. Recall needs the store, and a trace shows every
-        // envelope on its way. A remark on the latest line may be on the bus, and the draft would miss it.
+        // envelope on its way. An aside on the latest line may be on the bus, and the draft would miss it.
         let can_chain = scene.pace.unwrap_or(engine.pace()).is_zero()
             && scene.conversation.participants.len() == 2
             && scene.conversation.has(&scene.me.name)

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use tokio::sync::OwnedMutexGuard;
 
 /// A place is reloaded after this long, which picks up a pause, a new pace, and people who came by another route.
-const TRUSTED: TimeDelta = TimeDelta::milliseconds(200);
+const FRESH_FOR: TimeDelta = TimeDelta::milliseconds(200);
 
 /// All places that this process has loaded.
 #[derive(Default)]
@@ -41,7 +41,7 @@ pub(super) struct Arrival {
 
 impl PlaceCache {
     /// Locks a place, waiting until no other task is deciding there.
-    pub(super) async fn enter(&self, place_key: &PlaceKey) -> OwnedMutexGuard<CachedPlace> {
+    pub(super) async fn lock(&self, place_key: &PlaceKey) -> OwnedMutexGuard<CachedPlace> {
         let cached = self.0.lock().entry(place_key.clone()).or_default().clone();
         cached.lock_owned().await
     }
@@ -83,12 +83,12 @@ impl CachedPlace {
 
     /// Whether the cached state can be relied on.
     pub(super) fn is_known(&self, now: DateTime<Utc>) -> bool {
-        let is_fresh = |at: DateTime<Utc>| (now - at).abs() < TRUSTED;
+        let is_fresh = |at: DateTime<Utc>| (now - at).abs() < FRESH_FOR;
         self.read_at.is_some_and(is_fresh) && !self.record.paused && self.record.run.is_some()
     }
 
     /// Caches a record read from the store, minus those who are leaving.
-    pub(super) fn see(
+    pub(super) fn replace(
         &mut self,
         place_key: &PlaceKey,
         mut record: PlaceRecord,
@@ -113,12 +113,12 @@ impl CachedPlace {
     }
 
     /// Removes those who did not arrive after all.
-    pub(super) fn turn_away(&mut self) {
+    pub(super) fn drop_arriving(&mut self) {
         self.record.here.retain(|here| !here.arriving);
     }
 
     /// Applies an arrival and its onward moves, so that the batch's next arrival sees them.
-    pub(super) fn part(&mut self, effects: &Effects, places: &[Arc<Place>]) {
+    pub(super) fn apply(&mut self, effects: &Effects, places: &[Arc<Place>]) {
         let here = &mut self.record.here;
         for new in &effects.moves {
             here.retain(|here| new.travellers.iter().all(|t| t.slug != here.slug));
@@ -139,7 +139,7 @@ impl CachedPlace {
     }
 
     /// Ends a decided batch. Removes and returns its newcomers who stay; they count as present once it is written.
-    pub(super) fn leave(&mut self) -> Vec<Occupant> {
+    pub(super) fn take_newcomers(&mut self) -> Vec<Occupant> {
         let new = std::mem::take(&mut self.new);
         let here = std::mem::take(&mut self.record.here);
         let (stay, here) = here.into_iter().partition(|here| new.contains(&here.slug));
@@ -148,7 +148,7 @@ impl CachedPlace {
     }
 
     /// Adds the newcomers of a batch that has been written.
-    pub(super) fn welcome(&mut self, stay: Vec<Occupant>) {
+    pub(super) fn add_newcomers(&mut self, stay: Vec<Occupant>) {
         let here = &mut self.record.here;
         for new in stay {
             if here.len() < HERE_MAX as usize && here.iter().all(|known| known.slug != new.slug) {
@@ -158,7 +158,7 @@ impl CachedPlace {
     }
 
     /// Invalidates the cached state after it proved wrong.
-    pub(super) fn forget(&mut self) {
+    pub(super) fn invalidate(&mut self) {
         self.read_at = None;
     }
 }
@@ -230,7 +230,7 @@ mod tests {
         };
         let mut cached = CachedPlace::default();
         let place_key = (slug("w"), slug("hut"));
-        cached.see(
+        cached.replace(
             &place_key,
             record,
             &Reservations::default(),
@@ -245,30 +245,30 @@ mod tests {
         let mut cached = hut(&["a", "b"]);
         cached.receive(Arrival::from_move(&made("hall", "hut", &["c", "d"])).unwrap());
         assert_eq!(names(&cached.record().here), ["a", "b", "c", "d"]);
-        cached.part(&leaving("hall", &["a", "c"]), &places);
+        cached.apply(&leaving("hall", &["a", "c"]), &places);
         assert_eq!(names(&cached.record().here), ["b", "d"]);
         assert_eq!(cached.record().crowds, [1, 3]);
 
         cached.receive(Arrival::from_move(&made("hall", "hut", &["e"])).unwrap());
-        cached.turn_away();
-        let stay = cached.leave();
+        cached.drop_arriving();
+        let stay = cached.take_newcomers();
         assert_eq!(
             (names(&cached.record().here), names(&stay)),
             (vec!["b"], vec!["d"])
         );
-        cached.welcome(stay);
+        cached.add_newcomers(stay);
         assert_eq!(names(&cached.record().here), ["b", "d"]);
     }
 
     #[test]
     fn a_room_is_known_for_a_moment_and_not_while_the_world_is_paused() {
         let mut cached = hut(&["a"]);
-        let soon = DateTime::UNIX_EPOCH + TRUSTED / 2;
-        assert!(cached.is_known(soon) && !cached.is_known(soon + TRUSTED));
+        let soon = DateTime::UNIX_EPOCH + FRESH_FOR / 2;
+        assert!(cached.is_known(soon) && !cached.is_known(soon + FRESH_FOR));
         cached.record.paused = true;
         assert!(!cached.is_known(soon));
         cached.record.paused = false;
-        cached.forget();
+        cached.invalidate();
         assert!(!cached.is_known(soon));
     }
 
@@ -281,7 +281,7 @@ mod tests {
         };
         let mut cached = CachedPlace::default();
         let (place_key, nobody) = ((slug("w"), slug("hut")), Reservations::default());
-        cached.see(&place_key, record(true), &nobody, DateTime::UNIX_EPOCH);
+        cached.replace(&place_key, record(true), &nobody, DateTime::UNIX_EPOCH);
 
         for relieved in [true, false, true] {
             cached.receive(Arrival::read(&record(relieved)));

@@ -46,7 +46,7 @@ pub(super) struct ArrivalStep {
     /// The model returned nothing usable.
     undecided: bool,
     /// Reserves the characters that the model chose from until the move is written.
-    _offer: Option<Arc<Reservation>>,
+    _reservation: Option<Arc<Reservation>>,
     /// The step's spans, if its trace is sampled.
     spans: Option<Box<StepSpans>>,
 }
@@ -70,7 +70,7 @@ impl ArrivalStep {
             choice: None,
             asked: 0,
             undecided: false,
-            _offer: None,
+            _reservation: None,
             spans: StepSpans::begin(delivered, || made.inbox.clone(), taken_at),
         })
     }
@@ -148,7 +148,7 @@ impl StepRunner {
         let world = self.worlds.get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
         let (began, started) = (self.clock.now(), Instant::now());
-        let mut cached = self.place_cache.enter(place_key).await;
+        let mut cached = self.place_cache.lock(place_key).await;
         let (incoming, is_sure) = self
             .load_place(&mut cached, place_key, arrivals, attempts)
             .await;
@@ -166,7 +166,7 @@ impl StepRunner {
                     let moves = step.effects.moves.iter();
                     let who = moves.flat_map(|new| &new.travellers).map(|who| &who.slug);
                     leaving.push(self.leaving.take(place_key, who));
-                    cached.part(&step.effects, places);
+                    cached.apply(&step.effects, places);
                     prepared.push(step);
                     at.push(n);
                     None
@@ -180,16 +180,16 @@ impl StepRunner {
                 Progress::Over(step) => Some(BatchItem::Over(step)),
                 Progress::Slow(deferred) => Some(BatchItem::Slow(deferred)),
             });
-            cached.turn_away();
+            cached.drop_arriving();
         }
-        let stay = cached.leave();
+        let stay = cached.take_newcomers();
         drop(cached);
         let written = self.write_moves(prepared, attempts > ATTEMPTS_MAX).await;
-        let mut cached = self.place_cache.enter(place_key).await;
+        let mut cached = self.place_cache.lock(place_key).await;
         if written.iter().all(Option::is_some) {
-            cached.welcome(stay);
+            cached.add_newcomers(stay);
         } else {
-            cached.forget();
+            cached.invalidate();
         }
         drop((cached, leaving));
         for (n, step) in at.into_iter().zip(written) {
@@ -218,7 +218,7 @@ impl StepRunner {
         if let Some(incoming) = is_enough.then(from_moves).flatten() {
             if !cached.is_known(now) {
                 let record = self.places(place_key, &[None]).await.pop();
-                cached.see(place_key, record.unwrap_or_default(), &self.leaving, now);
+                cached.replace(place_key, record.unwrap_or_default(), &self.leaving, now);
             }
             if cached.is_known(now) {
                 return (incoming, false);
@@ -229,7 +229,7 @@ impl StepRunner {
         let records = self.places(place_key, &ids).await;
         let incoming = records.iter().map(Arrival::read).collect();
         let record = records.into_iter().next().unwrap_or_default();
-        cached.see(place_key, record, &self.leaving, now);
+        cached.replace(place_key, record, &self.leaving, now);
         (incoming, true)
     }
 
@@ -312,14 +312,14 @@ impl StepRunner {
             && !arrival.undecided
             && arrival.asked < ASKED_MAX
         {
-            let (free, offer) = self.reservations.of(&world.name, &place.slug, record);
+            let (free, reservation) = self.reservations.of(&world.name, &place.slug, record);
             let stop = Stop {
                 record: &free,
                 ..stop
             };
             let pending = PendingDecision {
                 arrival: ArrivalStep {
-                    _offer: Some(Arc::new(offer)),
+                    _reservation: Some(Arc::new(reservation)),
                     ..arrival
                 },
                 asked: travel::question_of(&stop, travel),

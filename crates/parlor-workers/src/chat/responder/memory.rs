@@ -189,11 +189,11 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
     let choosing =
         tokio::task::spawn_blocking(move || choose(&past, &said, &speakers, crisis.as_deref()));
     let chosen = choosing.await;
-    let (mut recalled, told) =
+    let (mut recalled, disclosures) =
         chosen.map_err(|error| PortError::terminal("can't recall past lines", error))?;
     recalled.append(&mut prompt.recalled);
     prompt.recalled = recalled;
-    prompt.chat.get_or_insert_default().disclosures = told;
+    prompt.chat.get_or_insert_default().disclosures = disclosures;
     Ok(())
 }
 
