@@ -1,6 +1,6 @@
 //! A member's commands on a line that they heard: regenerate, edit, branch.
 
-use super::table::{LockedTable, RoomTable};
+use super::local::{LocalRoom, LockedRoom};
 use super::{RoomHost, impossible, rules};
 use crate::chat::guests;
 use parlor_engine::rooms::RoomRules;
@@ -26,10 +26,10 @@ impl RoomHost {
         command: RoomLineCommand,
     ) -> Result<RoomLineResult, RoomError> {
         self.quota.take(visitor.account).await?;
-        let table = self.table(id).await?;
-        let locked = table.lock().await;
+        let local = self.local_room(id).await?;
+        let locked = local.lock().await;
         locked.refresh().await?;
-        let room = table.room()?;
+        let room = local.room()?;
         let account = visitor.account;
         let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
         let found = self.store().room_line(id, line).await?;
@@ -50,8 +50,8 @@ impl RoomHost {
                 Ok(RoomLineResult::Changed(Box::new(room.named(line))))
             }
             RoomLineCommand::Regenerate => {
-                self.regenerate((&table, &locked), line, seat).await?;
-                self.speak_in(&table);
+                self.regenerate((&local, &locked), line, seat).await?;
+                self.speak_in(&local);
                 Ok(RoomLineResult::Writing)
             }
             RoomLineCommand::Branch => {
@@ -66,7 +66,7 @@ impl RoomHost {
     /// Edits a line. Retracting words also deletes the gossip that passed them on.
     async fn edit(
         &self,
-        locked: &LockedTable<'_>,
+        locked: &LockedRoom<'_>,
         room: ConversationId,
         line: &RoomLine,
         edit: &LineEdit,
@@ -96,11 +96,11 @@ impl RoomHost {
 
     async fn regenerate(
         &self,
-        (table, locked): (&RoomTable, &LockedTable<'_>),
+        (local, locked): (&LocalRoom, &LockedRoom<'_>),
         line: RoomLine,
         asker: SeatNumber,
     ) -> Result<(), RoomError> {
-        let room = table.room()?;
+        let room = local.room()?;
         let runtime = self.runtime(&room.world)?;
         let rules = rules(&runtime)?;
         let (answer, cause) = self.exchange(&room, line).await?;

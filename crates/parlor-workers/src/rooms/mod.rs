@@ -8,14 +8,14 @@
 //!
 //! It is the step without the bus: the turns that characters are still to take are stored with the line that causes
 //! them, and taken by a process to which somebody is connected ([`speaker`]). Any number of processes may hold a room
-//! ([`table`]); each finds the others' changes in the store ([`watch`]).
+//! ([`local`]); each finds the others' changes in the store ([`watch`]).
 
 mod lines;
+mod local;
 mod memory;
 mod prompt;
 mod service;
 mod speaker;
-mod table;
 mod turn;
 mod watch;
 
@@ -23,6 +23,7 @@ use crate::chat::ChatOptions;
 use crate::chat::completion::CompletionService;
 use crate::chat::quota::LineQuota;
 use crate::step::{StepRunner, WorldRuntime};
+use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::{ConversationId, Slug};
@@ -32,7 +33,6 @@ use parlor_ports::rooms::RoomError;
 use parlor_ports::store::Store;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use table::RoomTable;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
@@ -52,7 +52,7 @@ struct RoomHost {
     /// Generates random ids, which must be unguessable because invitations are made from them.
     ids: fn() -> Uuid,
     shutdown: CancellationToken,
-    tables: Mutex<HashMap<ConversationId, Arc<RoomTable>>>,
+    local_rooms: Mutex<HashMap<ConversationId, Arc<LocalRoom>>>,
     connections: Mutex<OpenConnections>,
     /// When this process last renewed its lease in the store.
     renewed_at: Mutex<Option<Instant>>,
@@ -85,7 +85,7 @@ impl RoomService {
             options,
             ids,
             shutdown,
-            tables: Mutex::default(),
+            local_rooms: Mutex::default(),
             connections: Mutex::default(),
             renewed_at: Mutex::default(),
             paused: Mutex::default(),

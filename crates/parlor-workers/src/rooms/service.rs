@@ -1,6 +1,6 @@
 //! Handles people's requests about rooms.
 
-use super::table::RoomTable;
+use super::local::LocalRoom;
 use super::{RoomHost, RoomService, impossible, rules};
 use crate::chat::guests;
 use async_trait::async_trait;
@@ -151,9 +151,9 @@ impl RoomApi for RoomService {
     }
 
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError> {
-        let table = self.0.table(room).await?;
-        let locked = table.lock().await;
-        owned(&*table.room()?, owner)?;
+        let local = self.0.local_room(room).await?;
+        let locked = local.lock().await;
+        owned(&*local.room()?, owner)?;
         self.0.store().delete_room(room).await?;
         Ok(locked.refresh().await?)
     }
@@ -179,14 +179,14 @@ impl RoomApi for RoomService {
     ) -> Result<Option<NamedRoomLine>, RoomError> {
         let host = &self.0;
         host.quota.take(slot.account).await?;
-        let table = host.table(slot.room).await?;
-        let runtime = host.runtime(&table.room()?.world)?;
+        let local = host.local_room(slot.room).await?;
+        let runtime = host.runtime(&local.room()?.world)?;
         if slot.is_guest {
             let world = &runtime.engine.world().name;
             let spending = guests::line(slot.room, line.id);
             guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
         }
-        let (rules, locked) = (rules(&runtime)?, table.lock().await);
+        let (rules, locked) = (rules(&runtime)?, local.lock().await);
         let say = locked.change(|room| {
             let seat = room.seat_of(slot.account).ok_or(RoomError::UnknownRoom)?;
             if rules.is_deserted(room) {
@@ -199,7 +199,7 @@ impl RoomApi for RoomService {
                     to.push(other);
                 }
             }
-            table.note_connections(room, host.id);
+            local.note_connections(room, host.id);
             RoomRules::set_standing(room, seat, MemberStanding::Seated);
             let is_present =
                 |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_present);
@@ -217,37 +217,37 @@ impl RoomApi for RoomService {
             Ok(Some(rules.say(room, said, host.runner.clock().now())))
         });
         let said = say.await;
-        host.speak_in(&table);
+        host.speak_in(&local);
         let known = said?;
         if known.as_ref().is_some_and(|known| known.seat != slot.seat) {
             return Err(impossible(
                 "somebody else's line has this id: make a new one",
             ));
         }
-        let room = table.room()?;
+        let room = local.room()?;
         Ok(known.map(|line| room.named(line)))
     }
 
     async fn disconnect(&self, slot: RoomSlot) {
         let host = &self.0;
         host.uncount_connection(slot.account);
-        let Ok(table) = host.table(slot.room).await else {
+        let Ok(local) = host.local_room(slot.room).await else {
             return;
         };
-        table.unlisten(slot);
+        local.unlisten(slot);
         // They will reconnect to the next server and miss nothing.
         if host.shutdown.is_cancelled() {
             return;
         }
-        let locked = table.lock().await;
+        let locked = local.lock().await;
         let left = locked.change(|room| {
-            table.note_connections(room, host.id);
+            local.note_connections(room, host.id);
             Ok(None)
         });
         if let Err(error) = left.await {
             tracing::debug!(%error, room = %slot.room, "a disconnect can't be recorded yet");
         }
-        host.speak_in(&table);
+        host.speak_in(&local);
     }
 }
 
@@ -258,12 +258,12 @@ impl RoomHost {
         id: ConversationId,
         mut change: impl FnMut(&mut Room) -> Result<(), RoomError> + Send,
     ) -> Result<Arc<Room>, RoomError> {
-        let table = self.table(id).await?;
-        let locked = table.lock().await;
+        let local = self.local_room(id).await?;
+        let locked = local.lock().await;
         locked.refresh().await?;
         locked.change(|room| change(room).map(|()| None)).await?;
-        self.speak_in(&table);
-        table.room()
+        self.speak_in(&local);
+        local.room()
     }
 
     fn carry_out(
@@ -326,14 +326,14 @@ impl RoomHost {
         number: u64,
         after: Option<LastLine>,
     ) -> Result<RoomConnection, RoomError> {
-        let (table, account) = (self.table(id).await?, visitor.account);
-        let locked = table.lock().await;
+        let (local, account) = (self.local_room(id).await?, visitor.account);
+        let locked = local.lock().await;
         locked.refresh().await?;
-        let room = table.room()?;
+        let room = local.room()?;
         let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
         let runtime = self.runtime(&room.world)?;
         let rules = rules(&runtime)?;
-        let missed = self.missed(&table, seat, after).await?;
+        let missed = self.missed(&local, seat, after).await?;
         let dead = self.dead_hosts(&[room]).await?;
         let slot = RoomSlot {
             room: id,
@@ -348,7 +348,7 @@ impl RoomHost {
             rules
                 .seat_person(room, account, visitor.name.as_deref())
                 .map_err(full)?;
-            self.note_hosts(&table, room, &dead);
+            self.note_hosts(&local, room, &dead);
             // The process that held their connection may have been killed. If not, it adds itself again.
             if let Some(member) = room.member_mut(seat) {
                 member.hosts = vec![self.id];
@@ -362,9 +362,9 @@ impl RoomHost {
         });
         let room = come
             .await
-            .and_then(|_| table.room())
-            .inspect_err(|_| table.unlisten(slot))?;
-        self.speak_in(&table);
+            .and_then(|_| local.room())
+            .inspect_err(|_| local.unlisten(slot))?;
+        self.speak_in(&local);
         Ok(RoomConnection {
             slot,
             room,
@@ -376,11 +376,11 @@ impl RoomHost {
     /// The lines that a seat has heard since `after`, up to this process's view of the room.
     async fn missed(
         &self,
-        table: &RoomTable,
+        local: &LocalRoom,
         seat: SeatNumber,
         after: Option<LastLine>,
     ) -> Result<Vec<NamedRoomLine>, RoomError> {
-        let (store, room) = (self.store(), table.room()?);
+        let (store, room) = (self.store(), local.room()?);
         let after = match after {
             None => return Ok(Vec::new()),
             Some(LastLine::Order(order)) => order,

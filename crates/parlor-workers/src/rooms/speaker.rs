@@ -3,7 +3,7 @@
 //! A turn stays in the room until its line is committed in its place. After a kill it is taken again, and if two
 //! processes take it at once, only one commits.
 
-use super::table::RoomTable;
+use super::local::LocalRoom;
 use super::{RoomHost, rules};
 use crate::chat::completion::PreparedAnswer;
 use parlor_engine::rooms::RoomRules;
@@ -28,59 +28,59 @@ const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 impl RoomHost {
     /// Makes sure that a task is taking the turns assigned to this process.
-    pub(super) fn speak_in(self: &Arc<Self>, table: &Arc<RoomTable>) {
-        if self.own_turn(table).is_none() {
+    pub(super) fn speak_in(self: &Arc<Self>, local: &Arc<LocalRoom>) {
+        if self.own_turn(local).is_none() {
             return;
         }
-        let Ok(speaking) = table.speaking.clone().try_lock_owned() else {
+        let Ok(speaking) = local.speaking.clone().try_lock_owned() else {
             return;
         };
-        let (host, table) = (self.clone(), table.clone());
+        let (host, local) = (self.clone(), local.clone());
         tokio::spawn(async move {
-            let turns = host.take_turns(&table);
+            let turns = host.take_turns(&local);
             if host.shutdown.run_until_cancelled(turns).await.is_some() {
                 drop(speaking);
                 // A turn may have been added since the last check.
-                host.speak_in(&table);
+                host.speak_in(&local);
             }
         });
     }
 
-    fn own_turn(&self, table: &RoomTable) -> Option<RoomTurn> {
-        let room = table.room().ok()?;
+    fn own_turn(&self, local: &LocalRoom) -> Option<RoomTurn> {
+        let room = local.room().ok()?;
         RoomRules::next_turn(&room)
             .filter(|turn| turn.host == self.id)
             .cloned()
     }
 
-    async fn take_turns(&self, table: &RoomTable) {
-        let mut changes = table.changes();
-        while let Some(turn) = self.own_turn(table) {
+    async fn take_turns(&self, local: &LocalRoom) {
+        let mut changes = local.changes();
+        while let Some(turn) = self.own_turn(local) {
             let wait = (turn.due_at - self.runner.clock().now())
                 .to_std()
                 .unwrap_or_default();
             if !wait.is_zero() {
                 // Somebody may speak meanwhile.
                 let _ = timeout(wait, changes.changed()).await;
-            } else if let Err(error) = self.take_turn(table, &turn).await {
-                tracing::warn!(%error, room = %table.id, "a character's turn can't be taken yet");
+            } else if let Err(error) = self.take_turn(local, &turn).await {
+                tracing::warn!(%error, room = %local.id, "a character's turn can't be taken yet");
                 sleep(AGAIN_AFTER).await;
             }
         }
     }
 
-    async fn take_turn(&self, table: &RoomTable, turn: &RoomTurn) -> Result<(), RoomError> {
-        let room = table.room()?;
+    async fn take_turn(&self, local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {
+        let room = local.room()?;
         if self.paused.lock().contains(&room.world) {
             sleep(AGAIN_AFTER).await;
             return Ok(());
         }
         let Some(prepared) = self.prepare(&room, turn).await? else {
-            return drop_turn(table, turn).await;
+            return drop_turn(local, turn).await;
         };
         let audience = RoomRules::audience(&room, turn);
-        let send = |state, is_over| table.send(&audience, &RoomUpdate::Status(state, is_over));
-        let mut changes = table.changes();
+        let send = |state, is_over| local.send(&audience, &RoomUpdate::Status(state, is_over));
+        let mut changes = local.changes();
         let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
         let unwanted = async {
             let changed = changes.wait_for(|room| !room.as_ref().is_some_and(is_wanted));
@@ -88,7 +88,7 @@ impl RoomHost {
         };
         let said = tokio::select! {
             biased;
-            said = speak(table, &room, turn, &prepared) => said,
+            said = speak(local, &room, turn, &prepared) => said,
             () = unwanted => {
                 send(AnswerState::Stopped, true);
                 return Ok(());
@@ -105,7 +105,7 @@ impl RoomHost {
             Err(error) => {
                 tracing::warn!(%error, room = %room.id, "no words found");
                 send(AnswerState::Unavailable, true);
-                return drop_turn(table, turn).await;
+                return drop_turn(local, turn).await;
             }
         };
         if let Some(state) = said.trouble {
@@ -113,13 +113,13 @@ impl RoomHost {
         }
         if let Some(line) = turn.rewrites {
             let how = (prepared.model().is_none(), said.fallback);
-            let locked = table.lock().await;
+            let locked = local.lock().await;
             let settled = locked.change_line(line, |room, line| {
                 let rewritten = RoomRules::settle_rewrite(room, turn.id, line, &said.text, how);
                 Ok(rewritten)
             });
             let is_changed = settled.await?.is_some();
-            let turns = &table.room()?.state.turns;
+            let turns = &local.room()?.state.turns;
             let is_again = turns.iter().any(|other| other.rewrites == Some(line));
             if !is_changed && !is_again {
                 send(said.trouble.unwrap_or(AnswerState::Stopped), true);
@@ -127,7 +127,7 @@ impl RoomHost {
             return Ok(());
         }
         let (rules, clock) = (rules(&prepared.runtime)?, self.runner.clock());
-        let (locked, mut is_said) = (table.lock().await, false);
+        let (locked, mut is_said) = (local.lock().await, false);
         let settled = locked.change(|room| {
             let words = (said.text.clone(), said.fallback);
             let line = rules.settle(room, turn.id, words, clock.now());
@@ -141,7 +141,7 @@ impl RoomHost {
         }
         // Someone has sent a line of their own with the same id.
         match known {
-            Some(_) => drop_turn(table, turn).await,
+            Some(_) => drop_turn(local, turn).await,
             None => Ok(()),
         }
     }
@@ -149,15 +149,15 @@ impl RoomHost {
 
 /// Generates the line and shows its progress to the audience.
 async fn speak(
-    table: &RoomTable,
+    local: &LocalRoom,
     room: &Room,
     turn: &RoomTurn,
     prepared: &PreparedAnswer,
 ) -> Result<Utterance, CompletionError> {
     let name = room.name_of(turn.speaker);
     let send = |update| {
-        let audience = table.room().map(|room| RoomRules::audience(&room, turn));
-        table.send(&audience.unwrap_or_default(), &update);
+        let audience = local.room().map(|room| RoomRules::audience(&room, turn));
+        local.send(&audience.unwrap_or_default(), &update);
     };
     send(match turn.rewrites {
         Some(line) => RoomUpdate::Rewriting(line),
@@ -193,8 +193,8 @@ async fn speak(
     tokio::join!(prepared.speak(Some(pieces)), show).0
 }
 
-async fn drop_turn(table: &RoomTable, turn: &RoomTurn) -> Result<(), RoomError> {
-    let locked = table.lock().await;
+async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {
+    let locked = local.lock().await;
     let dropped = locked.change(|room| {
         room.state.turns.retain(|other| other.id != turn.id);
         Ok(None)

@@ -1,7 +1,7 @@
 //! Keeps a process's rooms up to date with other processes' changes and with who is still connected.
 
 use super::RoomHost;
-use super::table::{RoomTable, forget_hosts};
+use super::local::{LocalRoom, forget_hosts};
 use futures::StreamExt;
 use parlor_model::room::{Room, RoomMember};
 use parlor_model::{ConversationId, Slug};
@@ -24,14 +24,19 @@ const REFRESHING_MAX: usize = 8;
 
 impl RoomHost {
     /// The room with this id, which this process holds from now on.
-    pub(super) async fn table(&self, id: ConversationId) -> Result<Arc<RoomTable>, RoomError> {
-        if let Some(table) = self.tables.lock().get(&id) {
-            return Ok(table.clone());
+    pub(super) async fn local_room(&self, id: ConversationId) -> Result<Arc<LocalRoom>, RoomError> {
+        if let Some(local) = self.local_rooms.lock().get(&id) {
+            return Ok(local.clone());
         }
         let store = self.store();
         let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
-        let new = || Arc::new(RoomTable::new(store.clone(), room));
-        Ok(self.tables.lock().entry(id).or_insert_with(new).clone())
+        let new = || Arc::new(LocalRoom::new(store.clone(), room));
+        Ok(self
+            .local_rooms
+            .lock()
+            .entry(id)
+            .or_insert_with(new)
+            .clone())
     }
 
     pub(super) async fn watch(self: &Arc<Self>) {
@@ -42,14 +47,14 @@ impl RoomHost {
         let mut tidied_at = Instant::now();
         loop {
             sleep(every).await;
-            let tables = self.tables_in_use();
-            if tables.is_empty() {
+            let local_rooms = self.rooms_in_use();
+            if local_rooms.is_empty() {
                 continue;
             }
-            let mut looked = self.follow(&tables).await;
+            let mut looked = self.follow(&local_rooms).await;
             if tidied_at.elapsed() >= RENEW_EVERY {
                 tidied_at = Instant::now();
-                looked = looked.and(self.tidy(&tables).await);
+                looked = looked.and(self.tidy(&local_rooms).await);
             }
             if let Err(error) = looked {
                 tracing::warn!(%error, "rooms can't be refreshed yet");
@@ -59,28 +64,28 @@ impl RoomHost {
     }
 
     /// Drops rooms with nobody connected here, once the room records that, and returns the rest.
-    fn tables_in_use(&self) -> Vec<Arc<RoomTable>> {
+    fn rooms_in_use(&self) -> Vec<Arc<LocalRoom>> {
         let is_noted = |room: Arc<Room>| has_host(&room.members, self.id);
-        let mut tables = self.tables.lock();
-        tables.retain(|_, table| {
-            Arc::strong_count(table) > 1
-                || table.has_listeners()
-                || table.room().is_ok_and(is_noted)
+        let mut local_rooms = self.local_rooms.lock();
+        local_rooms.retain(|_, local| {
+            Arc::strong_count(local) > 1
+                || local.has_listeners()
+                || local.room().is_ok_and(is_noted)
         });
-        tables.values().cloned().collect()
+        local_rooms.values().cloned().collect()
     }
 
     /// Reads the rooms that have changed elsewhere, and which worlds are paused.
-    async fn follow(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
+    async fn follow(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
         let store = self.store();
-        let ids: Vec<_> = tables.iter().map(|table| table.id).collect();
+        let ids: Vec<_> = local_rooms.iter().map(|local| local.id).collect();
         let revisions: HashMap<_, _> = store.room_revisions(&ids).await?.into_iter().collect();
         let (mut behind, mut worlds) = (Vec::new(), HashSet::<Slug>::new());
-        for table in tables {
-            let Ok(room) = table.room() else { continue };
-            let stored = revisions.get(&table.id);
+        for local in local_rooms {
+            let Ok(room) = local.room() else { continue };
+            let stored = revisions.get(&local.id);
             if stored.is_none_or(|revision| *revision > room.revision) {
-                behind.push(self.clone().catch_up(table.clone()));
+                behind.push(self.clone().catch_up(local.clone()));
             }
             worlds.insert(room.world.clone());
         }
@@ -98,27 +103,27 @@ impl RoomHost {
         caught_up.into_iter().collect()
     }
 
-    async fn catch_up(self: Arc<Self>, table: Arc<RoomTable>) -> PortResult<()> {
-        table.lock().await.refresh().await?;
-        self.speak_in(&table);
+    async fn catch_up(self: Arc<Self>, local: Arc<LocalRoom>) -> PortResult<()> {
+        local.lock().await.refresh().await?;
+        self.speak_in(&local);
         Ok(())
     }
 
     /// Renews this process's lease, and records in each room who is connected.
-    async fn tidy(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
-        let rooms = tables.iter().filter_map(|table| table.room().ok());
+    async fn tidy(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
+        let rooms = local_rooms.iter().filter_map(|local| local.room().ok());
         let rooms: Vec<_> = rooms.collect();
         let dead = self.dead_hosts(&rooms).await?;
-        for table in tables {
-            let locked = table.lock().await;
+        for local in local_rooms {
+            let locked = local.lock().await;
             let noted = locked.change(|room| {
-                self.note_hosts(table, room, &dead);
+                self.note_hosts(local, room, &dead);
                 Ok(None)
             });
             if let Err(error) = noted.await {
-                tracing::debug!(%error, room = %table.id, "connections can't be recorded yet");
+                tracing::debug!(%error, room = %local.id, "connections can't be recorded yet");
             }
-            self.speak_in(table);
+            self.speak_in(local);
         }
         Ok(())
     }
@@ -145,8 +150,8 @@ impl RoomHost {
 
     /// Records who is connected here, removes the `dead` hosts, and takes over turns whose process has nobody left
     /// in the room.
-    pub(super) fn note_hosts(&self, table: &RoomTable, room: &mut Room, dead: &[Uuid]) {
-        table.note_connections(room, self.id);
+    pub(super) fn note_hosts(&self, local: &LocalRoom, room: &mut Room, dead: &[Uuid]) {
+        local.note_connections(room, self.id);
         for member in &mut room.members {
             forget_hosts(member, dead);
         }

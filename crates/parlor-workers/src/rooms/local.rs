@@ -19,7 +19,7 @@ const CHANGE_TRIES_MAX: usize = 16;
 /// How many of other processes' lines are read per query.
 const READ_AT_ONCE: u32 = 200;
 
-pub(super) struct RoomTable {
+pub(super) struct LocalRoom {
     pub(super) id: ConversationId,
     store: Arc<dyn Store>,
     /// `None` once it is gone.
@@ -39,12 +39,12 @@ struct RoomListener {
 }
 
 /// The right to change a room in this process.
-pub(super) struct LockedTable<'a> {
-    table: &'a RoomTable,
+pub(super) struct LockedRoom<'a> {
+    local: &'a LocalRoom,
     _changing: MutexGuard<'a, ()>,
 }
 
-impl RoomTable {
+impl LocalRoom {
     pub(super) fn new(store: Arc<dyn Store>, room: Room) -> Self {
         Self {
             id: room.id,
@@ -65,9 +65,9 @@ impl RoomTable {
         self.room.subscribe()
     }
 
-    pub(super) async fn lock(&self) -> LockedTable<'_> {
-        LockedTable {
-            table: self,
+    pub(super) async fn lock(&self) -> LockedRoom<'_> {
+        LockedRoom {
+            local: self,
             _changing: self.changing.lock().await,
         }
     }
@@ -116,11 +116,11 @@ pub(super) fn forget_hosts(member: &mut RoomMember, gone: &[Uuid]) {
     }
 }
 
-impl LockedTable<'_> {
+impl LockedRoom<'_> {
     /// Subscribes a connection to all further changes.
     pub(super) fn listen(&self, slot: RoomSlot) -> mpsc::Receiver<RoomUpdate> {
         let (sender, updates) = mpsc::channel(UPDATES_MAX);
-        self.table.listeners.lock().push(RoomListener {
+        self.local.listeners.lock().push(RoomListener {
             slot,
             updates: Some(sender),
         });
@@ -134,9 +134,9 @@ impl LockedTable<'_> {
         &self,
         mut change: impl FnMut(&mut Room) -> Result<Option<RoomLine>, RoomError> + Send,
     ) -> Result<Option<RoomLine>, RoomError> {
-        let store = &self.table.store;
+        let store = &self.local.store;
         for _ in 0..CHANGE_TRIES_MAX {
-            let before = self.table.room()?;
+            let before = self.local.room()?;
             let mut room = Room::clone(&before);
             let line = change(&mut room)?;
             RoomRules::make_room_for_newcomers(&mut room, &before);
@@ -167,8 +167,8 @@ impl LockedTable<'_> {
         mut change: impl FnMut(&mut Room, &RoomLine) -> Result<Option<RoomLine>, RoomError> + Send,
     ) -> Result<Option<RoomLine>, RoomError> {
         for _ in 0..CHANGE_TRIES_MAX {
-            let seen = self.table.room()?.state.changes;
-            let line = self.table.store.room_line(self.table.id, id).await?;
+            let seen = self.local.room()?.state.changes;
+            let line = self.local.store.room_line(self.local.id, id).await?;
             let line = line.ok_or(ChatError::UnknownLine(id))?;
             let mut outcome = None;
             self.change(|room| {
@@ -187,8 +187,8 @@ impl LockedTable<'_> {
 
     /// Loads other processes' changes to the room and notifies local listeners.
     pub(super) async fn refresh(&self) -> PortResult<()> {
-        let (store, id) = (&self.table.store, self.table.id);
-        let Ok(before) = self.table.room() else {
+        let (store, id) = (&self.local.store, self.local.id);
+        let Ok(before) = self.local.room() else {
             return Ok(());
         };
         let room = store.room(id).await?;
@@ -220,17 +220,17 @@ impl LockedTable<'_> {
         room: Option<Room>,
         lines: impl IntoIterator<Item = RoomLine>,
     ) {
-        let (table, room) = (self.table, room.map(Arc::new));
+        let (local, room) = (self.local, room.map(Arc::new));
         let keeps_seat = |seat: &SeatNumber| {
             let member = room.as_ref().and_then(|room| room.member(*seat));
             member.is_some_and(RoomMember::has_seat)
         };
         let seats = before.members.iter().map(|member| member.seat);
         let (stay, gone): (Vec<_>, Vec<_>) = seats.partition(keeps_seat);
-        table.send(&gone, &RoomUpdate::Gone);
+        local.send(&gone, &RoomUpdate::Gone);
         if let Some(room) = &room {
             if !presence(room).eq(presence(before)) {
-                table.send(&stay, &RoomUpdate::Presence(room.clone()));
+                local.send(&stay, &RoomUpdate::Presence(room.clone()));
             }
             for line in lines {
                 let line = Arc::new(room.named(line));
@@ -240,10 +240,10 @@ impl LockedTable<'_> {
                 } else {
                     RoomUpdate::Changed
                 };
-                table.send(&line.line.audience, &update(line.clone()));
+                local.send(&line.line.audience, &update(line.clone()));
             }
         }
-        table.room.send_replace(room);
+        local.room.send_replace(room);
     }
 }
 
