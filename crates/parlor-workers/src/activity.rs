@@ -81,7 +81,7 @@ impl ActivityLog {
     ) {
         if enabled!(Level::INFO) && self.may_report() {
             let seconds = took.as_secs_f64();
-            info!(%session, character.slug = %character, fallback, seconds, "an answer is found");
+            info!(%session, character.slug = %character, fallback, seconds, "generated an answer");
         }
     }
 
@@ -128,7 +128,7 @@ fn log(what: &Happening) {
             from = made.from.as_ref().map(|from| from.slug.as_str()),
             to = %made.to.slug,
             characters = made.characters.len(),
-            "some have set out"
+            "a group has set out"
         ),
         Happening::Moved(_) | Happening::Closed(_) | Happening::Paused(_) | Happening::Paced(_) => {
         }

@@ -171,7 +171,9 @@ impl TravelParty {
             }
         })?;
         if go.is_empty() {
-            return Err(DirectorError::Refused("say who is to go".to_owned()));
+            return Err(DirectorError::Refused(
+                "name at least one character to send".to_owned(),
+            ));
         }
         Ok(Self { go, to })
     }

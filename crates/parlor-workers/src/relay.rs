@@ -256,7 +256,7 @@ impl RelayHandle {
             Ok(is_written)
         });
         work.await
-            .unwrap_or_else(|error| Err(PortError::terminal("it could not be written", error)))
+            .unwrap_or_else(|error| Err(PortError::terminal("a write to the store failed", error)))
     }
 
     /// Sends rows that are not in the outbox and returns a result for each, in order. Only for a durable bus: rows

@@ -15,7 +15,7 @@ impl BotsRole {
     /// Handles all of this host's bots having been swept out of the directory.
     pub(super) fn handle_lost_lease(&mut self, cancel: &CancellationToken) {
         let name = &self.options.world;
-        tracing::warn!(world.name = %name, "the bots were silent for too long and come again");
+        tracing::warn!(world.name = %name, "the lease of the bots expired; they will rejoin");
         let earlier = self.returning.take().map(|(names, _)| names);
         let held = std::mem::take(&mut self.held);
         self.runner.local_cast().remove(name, &held);

@@ -187,7 +187,7 @@ impl DispatcherRole {
             if let AppendResult::Added(line, _) = &appended {
                 added += 1;
                 let activity = runner.activity();
-                activity.session_line(session, &character, line, "an answer is kept");
+                activity.session_line(session, &character, line, "stored an answer");
             }
             // Include lines that were already stored: the process that stored them may not have delivered them.
             if let Some(line) = appended.line() {

@@ -363,7 +363,7 @@ impl Chat for ChatService {
         }
         self.count_help(&world, session.id, &said).await;
         let activity = self.parts.runner.activity();
-        activity.session_line(session.id, &session.character, &said, "a line is kept");
+        activity.session_line(session.id, &session.character, &said, "stored a line");
         Ok(said)
     }
 

@@ -102,7 +102,7 @@ impl RunWork {
                     if (now - since).to_std().unwrap_or_default() > self.options.patience {
                         return Err(error);
                     }
-                    tracing::warn!(%error, run.id = %self.run.id, "a part of the run is tried again");
+                    tracing::warn!(%error, run.id = %self.run.id, "a part of the run failed, trying again");
                     tokio::time::sleep(pause).await;
                     pause = (pause * 2).min(PAUSE_MAX);
                 }

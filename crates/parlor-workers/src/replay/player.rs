@@ -29,10 +29,10 @@ pub enum ReplayError {
     #[error("conversation {0} was opened by somebody who is not in the cast")]
     Stranger(ConversationId),
     /// No earlier event leads to a recorded message.
-    #[error("message {0} of the recording follows from nothing before it")]
+    #[error("message {0} of the recording is not caused by anything before it")]
     Unexplained(MessageId),
     #[error(
-        "message {id} comes out differently: {field} is {now}, recorded was {then} (--lenient goes on \
+        "message {id} comes out differently: {field} is {now}, but was recorded as {then} (--lenient continues \
          with the recorded words)"
     )]
     Different {
@@ -47,7 +47,7 @@ pub enum ReplayError {
     UnknownMessage(String),
     /// The prefix matches the ids of several conversations.
     #[error(
-        "'{0}' fits several messages: give more of the conversation's id, which --format jsonl shows"
+        "'{0}' matches several messages: give more of the conversation's id, which --format jsonl shows"
     )]
     SeveralMessages(String),
 }

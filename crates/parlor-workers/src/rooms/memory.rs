@@ -52,7 +52,7 @@ pub(super) async fn recall(
     let choosing = tokio::task::spawn_blocking(move || fitting(lines, &said, person, &names));
     choosing
         .await
-        .map_err(|error| PortError::terminal("nothing comes to mind", error))
+        .map_err(|error| PortError::terminal("can't recall past lines", error))
 }
 
 async fn of_other_rooms(

@@ -204,7 +204,7 @@ impl RoomApi for RoomService {
             let is_present =
                 |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_present);
             if line.whisper && !to.iter().any(is_present) {
-                return Err(impossible("nobody whom you whisper to is at the table"));
+                return Err(impossible("none of those you whisper to is at the table"));
             }
             let said = PersonLine {
                 id: line.id,

@@ -147,7 +147,7 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Sp
 }
 
 pub(crate) fn unknown_dialect(name: &str) -> PortError {
-    PortError::terminal("dialect", format!("'{name}' is not there"))
+    PortError::terminal("dialect", format!("'{name}' does not exist"))
 }
 
 /// Counts the lines of each dialect of a world. The metric handles are looked up once: under load a lookup would

@@ -274,7 +274,7 @@ impl BotService {
             )),
             StepResult::Parked | StepResult::Waits(_) => Err(try_later(
                 "paused",
-                "the world is paused: the line comes again when it goes on",
+                "the world is paused: the line is delivered again when it resumes",
             )),
             StepResult::Refused(reason) => Err(BotError::refused("refused", reason)),
         }
@@ -400,7 +400,7 @@ fn slug(name: &str) -> Result<Slug, BotError> {
 /// Refuses a line or a post that is blank or too long.
 fn check_length(what: &str, text: &str) -> Result<(), BotError> {
     if text.trim().is_empty() || text.len() > TEXT_BYTES_MAX {
-        let detail = format!("a {what} has 1 to {TEXT_BYTES_MAX} bytes");
+        let detail = format!("a {what} must have 1 to {TEXT_BYTES_MAX} bytes");
         return Err(BotError::refused("invalid_text", detail));
     }
     Ok(())

@@ -183,7 +183,7 @@ impl FeedService {
         let now = self.runner.clock().now();
         let prompt = self.runtime.engine.prompt_for_post(me, about, dice, now);
         let Some(dialect) = self.runtime.dialects.get(&me.dialect) else {
-            let detail = format!("dialect '{}' is not there", me.dialect);
+            let detail = format!("there is no dialect '{}'", me.dialect);
             return Err(BotError::refused("refused", detail));
         };
         Ok(dialect.speak(&prompt).await?.text)

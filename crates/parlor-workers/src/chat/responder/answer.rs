@@ -239,7 +239,7 @@ impl Responder {
             CompletionError::UnknownCharacter(..) => return None,
             CompletionError::NoWords { cause, .. } if !cause.is_retryable() => return None,
             CompletionError::NoWords { cause, .. } | CompletionError::Port(cause) => cause.clone(),
-            CompletionError::Busy => PortError::retryable("parley", error),
+            CompletionError::Busy => PortError::retryable("no answer yet", error),
         };
         let runner = &self.parts.runner;
         Some(runner.wait_for_words(delivered, delivery.inbox.clone(), &cause))

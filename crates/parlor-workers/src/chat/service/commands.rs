@@ -217,7 +217,7 @@ fn check_continuable(line: &SessionLine) -> Result<(), &'static str> {
     if line.role == SpeakerRole::User {
         Err("only a line of the character's can be continued")
     } else if line.fallback {
-        Err("a stand-in spoke this line: have it answered anew")
+        Err("a stand-in spoke this line: regenerate it")
     } else if line.text.len() >= CONTINUED_BYTES_MAX {
         Err("this line is at the maximum length: say something, and the character goes on")
     } else {
