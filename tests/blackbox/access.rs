@@ -1,5 +1,5 @@
-//! Who may see and do what, asked from outside of a running server: every operation of its document by
-//! everybody there is.
+//! Who may see and do what, checked from outside a running server: every operation of its OpenAPI document, by every
+//! kind of caller.
 
 mod rules;
 
@@ -13,13 +13,13 @@ use std::collections::BTreeMap;
 /// What Ann has in each world. Nobody else ever reads it.
 const PROMPT: &str = "keeps the vermilion ledger";
 const DIARY: &str = "zanzibarine";
-/// Whom nobody but Ann finds in lists.
+/// Characters that only Ann finds in lists.
 const HIDDEN: [(&str, &str); 2] = [
     ("Quillon Vey", "quillon-vey"),
     ("Sorrel Abbey", "sorrel-abbey"),
 ];
 
-/// Codes of what is somebody else's, or not there at all.
+/// Error codes for what belongs to somebody else or does not exist.
 const MISSING: [&str; 4] = [
     "unknown_room",
     "unknown_character",
@@ -27,7 +27,7 @@ const MISSING: [&str; 4] = [
     "unknown_conversation",
 ];
 
-/// Who asks. All but the machine come by a proxy.
+/// The caller. All but the machine come through a proxy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Caller {
     Nobody,
@@ -39,7 +39,7 @@ enum Caller {
     Ann,
 }
 
-/// Ann comes last: what she deletes is there until then.
+/// Ann comes last, so that what she deletes exists for the others.
 const CALLERS: [Caller; 6] = [
     Caller::Nobody,
     Caller::Key,
@@ -49,10 +49,10 @@ const CALLERS: [Caller; 6] = [
     Caller::Ann,
 ];
 
-/// What somebody is told.
+/// The kind of answer that a caller gets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Told {
-    /// Something else than that they may not.
+    /// Anything but a refusal.
     Yes,
     SignIn,
     Forbidden,
@@ -80,7 +80,7 @@ impl Rule {
             Self::BackendKey if caller == Caller::Key => (false, Told::Forbidden),
             Self::BotKey | Self::BackendKey => (false, Told::SignIn),
         };
-        // What is for everybody in an open world is refused as it is, without a way round by signing in.
+        // An operation that is for everybody in an open world is simply refused; signing in is no way round that.
         let asks_for_name = match self {
             Self::Look | Self::Operate => !is_open,
             Self::Owner | Self::Administrator => true,
@@ -216,7 +216,7 @@ impl<'a> House<'a> {
     }
 }
 
-/// An operation of the document, ready to be asked.
+/// An operation of the document, ready to be called.
 struct Operation<'a> {
     method: Method,
     path: &'a str,
@@ -268,7 +268,7 @@ impl<'a> Operation<'a> {
         format!("{} {}", self.method, self.path)
     }
 
-    /// True where whoever does it has less afterwards: their account, or that they are signed in.
+    /// True if the caller loses something by it: their account, or their sign-in.
     fn is_farewell(&self) -> bool {
         ["DELETE /me", "POST /logout"].contains(&self.name().as_str())
     }
@@ -301,7 +301,7 @@ fn example(document: &Value, body: &Value, world: &str) -> Option<String> {
     )
 }
 
-/// What the server tells somebody, and in which words.
+/// The server's answer to a caller, and its text.
 async fn told(house: &House<'_>, caller: Caller, operation: &Operation<'_>) -> (Told, String) {
     let mut request = house.request(caller, operation.method.clone(), &operation.target);
     if let Some(body) = &operation.body {
@@ -323,7 +323,7 @@ async fn told(house: &House<'_>, caller: Caller, operation: &Operation<'_>) -> (
     let problem: Value = serde_json::from_str(&text).unwrap_or_default();
     let code = problem["code"].as_str().unwrap_or_default();
     let told = match status {
-        // The example is of somebody who is not here.
+        // The example names somebody who does not exist here.
         StatusCode::UNAUTHORIZED
             if ["wrong_credentials", "invalid_refresh_token"].contains(&code) =>
         {
@@ -338,7 +338,7 @@ async fn told(house: &House<'_>, caller: Caller, operation: &Operation<'_>) -> (
     (told, text)
 }
 
-/// Asks everything of a world as everybody.
+/// Calls every operation of a world as every caller.
 async fn walk(house: &House<'_>, world: &str, is_open: bool) {
     let anns = house.anns(world).await;
     let document = house.api.get("/openapi.json").await.expect(200);
@@ -349,7 +349,7 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
             operations.push(Operation::of(&document, method, path, world, &anns));
         }
     }
-    // What is deleted is asked for before, and a part goes before its whole.
+    // Deletions come last, and a part is deleted before its whole.
     operations.sort_by_key(|one| {
         (
             one.method == Method::DELETE,
@@ -375,7 +375,7 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
                 continue;
             }
             let (told, text) = told(house, caller, operation).await;
-            // Whom a world does not have is not there for those who may ask, either.
+            // A character that the world does not have is unknown to permitted callers too.
             let is_fine = told == expected
                 || (told == Told::Nothing
                     && expected == Told::Yes
@@ -387,7 +387,7 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
             }
             let is_logged = caller == Caller::Admin && name.ends_with("/knows");
             let may_read = caller == Caller::Ann || is_logged || *rule == Rule::Administrator;
-            // Who is told that there is no such character has named them.
+            // A caller who is told that there is no such character supplied the name themselves.
             let names = HIDDEN.into_iter().filter(|_| !text.contains("\"detail\""));
             let names = names.flat_map(|(name, slug)| [name, slug]);
             let secrets = [PROMPT, DIARY].into_iter().chain(names);
@@ -501,7 +501,7 @@ async fn an_unlisted_character_is_met_by_id_and_a_private_one_by_nobody_else() {
         models.text
     );
 
-    // Who talks with somebody who becomes private is shown out.
+    // Somebody who is talking with a character that becomes private is disconnected.
     let path = format!("{}?token={token}", anns.unlisted);
     let mut talk = Socket::connect(&house.api.base, &path).await;
     talk.until("connection").await;
@@ -516,7 +516,7 @@ async fn an_unlisted_character_is_met_by_id_and_a_private_one_by_nobody_else() {
     talk.say("Are you still there?").await.unwrap();
     assert_eq!(talk.end().await, Some(4404));
 
-    // Everybody hears what characters say to each other, so nobody has a private one say something there.
+    // Conversations between characters are public, so nobody can make a private character speak in one.
     let path = format!("/api/worlds/{open}/conversations");
     let wish = json!({ "from": private, "to": "ines" });
     for (caller, code) in [
@@ -572,7 +572,7 @@ async fn what_somebody_made_an_administrator_deletes_and_the_log_says_so() {
     }
 }
 
-/// A proxy on the server's machine that says of nobody for whom it asks.
+/// A proxy on the server's machine that does not say whom it forwards for.
 #[tokio::test]
 async fn who_comes_by_a_name_is_not_the_servers_own_machine() {
     let scratch = Scratch::for_people(Setting::Embedded).await;

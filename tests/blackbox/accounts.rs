@@ -1,4 +1,4 @@
-//! Signed out is out, wherever that is done and on whatever server.
+//! Signing out takes effect everywhere, however and on whichever server it is done.
 
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, Signed, Socket, command, until};
 use reqwest::Method;
@@ -9,10 +9,10 @@ use std::time::{Duration, Instant};
 
 /// As `Signed::up` gives it to everybody.
 const PASSWORD: &str = "a long walk by the sea 77";
-/// Time in which every server knows; a busy machine needs a little more than people do.
+/// The time within which every server knows, with some slack for a busy machine.
 const AT_ONCE: Duration = Duration::from_secs(5);
 
-/// Another signing in of this person.
+/// Signs this person in once more.
 async fn again(api: &Api, person: &Signed, password: &str) -> Signed {
     let wish = json!({"username": person.username, "password": password});
     let request = api.request(Method::POST, "/login").json(&wish);
@@ -37,7 +37,7 @@ struct Open<'a> {
 }
 
 impl<'a> Open<'a> {
-    /// Comes in at this server to talk, and listens to that one.
+    /// Connects to this server to talk, and listens to that one.
     async fn at(door: &str, api: &'a Api, person: Signed) -> Self {
         let path = format!("tony-stark?token={}", person.token);
         let mut talk = Socket::connect(door, &path).await;
@@ -53,11 +53,11 @@ impl<'a> Open<'a> {
         }
     }
 
-    /// All of it ends, and the token opens nothing any more.
+    /// Everything is closed, and the token is no longer accepted.
     async fn ends(mut self, how: &str) {
         let begun = Instant::now();
         let code = self.talk.end().await;
-        // Who deletes an account deletes its talks before.
+        // Deleting an account deletes its talks first.
         assert!(matches!(code, Some(4401 | 4410)), "{how}: {code:?}");
         let events = async { while let Ok(Some(_)) = self.events.chunk().await {} };
         tokio::time::timeout(SOON, events).await.expect("they end");

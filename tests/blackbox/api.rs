@@ -116,7 +116,7 @@ async fn worlds(api: &Api, name: &str) {
     assert_eq!(cast["items"].as_array().unwrap().len(), 4);
 }
 
-/// Starts one, follows it to its end, and gives its id.
+/// Starts a conversation, follows it to its end, and returns its id.
 async fn a_started_conversation(api: &Api, world: &str) -> String {
     let path = format!("/api/worlds/{world}/conversations");
     let wish = json!({ "from": "ross", "to": "Rachel", "topic": "lamps", "message": "Nice lamp!" });

@@ -1,5 +1,5 @@
-//! Whole conversations in the words of a language model, and topics from it and from feeds that break,
-//! against a provider of the project's own.
+//! Whole conversations written by a language model, and topics from it and from broken feeds, against the project's
+//! mock provider.
 
 use crate::chatlings::{Town, without_time};
 use parlor_blackbox::{Server, ended, until};

@@ -51,7 +51,7 @@ async fn a_backup_is_what_was_there(setting: Setting) {
     assert_eq!(again.code, Some(2), "a backup is not written over");
     let before = said(&scratch).await;
     assert!(before.len() >= 50);
-    // What is said later is not in it.
+    // Lines said later are not in the backup.
     let id = api.start(&scratch.world.name, &json!({})).await;
     api.closed(&id).await;
 
@@ -78,7 +78,7 @@ async fn a_backup_of_postgresql_is_what_was_there() {
     a_backup_is_what_was_there(Setting::Shared).await;
 }
 
-/// Starts conversations slowly, backs up in the middle of them, and lets a new server take the backup up.
+/// Starts slow conversations, backs up in the middle of them, and has a new server continue from the backup.
 async fn what_was_going_on_goes_on(setting: Setting) {
     let scratch = Scratch::new(setting).await;
     let mut server = scratch.up(&["--pace=200ms", "--quiet"]).await;

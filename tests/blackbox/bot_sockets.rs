@@ -1,4 +1,4 @@
-//! Bots on WebSockets lose no line with their connection.
+//! Bots on WebSockets lose no line when their connection drops.
 
 use parlor_blackbox::{Api, Scratch, Server, Setting, Socket};
 use reqwest::Method;
@@ -11,7 +11,7 @@ async fn connect(server: &Server, key: &str) -> Socket {
     socket
 }
 
-/// Registers a bot and connects it; gives its key as well.
+/// Registers a bot and connects it; also returns its key.
 async fn join(server: &Server, name: &str) -> (Socket, String) {
     let request = server.api().await.request(Method::POST, "/api/bots");
     let request = request.json(&json!({"type": "register", "name": name}));

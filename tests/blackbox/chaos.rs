@@ -18,7 +18,7 @@ use tokio::time::{MissedTickBehavior, interval, sleep};
 
 /// Longest time between two accidents.
 const BETWEEN: Duration = Duration::from_millis(1_500);
-/// Who starts conversations at the same time, and how often each.
+/// How many clients start conversations concurrently, and how often each does.
 const PEOPLE: usize = 6;
 const START_EVERY: Duration = Duration::from_millis(200);
 /// Conversations that are started at once.
@@ -28,7 +28,7 @@ const BURST: usize = 100;
 const END_WITHIN: Duration = Duration::from_secs(90);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// One accident at a time: they are to meet the server, not each other.
+/// One test with accidents at a time, so that they hit the server and not each other.
 static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 #[tokio::test]
@@ -144,7 +144,7 @@ async fn a_server_that_crashes_over_and_over_loses_and_repeats_nothing() {
         let mut server = scratch.up(&["--pace", "0", "--quiet"]).await;
         let api = server.api().await;
         let path = format!("/api/worlds/{}/conversations", scratch.world.name);
-        // However slow the machine is, each kill meets something that is under way.
+        // However slow the machine is, each kill interrupts some work.
         started.extend(start_once(&api, &path, &fresh_name()).await);
         let load = tokio::spawn(async move {
             let mut started = Vec::new();
@@ -161,8 +161,8 @@ async fn a_server_that_crashes_over_and_over_loses_and_repeats_nothing() {
     all_is_well("server kills", kills, &scratch, &started).await;
 }
 
-/// People who start conversations until they are told to stop. Half of them come by the gateway
-/// that meets accidents, half by one that stands, so that there is load whatever happens.
+/// People who start conversations until they are stopped. Half use the gateway that has accidents and half one that
+/// stays up, so that there is always load.
 struct Load {
     stop: Arc<AtomicBool>,
     people: Vec<JoinHandle<Vec<String>>>,
@@ -189,7 +189,7 @@ impl Load {
         }
     }
 
-    /// Ends it, and gives the ids of what was started.
+    /// Stops them, and returns the ids of the conversations they started.
     async fn ends(self) -> Vec<String> {
         self.stop.store(true, Ordering::Relaxed);
         let mut started = Vec::new();
@@ -206,7 +206,7 @@ async fn start_on(server: Arc<Server>, path: String, stop: Arc<AtomicBool>) -> V
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     while !stop.load(Ordering::Relaxed) {
         tick.tick().await;
-        // With the key a start whose answer was lost is the same start.
+        // The key makes it safe to repeat a start whose answer was lost.
         let key = fresh_name();
         let id = within(END_WITHIN, "a conversation can be started", || async {
             let api = Api::new(server.address_now()?);
@@ -217,7 +217,7 @@ async fn start_on(server: Arc<Server>, path: String, stop: Arc<AtomicBool>) -> V
     started
 }
 
-/// Tries to start a conversation; `None` when no answer came, or one that asks to come back.
+/// Tries to start a conversation; `None` if there is no answer, or it says to retry.
 async fn start_once(api: &Api, path: &str, key: &str) -> Option<String> {
     let request = api
         .request(Method::POST, path)
@@ -232,7 +232,7 @@ async fn start_once(api: &Api, path: &str, key: &str) -> Option<String> {
     }
 }
 
-/// Waits for the end of everything, prints the counts, and holds them against what was promised.
+/// Waits for everything to end, prints the counts, and checks them against the guarantees.
 async fn all_is_well(accident: &str, count: usize, scratch: &Scratch, started: &[String]) {
     all_is_well_with(1, accident, count, scratch, started).await;
 }
@@ -275,8 +275,7 @@ async fn all_is_well_with(
     nothing_is_left(scratch, consumers).await;
 }
 
-/// Waits until every conversation is over and nothing is on its way, as long as that takes while more is
-/// written.
+/// Waits until every conversation is over and nothing is in flight, for as long as more is being written.
 async fn once_over(scratch: &Scratch) -> Ledger {
     let (mut written, mut since) = (0, Instant::now());
     loop {
@@ -309,18 +308,18 @@ fn each_start_is_there(
         .filter(|id| !stored.contains(&id.replace('-', "")))
         .collect();
     assert!(missing.is_empty(), "promised and not stored: {missing:?}");
-    // A start whose answer was lost for good may be there besides.
+    // There may also be a conversation whose start was never confirmed.
     assert!(
         tally.conversations - tally.side >= started.len(),
         "{tally:?}"
     );
 }
 
-/// No inbox holds a message, and nothing was put aside.
+/// No inbox holds a message, and there are no dead letters.
 async fn nothing_is_left(scratch: &Scratch, consumers: u32) {
     let letters = scratch.dead_letters(&["list", "--json"]).await;
     assert_eq!(letters.json_lines(), Vec::<Value>::new());
-    // What lies in a topic stays there; how far its group is behind the bus's own tests count.
+    // Messages stay in a topic; the bus's own tests check the group's lag.
     if scratch.setting == Setting::Embedded || scratch.amqp().starts_with("kafka") {
         return;
     }

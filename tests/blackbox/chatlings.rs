@@ -1,4 +1,4 @@
-//! Companions that talk: runs that are killed, resumed and shared end as one that was left in peace.
+//! Companions that talk: runs that are killed, resumed or shared end the same as an undisturbed one.
 
 use parlor_blackbox::{Answer, Api, Database, Server, command, ended, until};
 use reqwest::Method;
@@ -79,14 +79,14 @@ impl Town {
             .expect("a database")
     }
 
-    /// Writes a file beside the store; gives its path.
+    /// Writes a file beside the store; returns its path.
     pub(crate) fn write(&self, name: &str, text: &str) -> PathBuf {
         let path = self.dir.path().join(name);
         std::fs::write(&path, text).unwrap();
         path
     }
 
-    /// A store in which nobody is yet.
+    /// A store without people.
     pub(crate) fn without_people(store: String) -> Self {
         Self {
             dir: tempfile::tempdir().unwrap(),
@@ -144,7 +144,7 @@ impl Town {
         serde_json::from_str(out.lines().last().unwrap()).unwrap()
     }
 
-    /// Begins a run and kills it when so many conversations can be seen.
+    /// Begins a run and kills it once this many conversations are visible.
     async fn generate_and_kill(&self, conversations: usize) {
         let mut child = self
             .parlor(&["generate", "chatlings", "--json"])
@@ -266,7 +266,7 @@ async fn a_killed_run_on_postgres_ends_as_one_on_sqlite() {
     same_after_a_kill(disturbed, peaceful).await;
 }
 
-/// Signs somebody up and in; gives the access token.
+/// Signs somebody up and in; returns the access token.
 pub(crate) async fn signed_in(api: &Api, username: &str) -> String {
     let wish = json!({"username": username, "name": username, "password": "two wet umbrellas"});
     let _ = Api::send(api.request(Method::POST, "/register").json(&wish)).await;
@@ -406,7 +406,7 @@ async fn with(asks: &Asks<'_>, method: Method, path: &str, body: Value) -> Answe
     Api::send(request.json(&body)).await
 }
 
-/// Whoever signed up has nobody; they choose one, others come along, and they talk soon.
+/// A new account has no companions; its owner chooses one, others join, and they soon talk.
 async fn choose(asks: &Asks<'_>) {
     const PATH: &str = "/api/chatroom/companions";
     let moods = asks.get("/api/chatroom/moods").await;

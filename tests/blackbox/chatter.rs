@@ -1,4 +1,4 @@
-//! Bots as somebody meets them who starts and kills them.
+//! Bots, as seen by somebody who starts and kills them.
 
 use futures::StreamExt;
 use lapin::options::{BasicAckOptions, BasicConsumeOptions, BasicPublishOptions};
@@ -140,12 +140,12 @@ async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
         .await;
     }
 
-    // One ends as asked: its bots take their leave at once.
+    // One stops gracefully: its bots leave at once.
     let (status, _) = two.terminate().await;
     assert!(status.success());
     assert_eq!(until_count(&api, 3).await, first);
 
-    // Those who stay go on, and whoever comes later is found.
+    // The remaining bots keep talking, and later ones are found.
     let _three = scratch
         .role("bot", &["--name", "abc123", "--name", "def456"])
         .await;
@@ -159,7 +159,7 @@ async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
     assert_eq!(dead["items"], serde_json::json!([]));
 }
 
-/// Whoever sweeps them out of the directory takes their inboxes away, while they come again.
+/// The process that sweeps them out of the directory removes their inboxes while they rejoin.
 #[tokio::test]
 async fn bots_that_were_silent_for_too_long_come_again_rc21() {
     let routing = "queue = \"{world}.{slug}\"";
@@ -261,7 +261,7 @@ impl Drop for Example {
     }
 }
 
-/// Lines of foreign bots that begin so.
+/// Lines of outside bots with this prefix.
 async fn said_so(api: &Api, world: &str, start: &str) -> Vec<(String, String)> {
     let lines = api
         .all(&format!("/api/worlds/{world}/messages?limit=200"), "cursor")
@@ -400,7 +400,7 @@ impl Foreign {
 
 #[tokio::test]
 async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
-    // On a busy machine too, nobody is taken for gone in the middle of the talk.
+    // Even on a busy machine, no bot is taken for gone in the middle of the talk.
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 30").await;
     let world = scratch.world.name.clone();
@@ -449,7 +449,7 @@ async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
     let (since, mut answers) = (Instant::now(), 0);
     while answers < 2 {
         assert!(since.elapsed() < SOON, "{to} said {answers} lines");
-        // Who says nothing for long is gone, so it says that it is there.
+        // A bot that is silent for long is removed, so it renews its lease.
         let Ok(heard) = tokio::time::timeout(Duration::from_millis(300), inbox.next()).await else {
             let renewed = me.ask(json!({"type": "renew", "key": key})).await;
             assert_eq!(renewed["type"], "renewed", "{renewed}");
@@ -480,7 +480,7 @@ async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
     let closed = api.closed(talk).await;
     assert_eq!(closed["status"], "CLOSED");
 
-    // Nobody speaks for somebody else, and nothing that is wrong does harm.
+    // No bot speaks for another, and invalid requests do no harm.
     for (request, code) in [
         (
             json!({"type": "renew", "key": format!("{world}.{to}.guess")}),

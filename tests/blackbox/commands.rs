@@ -85,7 +85,7 @@ async fn watch_prints_so_many_messages_and_ends() {
     ]);
     watch.arg(format!("--url={}", api.base));
     let watching = tokio::spawn(ended(watch));
-    // It shows what happens from now on; so something happens until it has seen enough.
+    // It only shows new events, so keep causing some until it has seen enough.
     until("watch has seen enough", || async {
         api.start(&scratch.world.name, &json!({})).await;
         watching.is_finished()

@@ -165,7 +165,7 @@ async fn what_was_missed_is_told_after_a_restart() {
         orders.extend(frame["order"].as_u64());
     }
     assert_eq!(orders, [2, 3, 4]);
-    // It tells of its end, so that clients connect again.
+    // The server announces its shutdown, so that clients reconnect.
     let mut server = server;
     let (_, code) = tokio::join!(server.terminate(), socket.end());
     assert_eq!(code, Some(1001));
@@ -314,8 +314,8 @@ async fn a_token_that_outlives_its_account_opens_nothing() {
 /// What a person says in the middle of faults, and when they give up on an answer.
 const LINES: u64 = 8;
 
-/// Talks until every line is answered, whatever happens to the server; gives the orders of the lines
-/// in the order in which they were told.
+/// Talks until every line is answered, whatever happens to the server. Returns the orders of the lines as they were
+/// received.
 async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
     let (mut session, mut last): (Option<String>, Option<String>) = (None, None);
     let (mut seen, mut said) = (Vec::new(), 0);
@@ -365,7 +365,7 @@ async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
                     if frame["type"] == "ai_response" {
                         waits = false;
                     } else if order <= seen.len() as u64 {
-                        // It was said a second time, and is echoed so.
+                        // It was said a second time, and is echoed again.
                         continue;
                     } else {
                         said += 1;
@@ -431,7 +431,7 @@ async fn nothing_is_lost_or_said_twice_while_services_are_killed_cc16_cc32() {
     println!("{lines} lines of {PEOPLE} people: none lost, none twice, all in order");
 }
 
-/// Runs a role of a world for people, told in its environment where others are.
+/// Runs a role of a chat world, with the other roles' addresses in its environment.
 async fn role(scratch: &Scratch, role: &str, env: &[(&str, &str)]) -> Server {
     let mut command = parlor_blackbox::command(&scratch.dir());
     let world = scratch.world.source.as_str();
@@ -480,7 +480,7 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     let own = characters.api().await;
     let (ann, ben) = (Signed::up(&api, "ann").await, Signed::up(&api, "ben").await);
 
-    // Whom one can talk with.
+    // The characters that one can talk with.
     assert_eq!(own.get("/health").await.expect(200)["role"], "characters");
     own.get("/api/worlds").await.expect(404);
     api.get("/characters").await.expect(401);
@@ -506,7 +506,7 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     let wrong = api.request(Method::PUT, "/characters");
     assert_eq!(Api::send(wrong).await.json["code"], "wrong_method");
 
-    // Who was made a moment ago, elsewhere.
+    // A character that was just created in another process.
     let ws = |who: &Signed| format!("{id}?token={}", who.token);
     let mut socket = Socket::connect(&api.base, &ws(&ann)).await;
     let session = socket.until("connection").await["session_id"].clone();
@@ -523,7 +523,7 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     }
     ann.get(&api, "/ws/tony-stark").await.expect(426);
 
-    // A gateway that leaves says so, and one takes the session up at another.
+    // A gateway announces its shutdown, and the session is resumed at another.
     let (_, code) = tokio::join!(gateway.terminate(), socket.end());
     assert_eq!(code, Some(1001));
     let gateway = role(&scratch, "gateway", &env).await;
@@ -534,7 +534,7 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     socket.until("connection").await;
     assert_eq!(socket.until("ai_response").await["order"], 2);
 
-    // Who deletes what was said is shown out at once, and nothing of it stays behind.
+    // Deleting a session disconnects at once and leaves nothing behind.
     let lines = format!("{}:l:{session}", scratch.world.name);
     assert!(is_cached(&lines).await);
     let path_of_it = format!("/me/sessions/{session}");
@@ -546,7 +546,7 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     let mut socket = Socket::connect(&api.base, &ws(&ann)).await;
     socket.until("connection").await;
 
-    // Who is gone is said to be away; the rest goes on.
+    // A stopped role is reported as unavailable; the rest keeps working.
     chat.kill();
     assert_eq!(socket.end().await, Some(1013));
     let away = Socket::try_connect(&api.base, &ws(&ann)).await;
@@ -587,7 +587,7 @@ async fn a_person_has_so_many_connections_and_no_more() {
     .await;
 }
 
-/// A token with this server's own signature, whose time is over.
+/// An expired token with this server's own signature.
 #[tokio::test]
 async fn an_old_token_opens_nothing() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
@@ -615,7 +615,7 @@ async fn an_old_token_opens_nothing() {
         ..ann.clone()
     };
     with(sign(0)).get(&api, "/me/sessions").await.expect(200);
-    // Clocks of machines are apart by a minute at most.
+    // The clocks of machines may differ by up to a minute.
     with(sign(14)).get(&api, "/characters").await.expect(200);
     let old = with(sign(17));
     for path in ["/me", "/characters", "/me/sessions", "/me/export"] {
@@ -682,7 +682,7 @@ async fn words_of_a_model_are_shown_as_they_come() {
         assert!(whole.starts_with(&shown), "{shown}");
     }
 
-    // The model is told what she chose to be called, and of who chose nothing no name at all.
+    // The model gets the name that she chose, and no name for somebody who chose none.
     let asked = provider.requests();
     assert!(
         asked[0].system.contains("You talk to Ann."),
@@ -711,7 +711,7 @@ async fn words_of_a_model_are_shown_as_they_come() {
     }
     assert!(!server.log().to_lowercase().contains("quillfeather"));
 
-    // Where there is nobody left to hear the answer, the model need not find it.
+    // If nobody is left to hear the answer, the model need not generate it.
     provider.fail(Script::new(1).share(Fault::Silence, 1.0));
     let mut socket = Socket::connect(&api.base, &path("")).await;
     let session = socket.until("connection").await["session_id"].clone();

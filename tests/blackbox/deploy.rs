@@ -96,7 +96,7 @@ async fn roles_run_beside_a_gateway_without_being_told_a_port() {
     relay.ready().await;
 }
 
-/// Frames with lines until the connection ends or so many lines were told: their orders, and the last id.
+/// Reads lines until the connection ends or this many have arrived. Returns their orders and the last id.
 async fn told(socket: &mut Socket, until: usize) -> (Vec<u64>, Option<String>, Option<u16>) {
     let (mut orders, mut last) = (Vec::new(), None);
     while orders.len() < until {

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 const AT_ONCE: usize = 4;
 /// Directories without documents of ours.
 const LEFT_OUT: [&str; 3] = ["target", "node_modules", "dist"];
-/// Commands that keep the terminal until somebody ends or answers them: what is pasted behind one is not run, or is
-/// taken for an answer.
+/// Commands that hold the terminal until somebody ends or answers them: anything pasted after one is not run, or is
+/// taken as an answer.
 const KEEPS_TERMINAL: [&str; 17] = [
     "make up",
     "parlor up",
@@ -63,7 +63,7 @@ fn is_shell(one: &CodeBox) -> bool {
     one.info == "sh" || one.info == "sh again"
 }
 
-/// The commands of a box, each in one line, without what is handed to them.
+/// The commands of a box, one per line, without their input.
 fn commands(text: &str) -> Vec<String> {
     let mut commands = Vec::new();
     let joined = text.replace("\\\n", " ");

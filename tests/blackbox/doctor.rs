@@ -9,7 +9,7 @@ use parlor_dialect::testkit::{FAKE_KEY, FakeProvider};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// The lines of a report: whether each is well, what was seen, and the remedy.
+/// The lines of a report: whether each check passed, what it found, and the remedy.
 struct Report {
     lines: BTreeMap<String, (bool, String, String)>,
     ended: Ended,
@@ -31,14 +31,14 @@ impl Report {
         }
     }
 
-    /// What a line saw that is well.
+    /// What a check that passed found.
     fn good(&self, check: &str) -> &str {
         let (ok, detail, _) = self.line(check);
         assert!(ok, "{check}: {}", self.ended.out);
         detail
     }
 
-    /// What a line saw that is not well, and the remedy.
+    /// What a check that failed found, and the remedy.
     fn bad(&self, check: &str) -> (&str, &str) {
         let (ok, detail, remedy) = self.line(check);
         assert!(!ok, "{check}: {}", self.ended.out);
@@ -121,7 +121,7 @@ async fn messages_are_not_consumed_cc66_cc67_cc68() {
         refused.ended.out
     );
 
-    // The store alone: the queues are declared by nobody yet.
+    // The store alone: nobody has declared the queues yet.
     let mut migrate = command(&scratch.dir());
     migrate.args(["migrate", "--world", &scratch.world.source, &database]);
     let _ = ended(migrate).await.well();
@@ -286,7 +286,7 @@ async fn a_character_does_not_answer_cc73_cc74() {
 async fn an_address_that_nobody_reaches_is_named() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
-    // As where the name is of another machine: nobody takes news there.
+    // As if the name were another machine's: nobody accepts updates there.
     let mut command = command(&chat.scratch.dir());
     command.args([
         "run",

@@ -1,5 +1,5 @@
-//! Who leaves takes everything with them: before, in their export, all that is kept of them; and after, nothing of
-//! it is left, in no file of an SQLite store and in no row of a PostgreSQL one.
+//! Deleting an account removes everything: beforehand the export holds all that is stored about the person, and
+//! afterwards none of it is left in any file of an SQLite store or any row of a PostgreSQL one.
 
 use crate::chatlings::Town;
 use parlor_blackbox::{Answer, Api, Database, Server, Socket, ended, until};
@@ -13,7 +13,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use uuid::Uuid;
 
-/// Tables with something of a person, and the field of the export that has it.
+/// Tables with personal data, and the field of the export that holds it.
 const EXPORTED: [(&str, &str); 18] = [
     ("guests", "account"),
     ("rooms", "rooms"),
@@ -49,11 +49,11 @@ const NOT_EXPORTED: [(&str, &str); 2] = [
 const RUNS_MAX: usize = 60;
 const PICTURE: &[u8] = include_bytes!("../../fuzz/seeds/cards/both.png");
 
-/// Somebody whose every word is found again.
+/// Somebody whose every word can be searched for.
 struct Person<'a> {
     api: &'a Api,
     token: String,
-    /// What they wrote, in whatever field; the beginning is theirs alone.
+    /// What they wrote, in any field; the prefix is unique to them.
     mark: &'static str,
 }
 
@@ -83,7 +83,7 @@ impl<'a> Person<'a> {
         Api::send(request).await
     }
 
-    /// Says a line to a character, and hears the answer; gives the session.
+    /// Says a line to a character and waits for the answer; returns the session.
     async fn say(&self, character: &str, what: &str) -> String {
         let separator = if character.contains('?') { '&' } else { '?' };
         let path = format!("{character}{separator}token={}", self.token);
@@ -112,7 +112,7 @@ impl<'a> Person<'a> {
         self.say(&format!("rooms/{id}?invite={invite}"), what).await;
     }
 
-    /// Makes a character with a picture; gives its id.
+    /// Makes a character with a picture; returns its id.
     async fn make(&self, name: &str) -> String {
         let mark = self.mark;
         let wish = json!({ "name": format!("{mark}{name}"), "system_prompt": format!("{mark}prompt"),
@@ -188,7 +188,7 @@ impl Kept<'_> {
     /// All there is, as bytes of lower-case text.
     async fn everything(&self) -> Vec<Vec<u8>> {
         if self.is_sqlite() {
-            // A log may go between the list and the look.
+            // A log may be deleted between listing and reading.
             let files = self.files().into_iter();
             let read = files.filter_map(|file| std::fs::read(file).ok());
             return read.map(|bytes| bytes.to_ascii_lowercase()).collect();
@@ -254,7 +254,7 @@ fn contains(bytes: &[u8], needle: &[u8]) -> bool {
         .any(|(at, _)| bytes[at..].starts_with(needle))
 }
 
-/// A table has something of a person where it says whose that is.
+/// A table holds personal data if it has a column that names an owner.
 fn names_people(column: &str) -> bool {
     let words = ["account", "accounts", "owner", "person", "user"];
     column.split(['_', ' ']).any(|word| words.contains(&word)) && !column.contains("username")
@@ -407,7 +407,7 @@ async fn nothing_is_left(town: Town) {
     })
     .await;
 
-    // By the operator's hand.
+    // Deleted by the operator.
     let vexi = Person::new(&api, "vexil").await;
     vexi.say("tony-stark", "secret").await;
     let remove = ["account", "remove", "vexiluser", "--yes"];

@@ -43,7 +43,7 @@ async fn ends_whole(api: &Api, id: &str) {
 
 #[tokio::test]
 async fn each_fault_holds_a_conversation_up_and_loses_nothing() {
-    // With how long six lines take at least.
+    // Each with the minimum time for six lines.
     let faults = [
         ("delay --by 300ms", 1800),
         ("double", 0),

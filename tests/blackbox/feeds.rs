@@ -1,4 +1,4 @@
-//! Feeds as somebody meets them who reads along, and as a program from outside does.
+//! Feeds, as seen by a reader and by an outside program.
 
 use crate::chatter::Foreign;
 use parlor_blackbox::{Api, Scratch, Setting, until};
@@ -51,7 +51,7 @@ fn texts(posts: &[Value]) -> Vec<&str> {
     texts.collect()
 }
 
-/// What all have on their feeds.
+/// The posts on all feeds.
 async fn posted(api: &Api) -> Vec<Value> {
     let mut posts = Vec::new();
     for name in names(api).await {
@@ -146,7 +146,7 @@ impl Desk {
         }
     }
 
-    /// Registers a bot; gives its key.
+    /// Registers a bot; returns its key.
     async fn register(&mut self, name: &str) -> String {
         let bot = self.ask(json!({"type": "register", "name": name})).await;
         bot["key"]
@@ -234,7 +234,7 @@ async fn programs_post_and_follow(setting: Setting) {
     );
     assert_eq!(texts(&items(&api, &next).await), ["Free soup!"]);
 
-    // The page hears of it like of all that is said.
+    // The page is notified of it like any other message.
     let feeds = items(&api, "/api/conversations?kind=feed").await;
     assert_eq!(feeds.len(), 2, "{feeds:?}");
 
@@ -267,7 +267,7 @@ async fn programs_post_and_follow(setting: Setting) {
         assert_eq!(desk.ask(request.clone()).await["code"], code, "{request}");
     }
 
-    // Who leaves leaves their posts, and finds them again.
+    // A bot that leaves keeps its posts, and finds them when it returns.
     assert_eq!(
         desk.ask(json!({"type": "leave", "key": ann})).await["type"],
         "left"

@@ -1,4 +1,4 @@
-//! The queries of the dashboards and alerts, run on a real Prometheus that asked real servers.
+//! The queries of the dashboards and alerts, run on a real Prometheus that scraped real servers.
 
 use crate::chatlings::Town;
 use crate::traces;
@@ -10,8 +10,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// Metrics of what these servers do not have, or what nobody wants to happen: a query of them runs, and
-/// finds nothing.
+/// Metrics of features that these servers lack, or of failures: their queries run but find nothing.
 const NOT_HERE: [&str; 6] = [
     "parlor_dead_letters_total",
     "parlor_model_",

@@ -16,7 +16,7 @@ async fn commands_find_the_server_and_take_what_the_terminal_shows() {
         let settings = format!("data_dir = \"data\"\nlisten = {port}\n");
         std::fs::write(dir.path().join("parlor.toml"), settings).unwrap();
     };
-    // Held by nobody who answers.
+    // The port is taken by something that does not answer.
     let silent = tokio::net::TcpSocket::new_v4().unwrap();
     silent.bind(([127, 0, 0, 1], 0).into()).unwrap();
     settings(&silent.local_addr().unwrap().port().to_string());

@@ -1,5 +1,5 @@
-//! Journeys as a visitor and an accident meet them: everybody is in exactly one place, and journeys have
-//! neither gap nor repeat, whatever is killed. The counts are printed (`--nocapture`).
+//! Journeys, as seen by a visitor and under accidents: everybody is in exactly one place, and journeys have no gaps or
+//! repeats, whatever is killed. The counts are printed (`--nocapture`).
 
 use parlor_blackbox::{
     Api, Database, Dice, Instance, Role, Scratch, Server, Setting, TestWorld, amqp_url, repeats,
@@ -280,7 +280,7 @@ async fn every_group_goes_on(store: &str) {
     assert_eq!((began, going), (GROUPS, GROUPS));
 }
 
-/// Moves that the store holds; `None` while it is away.
+/// Moves that the store holds; `None` while it is unreachable.
 async fn moves_stored(store: &str) -> Option<usize> {
     let mut connection = PgConnection::connect(store).await.ok()?;
     let count: i64 = sqlx::query_scalar("SELECT count(*) FROM moves")
@@ -336,7 +336,7 @@ async fn place(api: &Api, slug: &str) -> Value {
         .unwrap()
 }
 
-/// Who is where, by name; who is in two places fails the test.
+/// Who is where, by name; anybody in two places fails the test.
 fn whereabouts(states: &Value) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
     for place in states["places"].as_array().unwrap() {
@@ -383,7 +383,7 @@ async fn legs(api: &Api) -> usize {
     journeys(api).await.values().map(Vec::len).sum()
 }
 
-/// Waits until at least so many moves of single characters are made.
+/// Waits until at least this many moves of single characters are made.
 async fn moved(api: &Api, count: usize) {
     within(GO_ON_WITHIN, "characters travel", || async {
         (legs(api).await >= count).then_some(())
@@ -392,7 +392,7 @@ async fn moved(api: &Api, count: usize) {
 }
 
 /// With the world paused: everybody is in one place, and each journey leads there without gap or repeat.
-/// Gives how many moves of single characters there are.
+/// Returns the number of moves of single characters.
 async fn hold_together(api: &Api, world: &str) -> usize {
     api.post(&format!("/api/worlds/{world}/pause"))
         .await
@@ -488,7 +488,7 @@ async fn in_a_city_of_two_hundred_squares_everybody_is_on_one_of_them() {
 
 /// How long the moves of the run with a model may take on a busy machine.
 const LONG: Duration = Duration::from_secs(280);
-/// Every so many answers of the model are nonsense: 5%.
+/// One in this many answers of the model is nonsense: 5%.
 const NONSENSE_EVERY: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -538,8 +538,8 @@ async fn moves_need_no_hand_though_the_model_talks_nonsense_hp15() {
         (moves, 0),
         "all of them without a hand"
     );
-    // Nonsense is asked for again, and 1 in 20 of that is nonsense, too: one in 400 by the rules, and those
-    // where everybody has left meanwhile.
+    // A nonsense answer is retried, and 1 in 20 retries is nonsense too. So the rules decide one move in 400, plus
+    // those where everybody has left meanwhile.
     assert!(
         model * 100 >= moves * 99,
         "the model decides most of them: {model}"

@@ -80,7 +80,7 @@ async fn lines_change_over_http(setting: Setting) {
     let mut kinds: Vec<_> = events
         .map(|data| text(&serde_json::from_str::<Value>(data).unwrap()["type"]))
         .collect();
-    // Between processes pieces are told at most once, and a busy machine is told to be slow.
+    // Between processes, pieces are delivered at most once, and a busy machine may get a "slow" status.
     assert!(kinds.contains(&"delta".to_owned()) || setting == Setting::Split);
     kinds.retain(|kind| kind != "delta" && kind != "status");
     assert_eq!(kinds, ["echo", "typing", "ai_response"]);

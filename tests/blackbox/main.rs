@@ -69,7 +69,7 @@ fn orders(messages: &[Value]) -> Vec<u64> {
         .collect()
 }
 
-/// A wish for Ross to talk with Rachel.
+/// A request for Ross to talk with Rachel.
 fn ross_to_rachel() -> Value {
     json!({ "from": "ross", "to": "rachel" })
 }

@@ -60,7 +60,7 @@ impl Stage {
         self.scratch.up(&["--pace", "0", "--quiet"]).await
     }
 
-    /// Starts so many conversations, a few at a time.
+    /// Starts this many conversations, a few at a time.
     async fn talk(&self, api: &Api, conversations: usize) {
         let world = &self.scratch.world.name;
         stream::iter(0..conversations)

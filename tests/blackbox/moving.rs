@@ -18,7 +18,7 @@ const WORLDS: [&str; 5] = [
     "chatlings",
     "companions",
 ];
-/// Numbers by which SQLite's tables refer to each other, and who had a row in hand.
+/// The numbers by which SQLite's tables refer to each other, and which process held a row.
 const NUMBERED_ANEW: [&str; 7] = [
     "seq",
     "world",

@@ -1,4 +1,4 @@
-//! Bad input over HTTP: the caller's mistake is never a 500, and the server stays well.
+//! Bad input over HTTP: the caller's mistake is never a 500, and the server stays healthy.
 
 use parlor_blackbox::{Answer, Api, Scratch, Setting};
 use reqwest::{Method, RequestBuilder};
@@ -6,7 +6,7 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-/// Sends one and holds it against what is expected.
+/// Sends a request and checks the answer.
 async fn refused(what: &str, request: RequestBuilder, status: u16, code: &str) -> Answer {
     let answer = Api::send(request).await;
     assert_eq!(answer.status.as_u16(), status, "{what}: {}", answer.text);

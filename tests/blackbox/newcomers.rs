@@ -29,7 +29,7 @@ async fn is_there(api: &Api, path: &str) -> bool {
     api.get(path).await.status == 200
 }
 
-/// Starts a conversation and gives its lines once it is over.
+/// Starts a conversation and returns its lines once it is over.
 async fn talk(api: &Api, world: &str, from: &str, to: &str) -> Vec<Value> {
     let id = api.start(world, &json!({ "from": from, "to": to })).await;
     api.closed(&id).await;

@@ -1,4 +1,4 @@
-//! The binary as a client of the OpenAI API meets it.
+//! The binary, as seen by a client of the OpenAI API.
 
 use parlor_blackbox::{Answer, Api, SOON, Scratch, Setting, until, within};
 use parlor_dialect::llm::Provider;

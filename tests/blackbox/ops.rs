@@ -11,7 +11,7 @@ async fn roles(api: &Api) -> Vec<Value> {
     list["items"].as_array_mut().map(std::mem::take).unwrap()
 }
 
-/// The role that acts for somebody, or is called so.
+/// The role that acts for this character, or has this name.
 async fn role(api: &Api, name: &str) -> Option<Value> {
     let is_it = |role: &Value| role["names"] == json!([name]) || role["role"] == *name;
     roles(api).await.into_iter().find(is_it)

@@ -214,7 +214,7 @@ async fn a_role_of_its_own_signs_people_in_and_others_check_without_it() {
     .await;
 }
 
-/// Runs a role that listens here, and is told in its environment where people sign in.
+/// Runs a role that listens here, with the address of the sign-in service in its environment.
 fn run(scratch: &Scratch, role: &str, listen: &str, auth: Option<&str>) -> Server {
     let mut command = parlor_blackbox::command(&scratch.dir());
     command.args([

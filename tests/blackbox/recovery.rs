@@ -110,7 +110,7 @@ async fn paid_once(town: Town) {
         (reused.status.as_u16(), &reused.json["code"]),
         (422, &json!("idempotency_key_reused"))
     );
-    // Many at once, with keys of their own: whoever comes second is told, and pays nothing.
+    // Many at once, with different keys: all but the first are refused and pay nothing.
     let keys: Vec<String> = (0..AT_ONCE).map(|n| format!("key-{n}")).collect();
     let attempts = keys
         .iter()
@@ -142,7 +142,7 @@ async fn paid_once(town: Town) {
     );
     let notes = marla.get("/api/notifications").await["items"].clone();
     assert_eq!(notes[0]["kind"], "recovered");
-    // A world that is named, and one that is not there.
+    // A world that exists, and one that does not.
     let path = format!("/api/chatroom/recover/{second}?world=chatlings");
     assert_eq!(marla.send(Method::POST, &path).await.status, 200);
     let path = format!("/api/chatroom/recover/{second}?world=elsewhere");

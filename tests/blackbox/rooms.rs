@@ -77,7 +77,7 @@ async fn send(socket: &mut Socket, frame: Value) {
     socket.send(frame.to_string()).await.unwrap();
 }
 
-/// Says a line, and gives the answer to it.
+/// Says a line, and returns the answer to it.
 async fn ask(socket: &mut Socket, frame: Value) -> Value {
     send(socket, frame.clone()).await;
     while socket.until("echo").await["content"] != frame["content"] {}

@@ -15,7 +15,7 @@ fn queues(broker: &Instance) -> BTreeMap<String, u32> {
     lines.collect()
 }
 
-/// Conversations that go on, by the name that their queue should have.
+/// Active conversations, by the name that their queue should have.
 async fn pairs(api: &Api) -> BTreeSet<String> {
     let open = api
         .all("/api/conversations?status=ACTIVE&limit=200", "cursor")
@@ -105,7 +105,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
     .await;
     let dead = api.get("/api/dead-letters").await.expect(200);
     assert_eq!(dead["items"], json!([]));
-    // What the killed one has left behind, the broker takes away in its time.
+    // The broker eventually removes what the killed process left behind.
     server.terminate().await;
 }
 
@@ -148,8 +148,8 @@ async fn pairs_talk_on_the_embedded_bus_and_kafka_says_that_it_can_not_rc22() {
     );
 }
 
-/// Conversations in which nothing was said for longer than anybody here takes, before they were ended or
-/// until now: all that are listed with these words of a query.
+/// Conversations that were silent for longer than any bot here takes, before they were closed or until now, among those
+/// that this query lists.
 async fn stood_still(api: &Api, listed: &str) -> usize {
     const LONG: chrono::TimeDelta = chrono::TimeDelta::seconds(5);
     let time = |value: &Value| {
@@ -171,7 +171,7 @@ async fn stood_still(api: &Api, listed: &str) -> usize {
     still
 }
 
-/// Bots in several processes, who work through one queue that never is empty.
+/// Bots in several processes that share one queue, which is never empty.
 struct Crowd {
     scratch: Scratch,
     server: Server,

@@ -12,9 +12,9 @@ use std::time::Duration;
 
 /// Enough that a run can be disturbed in its middle.
 const PEOPLE: u64 = 2_000;
-/// A batch of somebody who was killed is given to others after half a minute.
+/// A killed worker's batch is given to others after half a minute.
 const RUN_WITHIN: Duration = Duration::from_secs(240);
-/// A schedule has minutes.
+/// Schedules have a resolution of one minute.
 const SCHEDULED_WITHIN: Duration = Duration::from_secs(90);
 
 fn accidents() -> u64 {
@@ -43,7 +43,7 @@ async fn number(url: &str, sql: &'static str) -> Option<i64> {
 /// Conversations of the latest run.
 const SAID_SQL: &str = "SELECT count(*) FROM conversations WHERE run_id =
     (SELECT id FROM generation_runs ORDER BY ordinal DESC LIMIT 1)";
-/// People who have another number of conversations in some run than one.
+/// People who do not have exactly one conversation in every run.
 const WRONG_SQL: &str = "SELECT count(*) FROM (
     SELECT FROM conversations WHERE owner IS NOT NULL GROUP BY run_id, owner HAVING count(*) <> 1) w";
 const RUNS_SQL: &str = "SELECT count(*) FROM generation_runs";

@@ -5,7 +5,7 @@ use serde_json::json;
 use std::process::Command;
 use tokio::net::{TcpListener, TcpStream};
 
-/// The values of a unit's lines that begin so, without their quotes.
+/// The values of a unit's lines with this prefix, without their quotes.
 fn values<'u>(unit: &'u str, key: &'u str) -> impl Iterator<Item = &'u str> {
     unit.lines()
         .filter_map(move |line| line.strip_prefix(key))

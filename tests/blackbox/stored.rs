@@ -1,4 +1,4 @@
-//! Stores that programs of each data format wrote open whole.
+//! A store of each released data format opens with nothing lost.
 //!
 //! `tests/stored/` has a backup of each format, and what `parlor export --world friends` printed then. In each, Ross and
 //! Rachel have talked; marla has said one line to a private character, and her three companions have talked once.

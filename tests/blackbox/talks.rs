@@ -38,7 +38,7 @@ const SERVERS: [&str; 3] = ["rabbitmq", "redis", "postgres"];
 #[derive(Default)]
 struct Served(AtomicU64);
 
-/// What all share.
+/// State shared by all.
 struct Hall {
     base: String,
     began: Instant,
@@ -60,7 +60,7 @@ impl Hall {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// Waits until everybody was served after now, and gives how long that took.
+    /// Waits until everybody has been served again, and returns how long that took.
     async fn all_served(&self, accident: &str) -> Duration {
         let (from, waiting) = (self.now(), Instant::now());
         loop {
@@ -85,7 +85,7 @@ struct Person {
     account: Signed,
     hall: Arc<Hall>,
     session: Option<String>,
-    /// The last line that they were told.
+    /// The last line that they received.
     last: Option<(String, u64)>,
     said: u64,
     again: u64,
@@ -125,7 +125,7 @@ impl Person {
         let order = frame["order"].as_u64().unwrap();
         let told = self.last.as_ref().map_or(0, |(_, order)| *order);
         if order <= told {
-            // It was said again, and is echoed so.
+            // It was said again, and is echoed again.
             assert_eq!(frame["type"], "echo", "told twice: {frame}");
             return false;
         }
@@ -134,8 +134,8 @@ impl Person {
         frame["type"] == "ai_response" && order == 2 * n
     }
 
-    /// Says line `n`, if it was not said before, and waits for its answer. False where the connection is
-    /// of no use any more.
+    /// Says line `n`, unless it was said before, and waits for its answer. Returns false if the connection is no longer
+    /// usable.
     async fn exchange(&mut self, socket: &mut Socket, n: u64) -> bool {
         if self.last.as_ref().is_some_and(|(_, order)| *order >= 2 * n) {
             return true;
@@ -191,8 +191,8 @@ impl Person {
     }
 }
 
-/// Looks at the gallery and signs in, over and over, one after the other. So often that the first of these
-/// signings in end before the last one: an account has 100.
+/// Looks at the gallery and signs in, over and over. It signs in so often that the first sign-ins expire before the
+/// last: an account has 100.
 async fn look_around(api: Api, mut ann: Signed, hall: Arc<Hall>, who: usize) {
     while !hall.is_over() {
         let asked = async {
@@ -282,7 +282,7 @@ async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
     let url = |n: usize| servers[n].1.url(servers[n].0).to_owned();
     let database = Database::fresh_on(&url(2)).await;
     let scratch = Scratch::for_people_on(url(0), database).await;
-    // What one person may say in a minute is no matter here.
+    // The limit on lines per minute is irrelevant here.
     let settings = "[limits]\nlines_per_minute = 1000000\n";
     std::fs::write(scratch.dir().join("parlor.toml"), settings).unwrap();
     let server = scratch.launch(&["--no-start", "--quiet", "--cache", &url(1)]);
@@ -372,7 +372,7 @@ async fn who_talks_does_not_wait_for_a_bus_that_takes_nothing() {
     }
 }
 
-/// The next frame that tells of a line.
+/// The next frame that carries a line.
 async fn said(socket: &mut Socket) -> Value {
     loop {
         let frame = socket.next().await.unwrap();

@@ -1,4 +1,4 @@
-//! What a collector of traces is told: one conversation is one trace, over all processes.
+//! What a collector of traces receives: one conversation is one trace, across all processes.
 
 use crate::journeys;
 use parlor_blackbox::{
@@ -16,7 +16,7 @@ const CONSUMER: i32 = 5;
 /// Lines of a conversation.
 const LINES: usize = 10;
 
-/// Starts a server that tells its traces to `collector`, and waits until it is ready.
+/// Starts a server that exports its traces to `collector`, and waits until it is ready.
 pub(crate) async fn up(scratch: &Scratch, collector: &Collector, more: &[(&str, &str)]) -> Server {
     let mut server = launch(scratch, collector, more);
     if scratch.setting == Setting::Split {
@@ -42,7 +42,7 @@ fn launch(scratch: &Scratch, collector: &Collector, more: &[(&str, &str)]) -> Se
     Server::start("parlor up", command)
 }
 
-/// Starts a conversation, waits for its end, and gives its id and its spans.
+/// Starts a conversation, waits for its end, and returns its id and its spans.
 async fn talk(api: &Api, world: &str, collector: &Collector) -> (String, Vec<Told>) {
     let id = api.start(world, &json!({})).await;
     api.closed(&id).await;
@@ -57,20 +57,20 @@ async fn talk(api: &Api, world: &str, collector: &Collector) -> (String, Vec<Tol
     (id, spans)
 }
 
-/// Whether a message was handled. (One that the bus brings again is told too, without a step: where
-/// a machine is slow, what was sent may be sent once more before the broker has confirmed it.)
+/// Whether a message was handled. (A redelivered one has a span too, but no step: on a slow machine a message may be
+/// sent again before the broker has confirmed it.)
 fn is_step(span: &Told) -> bool {
     span.kind == CONSUMER && span.attributes.get("parlor.step").map(String::as_str) == Some("done")
 }
 
-/// Whether everything is told that something told is a part of: each process tells its own, in its own time.
+/// Whether the parent of every span has arrived: each process exports its own spans in its own time.
 fn is_whole(spans: &[Told]) -> bool {
     let ids: BTreeSet<_> = spans.iter().map(|span| &span.id).collect();
     let mut parents = spans.iter().map(|span| &span.parent);
     parents.all(|parent| parent.is_empty() || ids.contains(parent))
 }
 
-/// Checks what holds for every trace, and gives its spans by id.
+/// Checks what holds for every trace, and returns its spans by id.
 fn tree(spans: &[Told]) -> BTreeMap<&str, &Told> {
     let by_id: BTreeMap<_, _> = spans.iter().map(|span| (span.id.as_str(), span)).collect();
     assert_eq!(by_id.len(), spans.len(), "every span has an id of its own");
@@ -85,12 +85,12 @@ fn tree(spans: &[Told]) -> BTreeMap<&str, &Told> {
     by_id
 }
 
-/// What became of the words "process q-Ross" without the inbox.
+/// A span's name, such as "process q-Ross", without the inbox.
 fn what(span: &Told) -> &str {
     span.name.split(' ').next().unwrap_or_default()
 }
 
-/// Checks what each span is a part of; `start` is a part of `beginning`.
+/// Checks the parent of each span; `start` is a child of `beginning`.
 fn assert_parents(spans: &[Told], beginning: &[&str]) {
     let by_id = tree(spans);
     let parent = |span: &Told| by_id.get(span.parent.as_str()).map(|p| what(p).to_owned());
@@ -187,7 +187,7 @@ async fn a_journey_is_one_trace_over_kafka_too() {
     each_group_is_one_trace(format!("kafka://{brokers}?partitions=1")).await;
 }
 
-/// Two groups travel, and each makes so many moves.
+/// Two groups travel, and each makes this many moves.
 const GROUPS: usize = 2;
 const MOVES: usize = 6;
 
@@ -320,7 +320,7 @@ async fn gossip_is_a_part_of_the_trace_that_it_came_from() {
     assert!(of.contains(&id) && of.len() > 1, "{of:?}");
 }
 
-/// Ends it as an operator does; what it has still to tell is told by then.
+/// Stops it as an operator would; its remaining spans are exported by then.
 async fn drop_softly(mut server: Server) {
     let (status, _) = server.terminate().await;
     assert!(status.success(), "{status}");

@@ -66,7 +66,7 @@ impl Full {
                 .is_some_and(|moves| !moves.is_empty())
         })
         .await;
-        // What it had in hand stays where it is.
+        // Whatever it was working on stays where it is.
         server.kill();
         for args in [
             &["key", "create", "--name=a-friend"][..],
@@ -116,7 +116,7 @@ fn is_forgotten(table: &str, column: &str) -> bool {
     table == "generation_batches" && column.ends_with("_owner")
 }
 
-/// The tables in which something is, so that the comparison means something.
+/// The tables that have rows, so that the comparison means something.
 fn filled(rows: &Rows) -> usize {
     rows.values().filter(|rows| !rows.is_empty()).count()
 }
@@ -164,7 +164,7 @@ fn sqlite_rows(db: &rusqlite::Connection, columns: &Columns) -> Rows {
     columns.iter().map(read).collect()
 }
 
-/// A row for each table in which nothing is, whatever it would mean.
+/// A row for each empty table, whether or not it makes sense.
 fn sqlite_fill(db: &rusqlite::Connection, rows: &Rows) {
     db.pragma_update(None, "ignore_check_constraints", true)
         .unwrap();
@@ -315,7 +315,7 @@ async fn possible(db: &mut PgConnection, table: &str) -> String {
     [&["true".to_owned()], &rules[..]].concat().join(" AND ")
 }
 
-/// A row for each table in which nothing is, whatever it would mean.
+/// A row for each empty table, whether or not it makes sense.
 async fn postgres_fill(db: &mut PgConnection, rows: &Rows) {
     for table in rows.keys().filter(|table| rows[*table].is_empty()) {
         let sql = "SELECT attname::text, format_type(atttypid, NULL) FROM pg_attribute

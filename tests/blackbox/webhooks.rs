@@ -1,4 +1,4 @@
-//! A webhook is told of lines, moods and endings, whatever fails.
+//! A webhook is notified of lines, moods and endings, whatever fails.
 
 use crate::with_model::{ModelChat, python, text};
 use parlor_blackbox::{Receiver, Setting, Signed, Socket, until};

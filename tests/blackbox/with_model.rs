@@ -144,7 +144,7 @@ impl ModelChat {
 }
 
 impl Talk<'_> {
-    /// Asks beneath the session's path.
+    /// Sends a request under the session's path.
     pub(crate) async fn ask(&self, method: Method, path: &str, body: Value) -> Answer {
         let path = format!("/me/sessions/{}{path}", self.id);
         self.chat.ask(&self.who.token, method, &path, body).await
@@ -156,7 +156,7 @@ impl Talk<'_> {
             .expect(200)
     }
 
-    /// Says it, and gives what the model read for the answer.
+    /// Says a line, and returns the model's prompt for the answer.
     pub(crate) async fn prompt_for(&self, content: &str) -> String {
         self.say(content).await;
         self.chat.last_prompt()
@@ -209,7 +209,7 @@ pub(crate) fn text(value: &Value) -> String {
         .to_owned()
 }
 
-/// What a script prints that has [`PACKAGES`].
+/// The output of a script that runs with [`PACKAGES`].
 pub(crate) async fn python(dir: &Path, script: &str, args: &[&str]) -> String {
     let program = tokio::task::spawn_blocking(|| python_with(&PACKAGES))
         .await

@@ -5,32 +5,29 @@ use reqwest::{Client, Method, RequestBuilder, StatusCode};
 use serde_json::Value;
 use std::time::Duration;
 
-/// Messages or conversations asked for at once.
+/// Messages or conversations requested per page.
 const PAGE: usize = 200;
 
-/// Asks a server.
+/// An HTTP client of one server.
 #[derive(Debug, Clone)]
 pub struct Api {
     client: Client,
-    /// Where it is, without a slash at the end.
+    /// The server's URL, without a trailing slash.
     pub base: String,
 }
 
 /// What a server answered.
 #[derive(Debug, Clone)]
 pub struct Answer {
-    /// The status.
     pub status: StatusCode,
-    /// The body as JSON; null when it is none.
+    /// The body as JSON; null if it is not JSON.
     pub json: Value,
-    /// The body as text.
     pub text: String,
-    /// The headers.
     pub headers: reqwest::header::HeaderMap,
 }
 
 impl Answer {
-    /// A header's text, or nothing.
+    /// A header's text; empty if it is missing.
     #[must_use]
     pub fn header(&self, name: &str) -> &str {
         self.headers
@@ -39,10 +36,10 @@ impl Answer {
             .unwrap_or_default()
     }
 
-    /// The JSON, when the status is this one.
+    /// The JSON body, provided the status is this one.
     ///
     /// # Panics
-    /// It is another.
+    /// The status is a different one.
     #[track_caller]
     pub fn expect(self, status: u16) -> Value {
         assert_eq!(self.status.as_u16(), status, "{}", self.text);
@@ -113,7 +110,7 @@ impl Api {
         Self::send(self.request(Method::POST, path)).await
     }
 
-    /// Starts a conversation and gives its id.
+    /// Starts a conversation and returns its id.
     pub async fn start(&self, world: &str, wish: &Value) -> String {
         let path = format!("/api/worlds/{world}/conversations");
         let answer = Self::send(self.request(Method::POST, &path).json(wish)).await;
@@ -164,7 +161,7 @@ impl Api {
         panic!("{path} does not end");
     }
 
-    /// Waits until a conversation is over, and gives it.
+    /// Waits until a conversation is over, and returns it.
     pub async fn closed(&self, id: &str) -> Value {
         within(SOON * 2, &format!("conversation {id} is over"), || async {
             let conversation = self.conversation(id).await;
@@ -186,7 +183,7 @@ impl Api {
         .await
     }
 
-    /// Waits until no conversation of a world goes on.
+    /// Waits until a world has no active conversation.
     pub async fn quiet(&self, world: &str) {
         let path = format!("/api/worlds/{world}/conversations?status=ACTIVE&limit=1");
         within(SOON * 2, "every conversation is over", || async {

@@ -28,7 +28,7 @@ fn program() -> PathBuf {
     path
 }
 
-/// The binary with nothing of this machine's settings, working in `dir`.
+/// A command for the binary that ignores this machine's settings and runs in `dir`.
 #[must_use]
 pub fn command(dir: &Path) -> Command {
     let mut command = Command::new(program());
@@ -46,17 +46,17 @@ pub fn command(dir: &Path) -> Command {
 pub struct Ended {
     /// Exit code; `None` after a signal.
     pub code: Option<i32>,
-    /// What it printed.
+    /// Standard output.
     pub out: String,
-    /// What it complained of.
+    /// Standard error.
     pub err: String,
 }
 
 impl Ended {
-    /// What it printed, when all went well.
+    /// Standard output, provided it succeeded.
     ///
     /// # Panics
-    /// It ended with another code than 0.
+    /// Its exit code is not 0.
     #[must_use]
     pub fn well(self) -> String {
         assert_eq!(self.code, Some(0), "{}\n{}", self.out, self.err);
@@ -66,7 +66,7 @@ impl Ended {
     /// Each line of what it printed, as JSON.
     ///
     /// # Panics
-    /// It ended badly, or a line is no JSON.
+    /// It failed, or a line is not JSON.
     #[must_use]
     pub fn json_lines(self) -> Vec<serde_json::Value> {
         let line = |line: &str| {

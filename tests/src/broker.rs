@@ -22,19 +22,15 @@ pub struct Plain {
 pub struct Mail {
     /// Its headers, those that are text.
     pub headers: BTreeMap<String, String>,
-    /// Its content type.
     pub content_type: String,
-    /// Its id.
     pub message_id: String,
-    /// 2 = kept on disk.
+    /// 2 means persistent.
     pub delivery_mode: Option<u8>,
-    /// By which exchange it came.
     pub exchange: String,
-    /// With which key.
+    /// The routing key.
     pub key: String,
-    /// Its body as JSON; null when it is none.
+    /// The body as JSON; null if it is not JSON.
     pub json: serde_json::Value,
-    /// Its body as text.
     pub text: String,
 }
 
@@ -68,7 +64,7 @@ impl Mail {
     /// A CloudEvents attribute.
     ///
     /// # Panics
-    /// It is not there.
+    /// It is missing.
     #[must_use]
     pub fn attribute(&self, name: &str) -> &str {
         let header = format!("cloudEvents:{name}");
@@ -90,7 +86,7 @@ impl Plain {
     /// Connects.
     ///
     /// # Panics
-    /// The broker is away.
+    /// The broker is unreachable.
     pub async fn connect(url: &str) -> Self {
         let connected = Connection::connect(url, ConnectionProperties::default()).await;
         let connection = connected.unwrap_or_else(|e| panic!("no broker at {url}: {e}"));
@@ -224,7 +220,7 @@ impl Plain {
         Some(depth)
     }
 
-    /// Whether an exchange of this name and the type direct is there, durable.
+    /// Whether a durable direct exchange of this name exists.
     pub async fn has_direct_exchange(&self, name: &str) -> bool {
         let channel = self
             .connection
@@ -235,7 +231,7 @@ impl Plain {
             durable: true,
             ..ExchangeDeclareOptions::default()
         };
-        // Declaring again what is there in another form is refused.
+        // The broker refuses to redeclare an exchange with other properties.
         let passive = ExchangeDeclareOptions {
             passive: true,
             ..options

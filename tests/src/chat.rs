@@ -13,7 +13,7 @@ use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 /// Somebody who has signed in.
 #[derive(Debug, Clone)]
 pub struct Signed {
-    /// By what they sign in.
+    /// Their sign-in name.
     pub username: String,
     /// Their access token.
     pub token: String,
@@ -64,14 +64,14 @@ impl Signed {
 /// A connection.
 pub struct Socket(WebSocketStream<MaybeTlsStream<TcpStream>>);
 
-/// How a connection ended: its close code, if it was told one.
+/// How a connection ended: its close code, if one was sent.
 pub type Code = Option<u16>;
 
 impl Socket {
     /// Connects to `/ws/{path}` of the server at `base`.
     ///
     /// # Errors
-    /// Nobody is there, or it refuses.
+    /// The server is unreachable or refuses.
     pub async fn try_connect(base: &str, path: &str) -> anyhow::Result<Self> {
         Self::open(base, &format!("/ws/{path}")).await
     }
@@ -79,7 +79,7 @@ impl Socket {
     /// Connects to any WebSocket of a server.
     ///
     /// # Errors
-    /// Nobody is there, or it refuses.
+    /// The server is unreachable or refuses.
     pub async fn open(base: &str, path: &str) -> anyhow::Result<Self> {
         Self::open_with(base, path, &[]).await
     }
@@ -87,7 +87,7 @@ impl Socket {
     /// The same with these headers, as a page sends its cookie and origin.
     ///
     /// # Errors
-    /// Nobody is there, or it refuses.
+    /// The server is unreachable or refuses.
     pub async fn open_with(
         base: &str,
         path: &str,
@@ -105,7 +105,7 @@ impl Socket {
     /// Connects.
     ///
     /// # Panics
-    /// Nobody is there, or it refuses.
+    /// The server is unreachable or refuses.
     pub async fn connect(base: &str, path: &str) -> Self {
         let connected = Self::try_connect(base, path).await;
         connected.unwrap_or_else(|error| panic!("can't connect to /ws/{path}: {error:#}"))
@@ -130,7 +130,7 @@ impl Socket {
     /// The next frame, or how the connection ended.
     ///
     /// # Panics
-    /// Nothing came for a long time, or something that is no JSON.
+    /// Nothing arrives in time, or the frame is not JSON.
     pub async fn next(&mut self) -> Result<Value, Code> {
         loop {
             let next = tokio::time::timeout(SOON, self.0.next()).await;
@@ -149,10 +149,10 @@ impl Socket {
         }
     }
 
-    /// The next frame of this `type`; others before it are passed over.
+    /// The next frame of this `type`; others before it are skipped.
     ///
     /// # Panics
-    /// The connection ended before, or nothing came for a long time.
+    /// The connection ends first, or nothing arrives in time.
     pub async fn until(&mut self, kind: &str) -> Value {
         loop {
             match self.next().await {
@@ -163,10 +163,10 @@ impl Socket {
         }
     }
 
-    /// How the connection ends; what comes before is passed over.
+    /// How the connection ends; frames before that are skipped.
     ///
     /// # Panics
-    /// It does not end for a long time.
+    /// It does not end in time.
     pub async fn end(&mut self) -> Code {
         loop {
             if let Err(code) = self.next().await {

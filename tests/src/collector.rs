@@ -1,4 +1,4 @@
-//! A collector of traces: takes what is sent to it by OTLP over HTTP.
+//! A collector of traces, which receives OTLP over HTTP.
 
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::KeyValue;
@@ -11,26 +11,23 @@ use std::sync::Arc;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufStream};
 use tokio::net::{TcpListener, TcpStream};
 
-/// A span that was told.
+/// A span that was exported.
 #[derive(Debug, Clone)]
 pub struct Told {
-    /// The service that told it.
+    /// The service that exported it.
     pub service: String,
-    /// The process that told it.
+    /// The process that exported it.
     pub pid: String,
     /// Its trace, 32 hexadecimal digits.
     pub trace: String,
-    /// Its id.
     pub id: String,
     /// Its parent's id; empty for none.
     pub parent: String,
-    /// Its name.
     pub name: String,
     /// Its kind, as OpenTelemetry numbers them.
     pub kind: i32,
-    /// Begin and end, in nanoseconds.
+    /// Start and end, in nanoseconds.
     pub times: (u64, u64),
-    /// Whether it failed.
     pub failed: bool,
     /// What it was about.
     pub attributes: BTreeMap<String, String>,
@@ -41,7 +38,7 @@ pub struct Told {
 /// A server that keeps every span that reaches it.
 #[derive(Debug, Clone)]
 pub struct Collector {
-    /// What `OTEL_EXPORTER_OTLP_ENDPOINT` is to be.
+    /// The value for `OTEL_EXPORTER_OTLP_ENDPOINT`.
     pub endpoint: String,
     told: Arc<Mutex<Vec<Told>>>,
 }
@@ -69,7 +66,7 @@ impl Collector {
         }
     }
 
-    /// What was told so far.
+    /// The spans received so far.
     #[must_use]
     pub fn told(&self) -> Vec<Told> {
         self.told.lock().clone()

@@ -1,4 +1,4 @@
-//! Chance whose seed is printed, so that a run can be looked into again.
+//! Randomness whose seed is printed, so that a run can be reproduced.
 
 use std::time::Duration;
 
@@ -29,10 +29,10 @@ impl Dice {
         z ^ (z >> 31)
     }
 
-    /// One of them.
+    /// Picks one at random.
     ///
     /// # Panics
-    /// There is none.
+    /// The slice is empty.
     pub fn pick<'a, T>(&mut self, from: &'a [T]) -> &'a T {
         assert!(!from.is_empty(), "nothing to pick from");
         let len = u64::try_from(from.len()).unwrap_or(u64::MAX);
@@ -40,8 +40,8 @@ impl Dice {
         &from[at]
     }
 
-    /// Lets a random time pass, up to `longest`: not to wait for something, but to be there at a
-    /// moment that nothing in the server expects.
+    /// Sleeps for a random time, up to `longest`. This waits for nothing: it lets the test act at a moment that the
+    /// server does not expect.
     pub async fn moment(&mut self, longest: Duration) {
         let longest_us = u64::try_from(longest.as_micros())
             .unwrap_or(u64::MAX)

@@ -1,5 +1,4 @@
-//! What the boxes of a document ask of programs, without any of it being done: every program is a stand-in that only
-//! writes down how it was called.
+//! A dry run of a document's shell blocks: every program is replaced by a stub that only records how it was called.
 
 use crate::markdown::CodeBox;
 use crate::shell::{Shell, ShellProgram};
@@ -10,25 +9,26 @@ use std::process::Command;
 use std::time::Duration;
 use tempfile::TempDir;
 
-/// Nothing is done, so a box that does not end waits for something: a quote, or a job of the reader's own.
+/// Nothing really runs, so a block that does not end is waiting: for a closing quote, or for one of the reader's own
+/// jobs.
 const BOX_TIME_MAX: Duration = Duration::from_secs(15);
-/// Its name, its words, and what is handed to it, in a file that is called as the process was.
+/// Records the program's name, arguments and input in a file named after the process.
 const STAND_IN: &str = r#"#!/bin/sh
 call=$HOME/.calls/$$
 { printf '%s\n' "${0##*/}" "$@"; [ -t 0 ] || /bin/cat; } > "$call.part"
 /bin/mv "$call.part" "$call"
 "#;
-/// The reader has something of their own running in this terminal, which is nobody's business.
+/// The reader has a job of their own in this terminal, which a document must leave alone.
 const OWN_JOB: &str = "/bin/sleep 600 & echo $! >> .own";
 /// Shells have a `kill` of their own; and `$RANDOM` would differ.
 const SET_UP: &str = "kill() { \"$HOME/.bin/kill\" \"$@\"; }; unset RANDOM";
 
-/// What came of it.
+/// The result of a dry run.
 #[derive(Debug, Default)]
 pub struct DryRun {
     /// Each call once: the program, its arguments and its input. Sorted, since jobs in the background race.
     pub calls: BTreeSet<String>,
-    /// What a shell complained of, and processes that were to be ended though the document had not started them.
+    /// The shell's errors, and attempts to kill processes that the document had not started.
     pub faults: Vec<String>,
 }
 

@@ -8,11 +8,10 @@ use std::collections::VecDeque;
 /// One event.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Event {
-    /// Where to go on after it.
+    /// The id to resume from.
     pub id: String,
     /// `message`, `conversation.opened`, ..
     pub kind: String,
-    /// Its data.
     pub data: serde_json::Value,
 }
 
@@ -30,7 +29,7 @@ impl Events {
     /// greeting: what happens from now on is not missed.
     ///
     /// # Panics
-    /// The server refuses, or is away.
+    /// The server refuses, or is unreachable.
     pub async fn open(base: &str, query: &str, last_id: Option<&str>) -> Self {
         // Built together with the binary, reqwest has TLS and wants a provider for it. An error says
         // that one is set already.
@@ -65,7 +64,7 @@ impl Events {
     /// The next event; `None` when the server ended the stream.
     ///
     /// # Panics
-    /// Half a minute went by without any.
+    /// No event arrives within half a minute.
     pub async fn next(&mut self) -> Option<Event> {
         let next = async {
             loop {

@@ -1,5 +1,5 @@
-//! The exercises of `docs/teaching`, as a reader goes through them: types what is to be typed, and sees what
-//! there is to be seen. An exercise is a Markdown file and nothing else; its README says how one is written.
+//! Follows the exercises of `docs/teaching` as a reader would: types each command and checks its output. An exercise is
+//! just a Markdown file; its README says how to write one.
 
 use crate::binary::command;
 use crate::markdown::{CodeBox, boxes};
@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-/// How long a reader looks again before giving up.
+/// How long a reader retries before giving up.
 const PATIENCE: Duration = Duration::from_secs(90);
-/// Stands for whatever differs from time to time; alone on a line, for any lines.
+/// Matches whatever differs between runs; alone on a line, it matches any lines.
 const ANYTHING: char = '…';
 
 /// How a step is typed.
@@ -20,22 +20,22 @@ const ANYTHING: char = '…';
 pub enum StepKind {
     /// Once.
     Once,
-    /// It only looks, and may be typed again until it shows what it should.
+    /// It only reads, and may be repeated until it shows what it should.
     Again,
-    /// It fills the screen, and is ended by Ctrl-C when all that is told stands there.
+    /// It fills the screen, and is ended with Ctrl-C once all expected lines are shown.
     Screen,
 }
 
-/// What is typed at once, and what is seen then.
+/// A block of commands, and its expected output.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
-    /// Where it stands in the file, from 1.
+    /// Its line in the file, from 1.
     pub line: usize,
-    /// As it stands there.
+    /// Exactly as written.
     pub commands: String,
     /// How it is typed.
     pub kind: StepKind,
-    /// What the reader is told to see; `None`: nothing is said of it.
+    /// The expected output; `None` if the exercise shows none.
     pub told: Option<String>,
 }
 
@@ -71,8 +71,8 @@ pub fn steps(markdown: &str) -> Vec<Step> {
     steps
 }
 
-/// Whether what is seen is what was told. `…` stands for anything, `~20` for a number of about that size
-/// (a third of it to three times as much).
+/// Whether the output is as expected. `…` matches anything, `~20` a number of about that size (from a third to three
+/// times as much).
 #[must_use]
 pub fn agrees(told: &str, seen: &str) -> bool {
     let told: Vec<_> = told.trim_end().lines().collect();
@@ -114,7 +114,7 @@ fn places(text: &str) -> impl Iterator<Item = usize> {
     (0..=text.len()).filter(|at| text.is_char_boundary(*at))
 }
 
-/// What comes after `told`, where `seen` begins so.
+/// The rest of `seen`, if it begins with `told`.
 fn after<'a>(mut told: &str, mut seen: &'a str) -> Option<&'a str> {
     while let Some(first) = told.chars().next() {
         let about = told.strip_prefix('~').and_then(number);
@@ -147,10 +147,10 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Sits down.
+    /// Creates a reader with a new home.
     ///
     /// # Panics
-    /// There is no directory to be had.
+    /// No directory can be created.
     #[must_use]
     pub fn sit_down() -> Self {
         let home = tempfile::tempdir().expect("a test can have a directory");
@@ -207,8 +207,8 @@ impl Reader {
     /// Goes through an exercise, in a shell that was opened for it.
     ///
     /// # Panics
-    /// Something else is seen than what was told, a command fails of which nothing is said, or something that the
-    /// exercise has started is left running.
+    /// The output is not as expected, a command fails unexpectedly, or something that the exercise started is left
+    /// running.
     pub async fn follow(&self, name: &str, markdown: &str, program: ShellProgram) {
         let mut shell = self.terminal(program).await;
         for step in steps(markdown) {

@@ -1,4 +1,4 @@
-//! What is stored, read past the server: who said what line of which conversation how often.
+//! What is stored, read directly from the database: who said which line of which conversation, and how often.
 
 use anyhow::Context;
 use rusqlite::OpenFlags;
@@ -14,7 +14,7 @@ pub struct Talk {
     pub parent: Option<String>,
     /// Whether it is over.
     pub closed: bool,
-    /// Exchanges, those of its parent among them.
+    /// Exchanges, including its parent's.
     pub exchanges: u32,
     /// The `order` of each line, in the order in which they were stored.
     pub lines: Vec<u32>,
@@ -38,15 +38,12 @@ pub struct Ledger {
 /// What a ledger adds up to.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Conversations.
     pub conversations: usize,
-    /// Of these, gossip.
+    /// The conversations that are gossip.
     pub side: usize,
-    /// Lines.
     pub lines: usize,
-    /// Asides.
     pub asides: usize,
-    /// Conversations that go on.
+    /// Active conversations.
     pub open: usize,
     /// Lines or asides that are stored more than once.
     pub duplicates: usize,
@@ -60,7 +57,7 @@ impl Ledger {
     /// Reads a PostgreSQL database.
     ///
     /// # Errors
-    /// It is away.
+    /// The database is unreachable.
     pub async fn of_postgres(url: &str) -> anyhow::Result<Self> {
         let mut connection = PgConnection::connect(url).await?;
         let mut snapshot = connection
@@ -107,7 +104,7 @@ impl Ledger {
     /// [`Ledger::is_over`] without reading everything.
     ///
     /// # Errors
-    /// It is away.
+    /// The database is unreachable.
     pub async fn is_over_in_postgres(url: &str) -> anyhow::Result<bool> {
         let mut connection = PgConnection::connect(url).await?;
         let over = sqlx::query_scalar(
@@ -190,7 +187,6 @@ impl Ledger {
             .sum()
     }
 
-    /// Adds up.
     #[must_use]
     pub fn tally(&self) -> Tally {
         let mut tally = Tally {
@@ -223,7 +219,7 @@ impl Tally {
     }
 }
 
-/// How many orders are there twice, and how many of 1..n are missing or out of place.
+/// How many orders are duplicated, and how many of 1..n are missing or out of place.
 fn flaws(orders: &[u32]) -> (usize, usize) {
     let mut sorted = orders.to_vec();
     sorted.sort_unstable();

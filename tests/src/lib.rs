@@ -57,7 +57,7 @@ pub use terminal::Terminal;
 pub use wait::{SOON, until, within};
 pub use world::TestWorld;
 
-/// Some letters and digits that nobody has used before, fit for names of worlds and databases.
+/// A unique string of letters and digits, usable in the names of worlds and databases.
 #[must_use]
 pub fn fresh_name() -> String {
     #[expect(

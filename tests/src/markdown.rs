@@ -3,11 +3,11 @@
 /// A block of code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CodeBox {
-    /// Where it begins in the file, from 1.
+    /// Its first line in the file, from 1.
     pub line: usize,
-    /// What stands behind the fence, as `sh`.
+    /// The info string after the fence, such as `sh`.
     pub info: String,
-    /// What stands between the fences.
+    /// The text between the fences.
     pub text: String,
     /// What is written between it and the next one.
     pub after: String,

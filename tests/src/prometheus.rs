@@ -1,4 +1,4 @@
-//! A Prometheus of a test's own.
+//! A private Prometheus for one test.
 
 use crate::api::Api;
 use crate::server::Server;
@@ -17,8 +17,7 @@ pub struct Prometheus {
 }
 
 impl Prometheus {
-    /// Starts one that asks `targets` (`http://host:port`) every half second, and looks at the alerts in
-    /// `rules`.
+    /// Starts one that scrapes `targets` (`http://host:port`) every half second, and evaluates the alerts in `rules`.
     ///
     /// # Panics
     /// There is none on this machine (Debian's package `prometheus`), or it does not start.
@@ -67,10 +66,10 @@ impl Prometheus {
         }
     }
 
-    /// The series that a query gives now.
+    /// The series that a query returns now.
     ///
     /// # Errors
-    /// What Prometheus says against it.
+    /// Prometheus's error message.
     pub async fn ask(&self, query: &str) -> Result<Vec<Value>, String> {
         let request = self
             .api
@@ -84,10 +83,10 @@ impl Prometheus {
         found.ok_or(answer.text)
     }
 
-    /// The values that a query gives now.
+    /// The values that a query returns now.
     ///
     /// # Panics
-    /// It can't be asked.
+    /// The query fails.
     pub async fn values(&self, query: &str) -> Vec<f64> {
         let found = self.ask(query).await;
         let found = found.unwrap_or_else(|error| panic!("{query}: {error}"));
@@ -98,7 +97,7 @@ impl Prometheus {
     /// The traces that the exemplars of a series name.
     ///
     /// # Panics
-    /// It can't be asked.
+    /// The query fails.
     pub async fn exemplars(&self, series: &str) -> BTreeSet<String> {
         let request = self
             .api
@@ -114,10 +113,10 @@ impl Prometheus {
             .collect()
     }
 
-    /// The alert rules, and the health of each: `ok` once it was looked at without an error.
+    /// The alert rules, and the health of each: `ok` once it was evaluated without an error.
     ///
     /// # Panics
-    /// A rule was not looked at within half a minute.
+    /// A rule was not evaluated within half a minute.
     pub async fn rules(&self) -> Vec<(String, String)> {
         let mut rules = Vec::new();
         until("every rule was looked at", || {
@@ -141,7 +140,7 @@ impl Prometheus {
     }
 }
 
-/// A port that nobody has at the moment.
+/// A port that is free at the moment.
 fn free_port() -> u16 {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("there is a free port");
     listener.local_addr().expect("it is bound").port()

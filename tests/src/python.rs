@@ -1,4 +1,4 @@
-//! Python with packages, for tests that read with other people's programs what Parlor writes.
+//! Python with packages, for tests that read Parlor's output with other people's programs.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 /// and stay there for the next run.
 ///
 /// # Panics
-/// There is no Python with `venv`, or a package can't be had.
+/// There is no Python with `venv`, or a package can't be installed.
 #[must_use]
 pub fn python_with(packages: &[&str]) -> PathBuf {
     let test = std::env::current_exe().expect("a test knows where it is");

@@ -1,4 +1,4 @@
-//! A web server of somebody else's that Parlor asks: an issuer of tokens, or the receiver of a webhook.
+//! An outside web server that Parlor calls: an issuer of tokens, or the receiver of a webhook.
 
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
@@ -10,19 +10,17 @@ use tokio::task::JoinHandle;
 /// One request.
 #[derive(Debug, Clone)]
 pub struct Received {
-    /// Its path.
     pub path: String,
     /// By their names in lower case.
     pub headers: BTreeMap<String, String>,
-    /// Its body.
     pub body: String,
-    /// With which it was answered.
+    /// The status that it was answered with.
     pub status: u16,
 }
 
 /// Listens on this machine until it is dropped.
 pub struct Receiver {
-    /// Where.
+    /// Where it listens.
     pub url: String,
     received: Arc<Mutex<Vec<Received>>>,
     task: JoinHandle<()>,
@@ -32,7 +30,7 @@ impl Receiver {
     /// Answers each request with the status and JSON that `answer` gives for its own URL and the path.
     ///
     /// # Panics
-    /// No port can be had.
+    /// There is no free port.
     pub async fn start(answer: impl Fn(&str, &str) -> (u16, String) + Send + 'static) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0")
             .await
@@ -54,7 +52,7 @@ impl Receiver {
                     "HTTP/1.1 {status} X\r\nconnection: close\r\ncontent-length: {}",
                     body.len()
                 );
-                // Who asked may have been killed.
+                // The caller may have been killed.
                 let _ = stream
                     .write_all(format!("{head}\r\n\r\n{body}").as_bytes())
                     .await;
@@ -67,7 +65,7 @@ impl Receiver {
         }
     }
 
-    /// What it was asked, oldest first.
+    /// The requests so far, oldest first.
     #[must_use]
     pub fn received(&self) -> Vec<Received> {
         self.received.lock().clone()

@@ -27,7 +27,6 @@ pub enum Setting {
 #[derive(Debug)]
 pub struct Scratch {
     dir: Directory,
-    /// The world.
     pub world: TestWorld,
     /// What its servers run on.
     pub setting: Setting,
@@ -35,7 +34,7 @@ pub struct Scratch {
     database: Option<Database>,
 }
 
-/// Is there as long as its test runs.
+/// Lives as long as its test runs.
 #[derive(Debug)]
 struct Directory {
     dir: TempDir,
@@ -61,7 +60,7 @@ impl Scratch {
         Self::with(setting, dir, world).await
     }
 
-    /// A place on these very servers, in roles, with a world whose characters gossip with this probability.
+    /// A place on the given servers, in roles, with a world whose characters gossip with this probability.
     #[must_use]
     pub fn with_gossip_on(bus: String, database: Database, gossip: f64) -> Self {
         let dir = directory();
@@ -105,14 +104,14 @@ impl Scratch {
         }
     }
 
-    /// A place with a world to which bots come, and these lines of `[routing]`. Who is silent for four seconds
-    /// is gone.
+    /// A place with a world that bots join, and these lines of `[routing]`. A bot that is silent for four seconds is
+    /// removed.
     pub async fn of_bots(setting: Setting, routing: &str) -> Self {
         let quick = "lease_seconds = 4\npatience_seconds = 8";
         Self::of_such_bots(setting, routing, quick).await
     }
 
-    /// A place with a world to which bots come, and these lines of `[routing]` and `[mechanics.bots]`.
+    /// A place with a world that bots join, and these lines of `[routing]` and `[mechanics.bots]`.
     pub async fn of_such_bots(setting: Setting, routing: &str, mechanic: &str) -> Self {
         let dir = directory();
         let world = TestWorld::of_bots(dir.path(), routing, mechanic);
@@ -126,7 +125,7 @@ impl Scratch {
         self
     }
 
-    /// A place on these very servers.
+    /// A place on the given servers.
     pub async fn on(setting: Setting, amqp: String, database: Database) -> Self {
         let dir = directory();
         let world = TestWorld::write(dir.path(), 0.1);
@@ -144,7 +143,7 @@ impl Scratch {
         Self::for_people_on(amqp_url(), Database::fresh().await).await
     }
 
-    /// A place on these very servers with a world whose characters people talk with, in roles.
+    /// A place on the given servers with a world whose characters people talk with, in roles.
     pub async fn for_people_on(amqp: String, database: Database) -> Self {
         let dir = directory();
         let world = TestWorld::for_people(dir.path());
@@ -162,7 +161,7 @@ impl Scratch {
         Self::with(setting, directory(), world).await
     }
 
-    /// A place on these very servers with a world whose characters travel.
+    /// A place on the given servers with a world whose characters travel.
     pub async fn journeys(setting: Setting, bus: String, database: Database) -> Self {
         let dir = directory();
         let world = TestWorld::journeys(dir.path());
@@ -285,7 +284,7 @@ impl Scratch {
     /// Whether every conversation is over and nothing is on its way.
     ///
     /// # Errors
-    /// The store is away.
+    /// The store is unreachable.
     pub async fn is_over(&self) -> anyhow::Result<bool> {
         match &self.database {
             Some(database) => Ledger::is_over_in_postgres(&database.url).await,
@@ -296,7 +295,7 @@ impl Scratch {
     /// What is stored, if it can be read now.
     ///
     /// # Errors
-    /// The store is away.
+    /// The store is unreachable.
     pub async fn try_ledger(&self) -> anyhow::Result<Ledger> {
         match &self.database {
             Some(database) => Ledger::of_postgres(&database.url).await,

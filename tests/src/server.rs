@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
-/// A running process of the binary. Dropped, it is killed, and when the test has failed its log is
-/// shown.
+/// A running process of the binary. It is killed when dropped, and its log is shown if the test has failed.
 pub struct Server {
     child: Child,
     log: Log,
@@ -81,11 +80,10 @@ impl Server {
         self.log.roles()
     }
 
-    /// Its HTTP address; of the gateway where roles are processes, and the latest one where that
-    /// was started again.
+    /// Its HTTP address. Where roles are processes it is the gateway's, and after a restart the latest one.
     ///
     /// # Panics
-    /// Nothing of the kind was printed within half a minute.
+    /// No address was printed within half a minute.
     pub async fn address(&self) -> String {
         within(SOON, "the server's address", || {
             let found = self.address_now();
@@ -118,7 +116,7 @@ impl Server {
         self.log.text()
     }
 
-    /// Its log, once it has this: what it prints is read a moment later.
+    /// Its log, once it contains this: output is read with a short delay.
     pub async fn log_with(&self, part: &str) -> String {
         crate::until(&format!("'{part}' is in the log"), || async {
             self.printed(part)
@@ -152,7 +150,7 @@ impl Server {
         self.child.wait().expect("it can be waited for");
     }
 
-    /// Asks it to end, and gives how it ended and how long that took.
+    /// Asks it to end, and returns how it ended and how long that took.
     ///
     /// # Panics
     /// It did not end within half a minute.
@@ -168,7 +166,7 @@ impl Server {
         (status, asked.elapsed())
     }
 
-    /// Stops it for so long, as a machine does that is put to sleep.
+    /// Suspends it for this long, as when a machine sleeps.
     pub async fn sleep_for(&self, time: Duration) {
         signal(self.child.id(), "STOP");
         tokio::time::sleep(time).await;
@@ -192,7 +190,7 @@ impl Drop for Server {
     }
 }
 
-/// Sends a signal to a process; one that is gone is no error.
+/// Sends a signal to a process; it is not an error if the process is gone.
 pub(crate) fn signal(pid: u32, name: &str) {
     let sent = Command::new("kill")
         .args([format!("-{name}"), pid.to_string()])
@@ -209,7 +207,7 @@ impl Role {
         }
     }
 
-    /// How far each of its threads at least leaves the processors to others, as `nice` does.
+    /// The lowest `nice` value among its threads.
     ///
     /// # Panics
     /// It does not run.
@@ -227,7 +225,7 @@ impl Role {
     }
 }
 
-/// Whether a process of this id exists and is not just the remains of one.
+/// Whether a process with this id exists and is not a zombie.
 #[must_use]
 pub fn exists(pid: u32) -> bool {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat"));

@@ -43,7 +43,7 @@ impl Database {
     /// A new one on this server.
     ///
     /// # Panics
-    /// The server is away or refuses.
+    /// The server is unreachable or refuses.
     pub async fn fresh_on(admin: &str) -> Self {
         let name = format!("parlor_test_{}", fresh_name());
         execute(admin, format!("CREATE DATABASE {name}"))
@@ -76,7 +76,7 @@ async fn execute(url: &str, sql: String) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Runs something to its end from where one can't wait, such as a drop.
+/// Runs a future to its end from code that can't await, such as a drop.
 pub(crate) fn apart(
     work: impl Future<Output = anyhow::Result<()>> + Send + 'static,
 ) -> anyhow::Result<()> {

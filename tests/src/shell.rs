@@ -18,17 +18,16 @@ const COLUMNS: NonZeroU16 = NonZeroU16::new(160).unwrap();
 /// The shells that people have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ShellProgram {
-    /// That of most others.
+    /// The default on most other systems.
     Bash,
-    /// That of every Mac.
+    /// The default on every Mac.
     Zsh,
 }
 
 impl ShellProgram {
-    /// All of them.
     pub const ALL: [Self; 2] = [Self::Bash, Self::Zsh];
 
-    /// Starts it as it is without anybody's settings. What is typed comes line by line, without an editor's colours.
+    /// Starts it without any user's settings. Input is read line by line, without a line editor's colours.
     fn args(self) -> &'static [&'static str] {
         match self {
             Self::Bash => &["--noprofile", "--norc", "--noediting", "-i"],
@@ -51,17 +50,17 @@ impl fmt::Display for ShellProgram {
 pub struct Printed {
     /// To standard output.
     pub output: String,
-    /// To standard error, without what the shell tells of jobs (`[1] 4711`).
+    /// To standard error, without the shell's job messages (`[1] 4711`).
     pub errors: String,
     /// How the last one ended.
     pub status: String,
 }
 
-/// An interactive shell, in a directory of its own. Dropped, it ends with all that was started in it.
+/// An interactive shell in its own directory. Dropping it ends everything that was started in it.
 pub struct Shell {
     child: Child,
     terminal: Arc<Pty>,
-    /// What programs show that write to the terminal itself.
+    /// The output of programs that write directly to the terminal.
     screen: Arc<Mutex<vt100::Parser>>,
     output: Printout,
     errors: Printout,
@@ -72,7 +71,7 @@ impl Shell {
     /// Opens a terminal with a shell in `home`, which finds programs in `path`.
     ///
     /// # Panics
-    /// The shell is not installed, or there is no terminal to be had.
+    /// The shell is not installed, or no terminal can be opened.
     #[must_use]
     pub fn open(program: ShellProgram, home: &Path, path: &OsStr) -> Self {
         let (terminal, seat) = open().expect("the system has terminals");
@@ -122,10 +121,11 @@ impl Shell {
             .expect("the terminal is there");
     }
 
-    /// Starts a program that fills the screen, waits until each line of `told` stands somewhere on it, and presses Ctrl-C.
+    /// Starts a program that fills the screen, waits until each line of `told` is shown somewhere on it, and presses
+    /// Ctrl-C.
     ///
     /// # Panics
-    /// That does not come within `time`, or the program does not end.
+    /// They are not shown within `time`, or the program does not end.
     pub async fn watch(&mut self, command: &str, told: &str, time: Duration) {
         const END: &str = "--- end of the screen ---";
         self.press(&format!("{command}; printf '\\n%s\\n' '{END}'\n"));
@@ -139,10 +139,10 @@ impl Shell {
         self.output.read += output.len() + END.len() + 1;
     }
 
-    /// Types commands as they stand, and waits for the end of the last one.
+    /// Types commands exactly as given, and waits for the last one to end.
     ///
     /// # Panics
-    /// There is no end within `time`: perhaps the shell waits for the other quote.
+    /// It does not end within `time`: perhaps the shell is waiting for a closing quote.
     pub async fn run(&mut self, commands: &str, time: Duration) -> Printed {
         self.typed += 1;
         let end = format!("--- end of {} ---", self.typed);
@@ -192,7 +192,7 @@ impl Drop for Shell {
 /// A file into which a shell prints.
 struct Printout {
     path: PathBuf,
-    /// Bytes that were looked at.
+    /// Bytes already read.
     read: usize,
 }
 
@@ -201,14 +201,14 @@ impl Printout {
         Self { path, read: 0 }
     }
 
-    /// What was printed since.
+    /// What was printed since the last read.
     fn rest(&self) -> String {
         // It is made by the first command.
         let bytes = std::fs::read(&self.path).unwrap_or_default();
         String::from_utf8_lossy(bytes.get(self.read..).unwrap_or_default()).into_owned()
     }
 
-    /// What was printed since, once a line says `end`.
+    /// What was printed since the last read, once a line says `end`.
     fn up_to(&self, end: &str) -> Option<String> {
         let rest = self.rest();
         let until = rest.find(&format!("\n{end}\n"))?;

@@ -1,4 +1,4 @@
-//! The binary on a terminal, as somebody sits before it.
+//! The binary on a terminal, as a user sees it.
 
 use crate::binary::command;
 use crate::server::signal;
@@ -13,7 +13,7 @@ use std::process::{Child, ExitStatus};
 use std::sync::Arc;
 use std::thread::JoinHandle;
 
-/// A terminal with the binary on it. Dropped, the binary is killed.
+/// A terminal that runs the binary, which is killed on drop.
 pub struct Terminal {
     child: Child,
     /// `None` when it was closed.
@@ -27,7 +27,7 @@ impl Terminal {
     /// Starts the binary on a terminal of this size, in columns and rows.
     ///
     /// # Panics
-    /// There is no terminal to be had, or the binary can't be started.
+    /// No terminal can be opened, or the binary can't be started.
     #[must_use]
     pub fn start(dir: &Path, size: (u16, u16), args: &[&str]) -> Self {
         let (pty, seat) = open().expect("the system has terminals");
@@ -88,16 +88,16 @@ impl Terminal {
             .expect("the terminal is there");
     }
 
-    /// What one sees.
+    /// The text on the screen.
     #[must_use]
     pub fn text(&self) -> String {
         self.screen.lock().screen().contents()
     }
 
-    /// Waits until the screen shows this, and gives all of it.
+    /// Waits until the screen shows this, and returns the whole screen.
     ///
     /// # Panics
-    /// It did not come.
+    /// It is not shown in time.
     pub async fn shows(&self, what: &str) -> String {
         let missing = format!("the screen shows '{what}'");
         let looked = within(SOON, &missing, || async {
@@ -110,7 +110,7 @@ impl Terminal {
     /// Waits for the binary's end, and until all that it wrote is on the screen.
     ///
     /// # Panics
-    /// It goes on.
+    /// It keeps running.
     pub async fn ended(&mut self) -> ExitStatus {
         let child = Mutex::new(&mut self.child);
         within(
@@ -124,8 +124,8 @@ impl Terminal {
         .await
     }
 
-    /// True when the next program finds the terminal as this one did: what is typed is seen and comes line
-    /// by line, the cursor is there, and so is what was on the screen before.
+    /// True if the terminal was restored: input is echoed and read line by line, the cursor is visible, and the earlier
+    /// screen is back.
     ///
     /// # Panics
     /// The terminal is gone.
@@ -141,20 +141,20 @@ impl Terminal {
             && !screen.hide_cursor()
     }
 
-    /// Closes the terminal under it, as somebody closes a window, and gives how it ended. The terminal is gone
-    /// with the next thing that is written to it.
+    /// Closes the terminal, like closing a window, and returns how the binary ended. The terminal goes away at the next
+    /// write to it.
     ///
     /// # Panics
-    /// It goes on.
+    /// It keeps running.
     pub async fn close(&mut self) -> ExitStatus {
         self.pty = None;
         self.ended().await
     }
 
-    /// Asks it to end, and gives how it ended.
+    /// Asks it to end, and returns how it ended.
     ///
     /// # Panics
-    /// It goes on.
+    /// It keeps running.
     pub async fn terminate(&mut self) -> ExitStatus {
         signal(self.child.id(), "TERM");
         self.ended().await

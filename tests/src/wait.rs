@@ -1,4 +1,4 @@
-//! Waiting: for a condition, never for a while.
+//! Waiting for a condition, never for a fixed time.
 
 use std::future::Future;
 use std::io::Write;
@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 /// Long enough for anything that should happen soon, on a busy machine too.
 pub const SOON: Duration = Duration::from_secs(60);
-/// No test takes this long, unless it is told to do more than usual: then `PARLOR_TEST_MINUTES` says how long.
+/// No test takes this long, unless it is set to do more than usual: then `PARLOR_TEST_MINUTES` sets the limit.
 const MINUTES_MAX: u64 = 15;
-/// Pause between two looks.
+/// The polling interval.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
 
-/// Looks until `probe` finds something.
+/// Polls until `probe` finds something.
 ///
 /// # Panics
 /// It found nothing within the time; `what` says what was missing.
@@ -31,7 +31,7 @@ pub async fn within<T, F: Future<Output = Option<T>>>(
     }
 }
 
-/// Looks for a minute at most until `probe` is true.
+/// Polls until `probe` is true, for a minute at most.
 ///
 /// # Panics
 /// It stayed false.
@@ -43,11 +43,11 @@ pub async fn until<F: Future<Output = bool>>(what: &str, mut probe: impl FnMut()
     .await;
 }
 
-/// Ends all tests of this binary, with the name of this one, unless what is returned is dropped in time: a test
-/// that hangs would hide how the others ended.
+/// Aborts all tests of this binary and names this one, unless the returned guard is dropped in time: a test that hangs
+/// would hide the results of the others.
 ///
 /// # Panics
-/// `PARLOR_TEST_MINUTES` is no number.
+/// `PARLOR_TEST_MINUTES` is not a number.
 #[must_use]
 pub(crate) fn limit() -> Sender<()> {
     let minutes = std::env::var("PARLOR_TEST_MINUTES").map_or(MINUTES_MAX, |text| {

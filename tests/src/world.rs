@@ -13,7 +13,6 @@ pub struct TestWorld {
     pub name: String,
     /// What `parlor up` is given: a file, or the name of a bundled world.
     pub source: String,
-    /// Its exchange.
     pub exchange: String,
     /// What comes before a character's name in the name of a queue.
     pub queue_prefix: String,
@@ -94,7 +93,7 @@ impl TestWorld {
         }
     }
 
-    /// Writes a world into `dir` to which bots come, with these lines of `[routing]` and `[mechanics.bots]`.
+    /// Writes a world that bots join into `dir`, with these lines of `[routing]` and `[mechanics.bots]`.
     ///
     /// # Panics
     /// The file can't be written.

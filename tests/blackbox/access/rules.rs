@@ -8,23 +8,22 @@ use Rule::{
 /// Who gets what they ask for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Rule {
-    /// Everybody.
     Public,
-    /// Who may enter the world: everybody an open one, administrators the others.
+    /// Those who may enter the world: everybody for an open one, administrators for the others.
     Look,
-    /// Everybody in an open world, who has signed in in the others.
+    /// Everybody in an open world; signed-in people in the others.
     Meet,
     /// Of those who may look, whoever may operate the server.
     Operate,
-    /// As [`Rule::Look`]; to others the conversation is not there.
+    /// As [`Rule::Look`]; to others the conversation does not exist.
     Listen,
-    /// As [`Rule::Operate`]; to who may not enter the world the conversation is not there.
+    /// As [`Rule::Operate`]; to those who may not enter the world the conversation does not exist.
     Close,
-    /// Who may operate the server: its own machine, and administrators.
+    /// Those who may operate the server: its own machine, and administrators.
     Operator,
-    /// Who has signed in, each with what is theirs.
+    /// Signed-in people, each for their own data.
     SignedIn,
-    /// Whose it is. To others it is not there.
+    /// The owner. To others it does not exist.
     Owner,
     Administrator,
     /// The program that a bot belongs to.

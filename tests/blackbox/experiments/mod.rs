@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// One program for graphs and one for tables; both bring nothing else with them.
+/// One package for graphs and one for tables; neither has dependencies.
 const PACKAGES: [&str; 2] = ["networkx==3.6.1", "duckdb==2.0.1"];
 
 fn root() -> PathBuf {
@@ -29,7 +29,7 @@ async fn python(dir: &Path, script: &str) -> String {
     ended(python).await.well()
 }
 
-/// Everything that can be said of a graph is worked out anew from the GraphML alone.
+/// Every figure about a graph is recomputed from the GraphML alone.
 const AGAIN: &str = r#"
 import csv
 import networkx as nx
@@ -150,8 +150,7 @@ async fn the_page_shows_how_to_read_graphs() {
     assert!(printed.contains("the longest way:"), "{printed}");
 }
 
-/// Runs the example of the page with a crowd of a thousand, twice under each condition; gives where its results
-/// are.
+/// Runs the page's example with a crowd of a thousand, twice under each condition; returns where its results are.
 async fn example(dir: &Path, format: &str) -> PathBuf {
     let file = root().join("examples/experiments/correction.toml");
     let file = fs::read_to_string(file).unwrap();

@@ -12,7 +12,7 @@ use std::process::Stdio;
 use std::time::Duration;
 use tempfile::TempDir;
 
-/// Calls that are under way at most.
+/// Most calls in flight at once.
 const AT_ONCE: usize = 4;
 
 /// The example's town in a directory, with a model of its own.
