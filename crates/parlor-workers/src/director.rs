@@ -9,10 +9,11 @@ use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
+use parlor_model::trace::SpanContext;
 use parlor_model::world::{Pace, Place as Stop};
 use parlor_model::{
-    Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
-    Name, NewMove, NewTravelRun, RunId, Slug, World,
+    Character, Conversation, ConversationId, Effects, Envelope, EventBody, EventId, Guard, Move,
+    MoveState, MovedBy, Name, NewMove, NewTravelRun, Opening, RunId, Slug, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
@@ -244,6 +245,20 @@ impl TravelParty {
             },
             travellers,
         })
+    }
+}
+
+/// Rebuilds the event by which the director asks `first` to open a conversation.
+pub(crate) fn opening_event(conversation: &Conversation, first: &Slug) -> Envelope {
+    let id = EventId::derive(conversation.id.0, "opening");
+    Envelope {
+        id,
+        world: conversation.world.clone(),
+        conversation: conversation.id,
+        recipient: first.clone(),
+        time: conversation.created_at,
+        traceparent: SpanContext::made(conversation.id.0, id),
+        body: EventBody::Opening(Opening::default()),
     }
 }
 

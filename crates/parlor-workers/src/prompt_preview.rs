@@ -1,13 +1,13 @@
 //! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
 //! decided again, and its prompt is returned instead of spoken.
 
+use crate::director::opening_event;
 use crate::step::load::message_of;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
-use parlor_model::trace::SpanContext;
 use parlor_model::world::Pace;
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationStatus, Envelope, EventBody, EventId,
-    Message, MessageKind, Name, Opening, Prompt,
+    Character, Conversation, ConversationId, ConversationStatus, Envelope, Message, MessageKind,
+    Name, Prompt,
 };
 use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
@@ -118,33 +118,17 @@ fn event_of(
         let unknown = || PreviewError::NotInCast(name.to_owned());
         engine.world().named(name).cloned().ok_or_else(unknown)
     };
-    let (recipient, id, body, time) = match (heard, speaker) {
-        (None, speaker) => {
-            let first = speaker.map_or_else(|| named(conversation.participants.first()), Ok)?;
-            let id = EventId::derive(conversation.id.0, "opening");
-            let body = EventBody::Opening(Opening { text: None });
-            (first, id, body, conversation.created_at)
-        }
-        (Some(heard), Some(speaker)) if !heard.to.contains(&speaker.name) => {
-            let id = EventId::derive(heard.id.0, "overheard");
-            let time = heard.created_at;
-            (speaker, id, EventBody::Overheard(Arc::new(heard)), time)
-        }
-        (Some(heard), speaker) => {
-            let to = speaker.map_or_else(|| named(heard.to.first()), Ok)?;
-            let id = EventId::derive(heard.id.0, to.slug.as_str());
-            let time = heard.created_at;
-            (to, id, EventBody::Said(Arc::new(heard)), time)
-        }
+    let Some(heard) = heard.map(Arc::new) else {
+        let first = speaker.map_or_else(|| named(conversation.participants.first()), Ok)?;
+        return Ok(opening_event(conversation, &first.slug));
     };
-    Ok(Envelope {
-        id,
-        world: conversation.world.clone(),
-        conversation: conversation.id,
-        recipient: recipient.slug.clone(),
-        time,
-        traceparent: SpanContext::made(conversation.id.0, id),
-        body,
+    let (world, trace) = (&conversation.world, conversation.id.0);
+    Ok(match speaker {
+        Some(speaker) if !heard.to.contains(&speaker.name) => {
+            Envelope::overheard(world, &heard, &speaker.slug, trace)
+        }
+        Some(speaker) => Envelope::said(world, &heard, &speaker.slug, trace),
+        None => Envelope::said(world, &heard, &named(heard.to.first())?.slug, trace),
     })
 }
 

@@ -6,14 +6,13 @@ mod posts;
 pub use self::bus::{BotApiRole, in_json};
 use self::posts::PostListing;
 use crate::bots::{directory, lease, try_later};
+use crate::director::opening_event;
 use crate::relay::RelayHandle;
 use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
 use parlor_engine::mechanics::bots::Bots;
-use parlor_model::trace::SpanContext;
 use parlor_model::{
-    Character, Conversation, ConversationId, Dice, Envelope, EventBody, EventId, MessageId, Name,
-    Opening, Origin, Slug, World,
+    Character, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::bots::{
@@ -189,7 +188,7 @@ impl BotService {
         let started = started.map_err(refusal)?;
         let id = started.conversation.id;
         if let Some(text) = text {
-            let event = opening(&started.conversation, &bot.name);
+            let event = opening_event(&started.conversation, &bot.name);
             self.step(event, text, false).await?;
         }
         Ok(BotReply::Opened {
@@ -236,7 +235,7 @@ impl BotService {
             })
             .ok_or_else(unknown)?;
         let event = match message.map(MessageId) {
-            None => opening(&conversation, &bot.name),
+            None => opening_event(&conversation, &bot.name),
             Some(id) => {
                 let found = store.inspect(id, Some(conversation.id)).await?;
                 let message = found.map(|found| found.message).ok_or_else(unknown)?;
@@ -433,20 +432,6 @@ fn listed(world: &World, bot: BotRecord, busy: &foldhash::HashMap<Name, u32>) ->
         since: bot.since,
         last_seen: bot.last_seen,
         dialect: (!bot.is_foreign()).then_some(character.dialect),
-    }
-}
-
-/// Rebuilds the event that asks a bot to open a conversation, as the director made it.
-fn opening(conversation: &Conversation, bot: &Slug) -> Envelope {
-    let id = EventId::derive(conversation.id.0, "opening");
-    Envelope {
-        id,
-        world: conversation.world.clone(),
-        conversation: conversation.id,
-        recipient: bot.clone(),
-        time: conversation.created_at,
-        traceparent: SpanContext::made(conversation.id.0, id),
-        body: EventBody::Opening(Opening::default()),
     }
 }
 
