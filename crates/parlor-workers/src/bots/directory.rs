@@ -56,10 +56,8 @@ impl DirectoryRole {
         loop {
             tick.tick().await;
             looks = looks.wrapping_add(1);
-            if let Err(error) = self
-                .look(looks.is_multiple_of(LOOKS_PER_SILENCE_CHECK))
-                .await
-            {
+            let for_silence = looks.is_multiple_of(LOOKS_PER_SILENCE_CHECK);
+            if let Err(error) = self.look(for_silence).await {
                 tracing::warn!(world.name = %self.world, %error, "the directory can't be swept for now");
             }
         }

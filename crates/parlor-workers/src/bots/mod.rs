@@ -296,10 +296,8 @@ impl BotsRole {
         let openers = self.roll.which(self.held.len(), opening);
         let is_over = |task: &AbortOnDropHandle<()>| task.is_finished();
         if !openers.is_empty() && self.opening.as_ref().is_none_or(is_over) {
-            if self
-                .busy_read_at
-                .is_none_or(|busy_read_at| busy_read_at.elapsed() >= READ_BUSY_EVERY)
-            {
+            let is_stale = |at: Instant| at.elapsed() >= READ_BUSY_EVERY;
+            if self.busy_read_at.is_none_or(is_stale) {
                 self.busy = self.runner.store().busy(&name).await?;
                 self.busy_read_at = Some(Instant::now());
             }

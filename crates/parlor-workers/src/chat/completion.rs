@@ -92,12 +92,8 @@ impl CompletionService {
         let unknown =
             || CompletionError::UnknownCharacter(request.world.clone(), request.character.clone());
         let runtime = self.runner.runtime(&request.world).ok_or_else(unknown)?;
-        let me = runtime
-            .engine
-            .world()
-            .character(&request.character)
-            .cloned();
-        let me = me.ok_or_else(unknown)?;
+        let me = runtime.engine.world().character(&request.character);
+        let me = me.cloned().ok_or_else(unknown)?;
         Ok(self.prepare_for(runtime, &me, request).await?)
     }
 

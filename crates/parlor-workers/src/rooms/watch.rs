@@ -31,12 +31,8 @@ impl RoomHost {
         let store = self.store();
         let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
         let new = || Arc::new(LocalRoom::new(store.clone(), room));
-        Ok(self
-            .local_rooms
-            .lock()
-            .entry(id)
-            .or_insert_with(new)
-            .clone())
+        let mut local_rooms = self.local_rooms.lock();
+        Ok(local_rooms.entry(id).or_insert_with(new).clone())
     }
 
     pub(super) async fn watch(self: &Arc<Self>) {
