@@ -147,7 +147,7 @@ pub enum ChatError {
     #[error("there is no character '{0}' here to talk with")]
     UnknownCharacter(String),
     /// Their character is gone, or no longer available to them.
-    #[error("the character is gone: what was said can be read, but not gone on with")]
+    #[error("the character is gone: you can read this chat, but not continue it")]
     CharacterLeft,
     #[error("you have no session {0} with this character")]
     UnknownSession(ConversationId),
@@ -168,7 +168,7 @@ pub enum ChatError {
     #[error("{0}")]
     Full(&'static str),
     /// The rate limit was reached, so no more lines are accepted for a while.
-    #[error("too many messages: go on in {} s", .0.as_secs().max(1))]
+    #[error("too many messages: try again in {} s", .0.as_secs().max(1))]
     TooFast(Duration),
     #[error(transparent)]
     Port(#[from] PortError),
