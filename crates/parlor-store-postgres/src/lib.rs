@@ -38,6 +38,7 @@ mod chat;
 mod companions;
 mod connection;
 mod core;
+mod decode;
 mod error;
 mod ledger;
 mod parameter;

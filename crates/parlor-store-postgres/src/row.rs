@@ -6,7 +6,7 @@ use parlor_model::{Conversation, ConversationId, Envelope, Message, MessageId, S
 use parlor_ports::stored_enum::StoredEnum;
 use serde::Serialize;
 use sqlx::postgres::PgRow;
-use sqlx::{Decode, Error, FromRow, Postgres, Row, Type};
+use sqlx::{Decode, Error, Postgres, Row, Type};
 use std::time::Duration;
 
 /// The columns of a conversation in the order that [`conversation`] reads them; the table is `c`.
@@ -36,15 +36,6 @@ where
     row.try_get(0)
 }
 
-pub(crate) fn first_slug(row: &PgRow) -> Result<Slug, Error> {
-    slug(row.try_get(0)?)
-}
-
-/// Reads all columns.
-pub(crate) fn tuple<T: for<'r> FromRow<'r, PgRow>>(row: &PgRow) -> Result<T, Error> {
-    T::from_row(row)
-}
-
 /// Reads the first column, a position that SQL counts from 1, as an index.
 pub(crate) fn ordinal(row: &PgRow) -> Result<usize, Error> {
     Ok(usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX))
@@ -63,17 +54,6 @@ pub(crate) fn envelope_data(envelope: &Envelope) -> String {
 
 pub(crate) fn json_text(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("strings, numbers and lists of strings always serialise")
-}
-
-/// Reads a count, size or version, which are never negative.
-pub(crate) fn number(row: &PgRow, at: usize) -> Result<u64, Error> {
-    let number: i64 = row.try_get(at)?;
-    Ok(u64::try_from(number).unwrap_or(0))
-}
-
-/// Reads a world and its version.
-pub(crate) fn version(row: &PgRow) -> Result<(Slug, u64), Error> {
-    Ok((first_slug(row)?, number(row, 1)?))
 }
 
 /// A count as a `bigint`, as large as that can be.

@@ -9,7 +9,9 @@ use parlor_model::{
 use parlor_ports::stored_enum::StoredEnum;
 use rusqlite::types::{FromSql, Type, ValueRef};
 use rusqlite::{Error, Row};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::str::FromStr;
 use uuid::Uuid;
 
 /// Separates names. World file validation ensures that no name contains it.
@@ -109,9 +111,29 @@ pub(crate) fn json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlit
     serde_json::from_str(text(row, column)?).map_err(|error| unreadable(column, error))
 }
 
-/// A count, size or version, which are never negative.
-pub(crate) fn number(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
-    Ok(u64::try_from(row.get::<_, i64>(column)?).unwrap_or(0))
+/// Parses JSON; a null is the default value.
+pub(crate) fn json_or_default<T: DeserializeOwned + Default>(
+    row: &Row<'_>,
+    column: usize,
+) -> rusqlite::Result<T> {
+    match row.get_ref(column)? {
+        ValueRef::Null => Ok(T::default()),
+        _ => json(row, column),
+    }
+}
+
+/// Parses a value that is stored by its name.
+pub(crate) fn parsed<T: FromStr>(row: &Row<'_>, column: usize) -> rusqlite::Result<T>
+where
+    T::Err: Into<Box<dyn std::error::Error + Send + Sync>>,
+{
+    text(row, column)?
+        .parse()
+        .map_err(|error: T::Err| unreadable(column, error))
+}
+
+pub(crate) fn to_json(value: &impl Serialize) -> String {
+    serde_json::to_string(value).unwrap_or_default()
 }
 
 /// A count as a column, as large as that can be.

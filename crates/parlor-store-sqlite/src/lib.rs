@@ -32,6 +32,7 @@ mod codec;
 mod companions;
 mod connect;
 mod core;
+mod decode;
 mod ephemeral;
 mod erase;
 mod fault;
@@ -40,6 +41,7 @@ mod options;
 mod parameter;
 #[cfg(test)]
 mod plan;
+mod query;
 mod ration;
 mod readers;
 mod statements;

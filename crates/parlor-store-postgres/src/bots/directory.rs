@@ -1,8 +1,9 @@
 //! The directory of bots, which join and leave at run time.
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{first, number, slug, tuple, version};
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -11,8 +12,7 @@ use parlor_model::Name;
 use parlor_model::{ConversationId, EventId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::directory::{BotRecord, Directory, Lease, NewBot};
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
+use sqlx::Error;
 use std::collections::{BTreeSet, HashSet};
 use uuid::Uuid;
 
@@ -92,6 +92,10 @@ WHERE c.world = $1 AND c.status = 'ACTIVE' AND c.kind <> 'feed' AND c.created_at
                     AND m.created_at >= $2)
 ORDER BY c.seq LIMIT $3";
 
+decode_fields! {
+    BotRecord: name, host, since, dialect, key_digest, last_seen;
+}
+
 #[async_trait]
 impl Directory for PostgresStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
@@ -136,7 +140,9 @@ impl Directory for PostgresStore {
 
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.with_transaction("can't sweep the directory", |mut transaction| async move {
-            let gone = transaction.rows(query!(GONE_SQL, now), bot).await?;
+            let gone = transaction
+                .rows(query!(GONE_SQL, now), decode::<(Slug, BotRecord)>)
+                .await?;
             let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
             for world in worlds {
                 advance(&mut transaction, world).await?;
@@ -149,7 +155,7 @@ impl Directory for PostgresStore {
 
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
         let list = query!(VERSIONS_SQL);
-        self.rows("can't read versions of directories", list, version)
+        self.rows("can't read versions of directories", list, decode)
             .await
     }
 
@@ -161,7 +167,7 @@ impl Directory for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<BotRecord>> {
         let list = query!(LIST_SQL, world, after.map_or("", Slug::as_str), now, limit);
-        self.rows("can't list bots", list, |row| Ok(bot(row)?.1))
+        self.rows("can't list bots", list, |row| decode_at(row, 1))
             .await
     }
 
@@ -172,24 +178,19 @@ impl Directory for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<Option<BotRecord>> {
         let find = query!(FIND_SQL, world, name, now);
-        self.row("can't look for a bot", find, |row| Ok(bot(row)?.1))
+        self.row("can't look for a bot", find, |row| decode_at(row, 1))
             .await
     }
 
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
         let count = query!(COUNT_SQL, world, now);
-        self.one_row("can't count bots", count, |row| number(row, 0))
-            .await
+        self.one_row("can't count bots", count, decode).await
     }
 
     async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>> {
-        let busy = |row: &PgRow| {
-            let talks = u32::try_from(number(row, 1)?).unwrap_or(u32::MAX);
-            Ok((Name::from(row.try_get::<&str, _>(0)?), talks))
-        };
         let count = query!(BUSY_SQL, world);
-        let counted = self
-            .rows("can't count each character's conversations", count, busy)
+        let counted: Vec<(Name, u32)> = self
+            .rows("can't count each character's conversations", count, decode)
             .await?;
         Ok(counted.into_iter().collect())
     }
@@ -200,9 +201,9 @@ impl Directory for PostgresStore {
         before: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<ConversationId>> {
-        let id = |row: &PgRow| first(row).map(ConversationId);
         let list = query!(SILENT_SQL, world, before, limit);
-        self.rows("can't list silent conversations", list, id).await
+        self.rows("can't list silent conversations", list, decode)
+            .await
     }
 
     async fn record_in_flight(
@@ -222,36 +223,17 @@ impl Directory for PostgresStore {
 
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
         let count = query!(COUNT_LOST_SQL, now);
-        let rows = self.rows("can't count lost messages", count, tuple).await?;
-        let counted = |(world, count): (String, i64)| {
-            Some((Slug::new(&world).ok()?, u64::try_from(count).unwrap_or(0)))
-        };
-        Ok(rows.into_iter().filter_map(counted).collect())
+        self.rows("can't count lost messages", count, decode).await
     }
 
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64> {
         let sum = query!(LOST_SQL, array(worlds));
-        self.one_row("can't read how many messages are lost", sum, |row| {
-            number(row, 0)
-        })
-        .await
+        self.one_row("can't read how many messages are lost", sum, decode)
+            .await
     }
 }
 
 /// Increments the version of a world's directory and locks it until the transaction ends.
 async fn advance(connection: &mut TimedConnection, world: &Slug) -> Result<(), Error> {
     connection.run(query!(ADVANCE_SQL, world)).await.map(drop)
-}
-
-fn bot(row: &PgRow) -> Result<(Slug, BotRecord), Error> {
-    let (world, name): (String, String) = (row.try_get(0)?, row.try_get(1)?);
-    let record = BotRecord {
-        name: slug(&name)?,
-        host: row.try_get(2)?,
-        since: row.try_get(3)?,
-        dialect: row.try_get(4)?,
-        key_digest: row.try_get(5)?,
-        last_seen: row.try_get(6)?,
-    };
-    Ok((slug(&world)?, record))
 }

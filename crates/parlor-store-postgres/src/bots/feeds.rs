@@ -1,8 +1,9 @@
 //! Public posts, and who follows whom.
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, bind, query};
-use crate::row::{count, first, first_slug, message, message_columns, slug, tuple, word};
+use crate::row::{count, first, message, message_columns, slug, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -112,6 +113,10 @@ const FOLLOWED_SQL: &str = posts!(
     )) LIMIT $3"
 );
 
+decode_fields! {
+    FeedCounts: following, followers, posts;
+}
+
 #[async_trait]
 impl Feeds for PostgresStore {
     async fn put_post(&self, post: NewPost) -> PortResult<PostResult> {
@@ -179,9 +184,8 @@ impl Feeds for PostgresStore {
         until: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<Words>> {
-        let words = |row: &PgRow| Ok((slug(row.try_get(0)?)?, row.try_get(1)?));
         let list = query!(WORDS_SQL, world, from, until, limit);
-        self.rows("can't read what was posted", list, words).await
+        self.rows("can't read what was posted", list, decode).await
     }
 
     async fn like_post(
@@ -213,20 +217,12 @@ impl Feeds for PostgresStore {
 
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>> {
         let list = query!(FOLLOWS_SQL, world, who, array(whom));
-        self.rows("can't read who follows whom", list, first_slug)
-            .await
+        self.rows("can't read who follows whom", list, decode).await
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        let counts = |row: &PgRow| {
-            Ok(FeedCounts {
-                following: count(row.try_get(0)?)?,
-                followers: count(row.try_get(1)?)?,
-                posts: count(row.try_get(2)?)?,
-            })
-        };
-        let read = query!(STANDING_SQL, world, name);
-        self.one_row("can't count somebody's posts and followers", read, counts)
+        let find = query!(STANDING_SQL, world, name);
+        self.one_row("can't count somebody's posts and followers", find, decode)
             .await
     }
 
@@ -236,8 +232,8 @@ impl Feeds for PostgresStore {
             let follows = query!(KNOWN_SQL, world, name, limit);
             let followed_by = query!(FOLLOWED_BY_SQL, world, name, limit);
             Ok(Ties {
-                follows: connection.rows(follows, first_slug).await?,
-                followed_by: connection.rows(followed_by, first_slug).await?,
+                follows: connection.rows(follows, decode).await?,
+                followed_by: connection.rows(followed_by, decode).await?,
             })
         })
         .await
@@ -256,7 +252,7 @@ async fn place(
     if is_there {
         return Ok(Err(PostResult::Before));
     }
-    let found: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), tuple).await?;
+    let found: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), decode).await?;
     let on_feed = match found {
         Some((_, status)) if matches!(word(&status)?, ConversationStatus::Closed) => {
             return Ok(Err(PostResult::Closed));

@@ -1,9 +1,9 @@
 //! The data stored about a person, for their export.
 
-use super::accounts::payment;
 use crate::companions::time_of;
+use crate::decode::{DecodeRow, decode, decode_fields};
 use crate::parameter::query;
-use crate::row::{slug, tuple};
+use crate::row::slug;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -12,9 +12,6 @@ use parlor_ports::PortResult;
 use parlor_ports::accounts::Payment;
 use parlor_ports::belongings::{Belongings, Home, KeptAttempt};
 use parlor_ports::page::{Cursor, Page};
-use sqlx::postgres::PgRow;
-use sqlx::types::Json;
-use sqlx::{Error, Row};
 use uuid::Uuid;
 
 const HOMES_SQL: &str = "SELECT world, made_at FROM households WHERE owner = $1 ORDER BY world";
@@ -27,15 +24,20 @@ const PAYMENTS_SQL: &str = "
 SELECT key, coins, made_at FROM payments
 WHERE account = $1 AND made_at <= $2 ORDER BY made_at DESC, key LIMIT $4 OFFSET $3";
 
+decode_fields! {
+    KeptAttempt: key, made, at;
+}
+
 #[async_trait]
 impl Belongings for PostgresStore {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
         const WHAT: &str = "can't list the worlds of somebody's companions";
         self.with_connection(WHAT, |mut connection| async move {
             let list = query!(HOMES_SQL, owner);
-            let homes: Vec<(String, DateTime<Utc>)> = connection.rows(list, tuple).await?;
+            let homes: Vec<(String, DateTime<Utc>)> = connection.rows(list, decode).await?;
             let list = query!(ARRIVALS_SQL, owner);
-            let arrivals: Vec<(String, Uuid, DateTime<Utc>)> = connection.rows(list, tuple).await?;
+            let arrivals: Vec<(String, Uuid, DateTime<Utc>)> =
+                connection.rows(list, decode).await?;
             let home = |(world, since): (String, DateTime<Utc>)| {
                 let here = arrivals.iter().filter(|(of, ..)| *of == world);
                 Ok(Home {
@@ -56,17 +58,14 @@ impl Belongings for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<KeptAttempt>> {
-        let attempt = |row: &PgRow| {
-            let Json(made) = row.try_get(1)?;
-            Ok(KeptAttempt {
-                key: row.try_get(0)?,
-                made,
-                at: row.try_get(2)?,
-            })
-        };
-        let from = after.unwrap_or(Cursor::NEWEST);
-        let found = self.part(ATTEMPTS_SQL, owner, from, limit, attempt).await?;
-        Ok(Page::of_times(found, limit, from, |attempt| attempt.at))
+        self.newest_first(
+            ATTEMPTS_SQL,
+            owner,
+            after,
+            limit,
+            |attempt: &KeptAttempt| attempt.at,
+        )
+        .await
     }
 
     async fn all_payments(
@@ -75,25 +74,28 @@ impl Belongings for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Payment>> {
-        let from = after.unwrap_or(Cursor::NEWEST);
-        let found = self.part(PAYMENTS_SQL, owner, from, limit, payment).await?;
-        Ok(Page::of_times(found, limit, from, |payment| {
+        self.newest_first(PAYMENTS_SQL, owner, after, limit, |payment: &Payment| {
             payment.made_at
-        }))
+        })
+        .await
     }
 }
 
 impl PostgresStore {
-    /// Reads up to `limit` + 1 of a person's rows, starting at a cursor.
-    async fn part<T>(
+    /// A page of a person's rows, ordered by `time`.
+    async fn newest_first<T: DecodeRow + Send + 'static>(
         &self,
-        list: &'static str,
+        sql: &'static str,
         owner: AccountId,
-        from: Cursor,
+        after: Option<Cursor>,
         limit: u32,
-        read: impl Fn(&PgRow) -> Result<T, Error> + Send,
-    ) -> PortResult<Vec<T>> {
-        let list = query!(list, owner, time_of(from), from.minor, i64::from(limit) + 1);
-        self.rows("can't list somebody's data", list, read).await
+        time: fn(&T) -> DateTime<Utc>,
+    ) -> PortResult<Page<T>> {
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let list = query!(sql, owner, time_of(from), from.minor, i64::from(limit) + 1);
+        let found = self
+            .rows("can't list somebody's data", list, decode)
+            .await?;
+        Ok(Page::of_times(found, limit, from, time))
     }
 }

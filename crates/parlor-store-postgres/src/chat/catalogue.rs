@@ -1,8 +1,9 @@
 //! Characters added to a world while its server runs.
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
-use crate::row::{bigint, first, number, slug, tuple, version};
+use crate::row::{bigint, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -12,15 +13,14 @@ use parlor_ports::catalogue::{
     Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, KeptCard, OwnedCharacter,
     PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
 };
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
+use sqlx::Error;
 use uuid::Uuid;
 
 /// Locks the account before anything else, as deleting an account does.
 const ACCOUNT_SQL: &str = "SELECT 1 FROM accounts WHERE id = $1 FOR KEY SHARE";
 /// Also serves as the lock for changes to a world's catalogue.
 const ADVANCE_SQL: &str = "
-INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
+INSERT INTO catalogue_versions AS v (world, decode) VALUES ($1, 1)
 ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
 /// Other characters with the same name or address that are not kept apart from this owner's character.
 const OTHER_SQL: &str = "
@@ -97,6 +97,14 @@ const CARD_SQL: &str = "
 SELECT version, card, picture_bytes IS NOT NULL, COALESCE(address, slug) FROM catalogue WHERE world = $1 AND slug = $2";
 const PICTURE_SQL: &str = "SELECT picture FROM catalogue WHERE world = $1 AND slug = $2";
 
+decode_fields! {
+    CatalogueSize: characters, card_bytes, picture_bytes;
+    SlugHolder: amount, version, owner, name, address, is_apart;
+    OwnedCharacter: world, slug, name, card, picture, address;
+    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart;
+    KeptCard: version, card, picture, address;
+}
+
 #[async_trait]
 impl Catalogue for PostgresStore {
     async fn put_character(
@@ -140,32 +148,24 @@ impl Catalogue for PostgresStore {
 
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
         let list = query!(OWNED_SQL, owner);
-        self.rows("can't list somebody's characters", list, owned)
+        self.rows("can't list somebody's characters", list, decode)
             .await
     }
 
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
         let list = query!(VERSIONS_SQL);
-        self.rows("can't read versions of catalogues", list, version)
+        self.rows("can't read versions of catalogues", list, decode)
             .await
     }
 
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
         let list = query!(LIST_SQL, world);
-        self.rows("can't list a catalogue", list, listed).await
+        self.rows("can't list a catalogue", list, decode).await
     }
 
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>> {
-        let card = |row: &PgRow| {
-            Ok(KeptCard {
-                address: self::slug(row.try_get(3)?)?,
-                version: number(row, 0)?,
-                card: row.try_get(1)?,
-                picture: row.try_get(2)?,
-            })
-        };
         let find = query!(CARD_SQL, world, slug);
-        self.row("can't read a card", find, card).await
+        self.row("can't read a card", find, decode).await
     }
 
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
@@ -222,18 +222,8 @@ async fn around(
     folded: &str,
 ) -> Result<PutContext, Error> {
     let (world, who) = (entry.world.as_str(), entry.slug.as_str());
-    let holder = |row: &PgRow| {
-        Ok(SlugHolder {
-            amount: amount(row)?,
-            version: number(row, 3)?,
-            owner: row.try_get(4)?,
-            name: row.try_get(5)?,
-            address: slug(row.try_get(6)?)?,
-            is_apart: row.try_get(7)?,
-        })
-    };
     let before = query!(BEFORE_SQL, world, who);
-    let before = connection.row(before, holder).await?;
+    let before = connection.row(before, decode).await?;
     let find = query!(
         OTHER_SQL,
         world,
@@ -243,55 +233,21 @@ async fn around(
         folded,
         &entry.address,
     );
-    let (namesake, neighbour): (Option<String>, Option<String>) =
-        connection.one_row(find, tuple).await?;
+    let (namesake, neighbour) = connection.one_row(find, decode).await?;
     let others = |owner: Option<Uuid>| query!(OTHERS_SQL, world, who, owner);
     Ok(PutContext {
         before,
-        namesake: namesake.as_deref().map(slug).transpose()?,
-        neighbour: neighbour.as_deref().map(slug).transpose()?,
-        others: connection.one_row(others(None), amount).await?,
+        namesake,
+        neighbour,
+        others: connection.one_row(others(None), decode).await?,
         theirs: match entry.owner {
-            Some(_) => connection.one_row(others(entry.owner), amount).await?,
+            Some(_) => connection.one_row(others(entry.owner), decode).await?,
             None => CatalogueSize::default(),
         },
-    })
-}
-
-fn amount(row: &PgRow) -> Result<CatalogueSize, Error> {
-    Ok(CatalogueSize {
-        characters: number(row, 0)?,
-        card_bytes: number(row, 1)?,
-        picture_bytes: number(row, 2)?,
-    })
-}
-
-fn owned(row: &PgRow) -> Result<OwnedCharacter, Error> {
-    Ok(OwnedCharacter {
-        world: slug(row.try_get(0)?)?,
-        slug: slug(row.try_get(1)?)?,
-        address: slug(row.try_get(5)?)?,
-        name: row.try_get(2)?,
-        card: row.try_get(3)?,
-        picture: row.try_get(4)?,
     })
 }
 
 /// Increments the version of a world's catalogue and locks it until the transaction ends.
 async fn advance(connection: &mut TimedConnection, world: &Slug) -> Result<i64, Error> {
     connection.one_row(query!(ADVANCE_SQL, world), first).await
-}
-
-fn listed(row: &PgRow) -> Result<CatalogueListing, Error> {
-    Ok(CatalogueListing {
-        slug: slug(row.try_get(0)?)?,
-        address: slug(row.try_get(6)?)?,
-        name: row.try_get(1)?,
-        version: number(row, 2)?,
-        picture: row.try_get(3)?,
-        added_at: row.try_get(4)?,
-        changed_at: row.try_get(5)?,
-        owner: row.try_get(7)?,
-        is_apart: row.try_get(8)?,
-    })
 }

@@ -1,6 +1,6 @@
 //! Check-ins: which characters may write to which people first.
 
-use super::memories::acquaintance;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -9,9 +9,7 @@ use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::memories::Acquaintance;
-use sqlx::postgres::PgRow;
 use sqlx::types::Json;
-use sqlx::{Error, Row};
 use uuid::Uuid;
 
 const KEEP_SQL: &str = "
@@ -26,6 +24,10 @@ SELECT owner, world, character, allowed, due_at FROM check_ins WHERE owner = $1 
 const DUE_SQL: &str = "
 SELECT owner, world, character, allowed, due_at FROM check_ins
 WHERE world = $1 AND due_at <= $2 ORDER BY due_at LIMIT $3";
+
+decode_fields! {
+    KeptCheckIn: of, allowed, due_at;
+}
 
 #[async_trait]
 impl CheckIns for PostgresStore {
@@ -53,7 +55,7 @@ impl CheckIns for PostgresStore {
 
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>> {
         let list = query!(OWNED_SQL, owner);
-        self.rows("can't list somebody's check-ins", list, check_in)
+        self.rows("can't list somebody's check-ins", list, decode)
             .await
     }
 
@@ -64,16 +66,7 @@ impl CheckIns for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<KeptCheckIn>> {
         let due = query!(DUE_SQL, world, now, limit);
-        self.rows("can't list check-ins that are due", due, check_in)
+        self.rows("can't list check-ins that are due", due, decode)
             .await
     }
-}
-
-fn check_in(row: &PgRow) -> Result<KeptCheckIn, Error> {
-    let Json(allowed) = row.try_get(3)?;
-    Ok(KeptCheckIn {
-        of: acquaintance(row)?,
-        allowed,
-        due_at: row.try_get(4)?,
-    })
 }

@@ -1,7 +1,8 @@
 //! Guests.
 
+use crate::decode::decode;
 use crate::parameter::{bind, query};
-use crate::row::{count, first};
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -10,7 +11,6 @@ use parlor_model::account::Account;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
-use sqlx::Row;
 
 /// No password has the hash `!`. Guests who arrive concurrently may exceed the limit slightly.
 const ADD_SQL: &str = "
@@ -69,9 +69,8 @@ impl Guests for PostgresStore {
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
-        let read = query!(LINES_SQL, guest);
-        self.row("can't read a guest", read, |row| count(row.try_get(0)?))
-            .await
+        let find = query!(LINES_SQL, guest);
+        self.row("can't read a guest", find, decode).await
     }
 
     async fn spend_as_guest(
@@ -134,9 +133,6 @@ impl Guests for PostgresStore {
 
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
         let list = query!(SILENT_SQL, before, limit);
-        self.rows("can't list silent guests", list, |row| {
-            row.try_get(0).map(AccountId)
-        })
-        .await
+        self.rows("can't list silent guests", list, decode).await
     }
 }

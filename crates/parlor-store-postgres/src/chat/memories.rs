@@ -1,16 +1,13 @@
 //! What characters remember of people.
 
-use super::sessions::line;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
-use crate::row::{count, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, Memories, PAST_CHARS_MAX, PersonMemory};
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
 use uuid::Uuid;
 
 const LIST_SQL: &str = "
@@ -28,6 +25,11 @@ FROM sessions s JOIN session_lines l ON l.session_id = s.id
 WHERE s.owner = $1 AND s.world = $2 AND s.character = $3 AND l.created_at > $4 AND l.content <> ''
 ORDER BY l.created_at DESC, s.place DESC, l.line_order DESC LIMIT $5";
 
+decode_fields! {
+    Acquaintance: owner, world, character;
+    PersonMemory: notes, since, summary, through, pinned, pinned_for, revision;
+}
+
 #[async_trait]
 impl Memories for PostgresStore {
     async fn memories(
@@ -37,19 +39,7 @@ impl Memories for PostgresStore {
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
         let (world, character) = with.unzip();
         let list = query!(LIST_SQL, owner, world, character);
-        let memory = |row: &PgRow| {
-            let memory = PersonMemory {
-                notes: row.try_get(3)?,
-                since: row.try_get(4)?,
-                summary: row.try_get(5)?,
-                through: row.try_get(6)?,
-                pinned: row.try_get(7)?,
-                pinned_for: row.try_get(8)?,
-                revision: count(row.try_get(9)?)?,
-            };
-            Ok((acquaintance(row)?, memory))
-        };
-        self.rows("can't read what is remembered of somebody", list, memory)
+        self.rows("can't read what is remembered of somebody", list, decode)
             .await
     }
 
@@ -85,18 +75,9 @@ impl Memories for PostgresStore {
         let past = query!(PAST_SQL, of.owner, &of.world, &of.character, since, limit);
         let past = past.bind(PAST_CHARS_MAX.cast_signed());
         let mut lines = self
-            .rows("can't read somebody's past talks", past, line)
+            .rows("can't read somebody's past talks", past, decode)
             .await?;
         lines.reverse();
         Ok(lines)
     }
-}
-
-/// Reads an acquaintance from a row that begins with owner, world and character.
-pub(super) fn acquaintance(row: &PgRow) -> Result<Acquaintance, Error> {
-    Ok(Acquaintance {
-        owner: row.try_get(0)?,
-        world: slug(row.try_get(1)?)?,
-        character: slug(row.try_get(2)?)?,
-    })
 }

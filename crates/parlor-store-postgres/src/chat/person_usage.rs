@@ -1,13 +1,12 @@
 //! Each person's language model usage.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
 use parlor_ports::PortResult;
 use parlor_ports::person_usage::{PersonUsage, PersonUsageStore, Spending};
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
 use uuid::Uuid;
 
 const ADD_SQL: &str = "
@@ -21,6 +20,11 @@ WHERE account = $1 AND day >= $2 ORDER BY day DESC, model";
 const OF_ALL_SQL: &str = "
 SELECT account, day, model, calls, tokens_in, tokens_out, cost_micros FROM person_usage
 WHERE $1::uuid IS NULL AND day >= $2 ORDER BY day DESC, account, model";
+
+decode_fields! {
+    Spending: calls, tokens_in, tokens_out, cost_micros;
+    PersonUsage: account, day, model, spent;
+}
 
 #[async_trait]
 impl PersonUsageStore for PostgresStore {
@@ -45,22 +49,7 @@ impl PersonUsageStore for PostgresStore {
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>> {
         let list = query!(account.map_or(OF_ALL_SQL, |_| OF_ONE_SQL), account, from);
-        self.rows("can't read what people asked of models", list, usage)
+        self.rows("can't read what people asked of models", list, decode)
             .await
     }
-}
-
-fn usage(row: &PgRow) -> Result<PersonUsage, Error> {
-    let count = |column: usize| row.try_get(column).map(i64::unsigned_abs);
-    Ok(PersonUsage {
-        account: row.try_get(0)?,
-        day: row.try_get(1)?,
-        model: row.try_get(2)?,
-        spent: Spending {
-            calls: count(3)?,
-            tokens_in: count(4)?,
-            tokens_out: count(5)?,
-            cost_micros: count(6)?,
-        },
-    })
 }

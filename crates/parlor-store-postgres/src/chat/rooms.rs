@@ -1,7 +1,8 @@
 //! Rooms.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{count, first, slug};
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -9,9 +10,7 @@ use parlor_model::room::{Room, RoomLine, RoomMember};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
-use sqlx::postgres::PgRow;
 use sqlx::types::Json;
-use sqlx::{Error, Row};
 use uuid::Uuid;
 
 macro_rules! rooms {
@@ -72,6 +71,10 @@ WITH gone AS (
 )
 SELECT id FROM room_hosts WHERE alive_until >= $2 UNION SELECT $1";
 
+decode_fields! {
+    Room: id, world, owner, revision, created_at, updated_at, state, members;
+}
+
 #[async_trait]
 impl RoomStore for PostgresStore {
     async fn commit_room(
@@ -99,12 +102,12 @@ impl RoomStore for PostgresStore {
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
         let one = query!(ONE_SQL, id);
-        self.row("can't read a room", one, room).await
+        self.row("can't read a room", one, decode).await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
         let list = query!(OF_PERSON_SQL, account, limit);
-        self.rows("can't list somebody's rooms", list, room).await
+        self.rows("can't list somebody's rooms", list, decode).await
     }
 
     async fn room_revisions(
@@ -112,8 +115,7 @@ impl RoomStore for PostgresStore {
         ids: &[ConversationId],
     ) -> PortResult<Vec<(ConversationId, u32)>> {
         let list = query!(REVISIONS_SQL, array(ids));
-        let revision = |row: &PgRow| Ok((ConversationId(row.try_get(0)?), count(row.try_get(1)?)?));
-        self.rows("can't look for rooms that have changed", list, revision)
+        self.rows("can't look for rooms that have changed", list, decode)
             .await
     }
 
@@ -131,8 +133,8 @@ impl RoomStore for PostgresStore {
             filter.gossip_about,
             filter.limit,
         );
-        let mut lines = self
-            .rows("can't read the lines of a room", list, line)
+        let mut lines: Vec<RoomLine> = self
+            .rows("can't read the lines of a room", list, decode)
             .await?;
         lines.sort_by_key(|line| line.order);
         Ok(lines)
@@ -140,7 +142,7 @@ impl RoomStore for PostgresStore {
 
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
         let one = query!(LINE_SQL, room, id);
-        self.row("can't read a line of a room", one, line).await
+        self.row("can't read a line of a room", one, decode).await
     }
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
@@ -157,21 +159,4 @@ impl RoomStore for PostgresStore {
         let renew = query!(RENEW_HOST_SQL, host, now, until);
         self.rows("can't note who holds rooms", renew, first).await
     }
-}
-
-fn line(row: &PgRow) -> Result<RoomLine, Error> {
-    Ok(row.try_get::<Json<_>, _>(0)?.0)
-}
-
-fn room(row: &PgRow) -> Result<Room, Error> {
-    Ok(Room {
-        id: ConversationId(row.try_get(0)?),
-        world: slug(row.try_get(1)?)?,
-        owner: row.try_get(2)?,
-        revision: count(row.try_get(3)?)?,
-        created_at: row.try_get(4)?,
-        updated_at: row.try_get(5)?,
-        state: row.try_get::<Json<_>, _>(6)?.0,
-        members: row.try_get::<Json<_>, _>(7)?.0,
-    })
 }

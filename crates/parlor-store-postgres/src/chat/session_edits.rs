@@ -1,15 +1,13 @@
 //! Editing lines and stopping answers.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
-use crate::row::count;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
 use parlor_model::session::title_of;
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::{LineReplacement, SessionEdits, SessionState};
-use sqlx::Row;
-use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 
 const STATE_SQL: &str = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = $1";
@@ -27,19 +25,15 @@ summaries AS (
 UPDATE sessions SET changes = changes + 1, title = CASE WHEN title = $7 THEN NULLIF($8, '') ELSE title END
 WHERE id IN (SELECT id FROM replaced)";
 
+decode_fields! {
+    SessionState: lines, changes, stops, stopped_after;
+}
+
 #[async_trait]
 impl SessionEdits for PostgresStore {
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>> {
-        let state = |row: &PgRow| {
-            Ok(SessionState {
-                lines: count(row.try_get(0)?)?,
-                changes: count(row.try_get(1)?)?,
-                stops: count(row.try_get(2)?)?,
-                stopped_after: count(row.try_get(3)?)?,
-            })
-        };
         let find = query!(STATE_SQL, id);
-        self.row("can't read the state of a session", find, state)
+        self.row("can't read the state of a session", find, decode)
             .await
     }
 

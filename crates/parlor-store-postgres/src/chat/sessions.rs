@@ -1,6 +1,7 @@
 //! Chat sessions between people and characters.
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{Query, array, bind, query};
 use crate::row::{count, envelope_data, first, ordinal, slug, strange, word};
 use crate::store::PostgresStore;
@@ -14,8 +15,6 @@ use parlor_ports::sessions::{
     AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
 };
 use sqlx::postgres::PgRow;
-
-use sqlx::types::Json;
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
@@ -67,7 +66,7 @@ const LIST_SQL: &str = concat!(
      WHERE owner = $1 AND place < $2 AND ($3::text IS NULL OR (world = $3 AND character = $4))
      ORDER BY place DESC LIMIT $5"
 );
-/// The columns that [`line`] reads.
+/// The session's id, then the columns of a line.
 macro_rules! line_columns {
     () => {
         "l.session_id, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes"
@@ -127,6 +126,10 @@ pub(crate) const DELETE_ALL_SQL: &str = delete_sessions!("owner = $1");
 /// The index of the `place` column in [`session_columns`].
 const PLACE: usize = 11;
 
+decode_fields! {
+    SessionLine: id, order, role, text, fallback, at, changes;
+}
+
 #[async_trait]
 impl Sessions for PostgresStore {
     async fn begin_session(
@@ -173,9 +176,8 @@ impl Sessions for PostgresStore {
         if ids.is_empty() {
             return Ok(Vec::new());
         }
-        let renewed = |row: &PgRow| Ok((ConversationId(row.try_get(0)?), count(row.try_get(1)?)?));
         let renew = query!(RENEW_SQL, array(ids), lease_until);
-        self.rows("can't renew sessions", renew, renewed).await
+        self.rows("can't renew sessions", renew, decode).await
     }
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
@@ -226,8 +228,10 @@ impl Sessions for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<SessionLine>> {
         let list = query!(LINES_SQL, id, after, limit);
-        let read = |row: &PgRow| Ok(line(row)?.1);
-        self.rows("can't read lines of a session", list, read).await
+        self.rows("can't read lines of a session", list, |row| {
+            decode_at(row, 1)
+        })
+        .await
     }
 
     async fn session_line(
@@ -236,8 +240,10 @@ impl Sessions for PostgresStore {
         line: MessageId,
     ) -> PortResult<Option<SessionLine>> {
         let find = query!(ONE_LINE_SQL, id, line);
-        let found = self.row("can't read a line of a session", find, self::line);
-        Ok(found.await?.map(|(_, line)| line))
+        self.row("can't read a line of a session", find, |row| {
+            decode_at(row, 1)
+        })
+        .await
     }
 
     async fn lines_since(
@@ -253,7 +259,7 @@ impl Sessions for PostgresStore {
             array(seen.iter().map(|(_, order)| *order)),
             LINES_SINCE_MAX,
         );
-        self.rows("can't read new lines of sessions", list, line)
+        self.rows("can't read new lines of sessions", list, decode)
             .await
     }
 
@@ -277,10 +283,7 @@ impl Sessions for PostgresStore {
         self.with_connection("can't delete sessions", |mut connection| async move {
             let delete = query!(DELETE_ALL_SQL, owner);
             let deleted = delete.fetch_all(connection.patient()).await?;
-            deleted
-                .iter()
-                .map(|row| first(row).map(ConversationId))
-                .collect()
+            deleted.iter().map(decode).collect()
         })
         .await
     }
@@ -325,7 +328,7 @@ async fn append(
     for (new, appended) in lines.iter().zip(&mut appended) {
         if let AppendResult::Known(known) = appended {
             let find = query!(ONE_LINE_SQL, new.session, new.id);
-            if let Some((_, stored)) = connection.row(find, line).await? {
+            if let Some(stored) = connection.row(find, |row| decode_at(row, 1)).await? {
                 *known = stored;
             }
         }
@@ -402,20 +405,4 @@ fn session(row: &PgRow) -> Result<Session, Error> {
         updated_at: row.try_get(9)?,
         ended_at: row.try_get(10)?,
     })
-}
-
-pub(super) fn line(row: &PgRow) -> Result<(ConversationId, SessionLine), Error> {
-    let changes: Option<Json<LineChanges>> = row.try_get(7)?;
-    Ok((
-        ConversationId(row.try_get(0)?),
-        SessionLine {
-            id: MessageId(row.try_get(1)?),
-            order: count(row.try_get(2)?)?,
-            role: word(row.try_get(3)?)?,
-            text: row.try_get(4)?,
-            fallback: row.try_get(5)?,
-            at: row.try_get(6)?,
-            changes: changes.map(|changes| changes.0).unwrap_or_default(),
-        },
-    ))
 }

@@ -1,7 +1,8 @@
 //! Webhooks and their pending deliveries. Triggers add the deliveries.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{count, slug};
+use crate::row::count;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -27,6 +28,10 @@ WITH ends AS (SELECT * FROM unnest($1::bigint[], $2::timestamptz[]) AS u (number
 done AS (DELETE FROM webhook_deliveries d USING ends WHERE d.number = ends.number AND again IS NULL)
 UPDATE webhook_deliveries d SET due_at = again FROM ends WHERE d.number = ends.number AND again IS NOT NULL";
 
+decode_fields! {
+    Webhook: id, url, secret, world;
+}
+
 #[async_trait]
 impl Webhooks for PostgresStore {
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()> {
@@ -41,16 +46,8 @@ impl Webhooks for PostgresStore {
     }
 
     async fn webhooks(&self) -> PortResult<Vec<Webhook>> {
-        let webhook = |row: &PgRow| {
-            Ok(Webhook {
-                id: row.try_get(0)?,
-                url: row.try_get(1)?,
-                secret: row.try_get(2)?,
-                world: row.try_get::<Option<&str>, _>(3)?.map(slug).transpose()?,
-            })
-        };
-        self.rows("can't list webhooks", query!(LIST_SQL), webhook)
-            .await
+        let list = query!(LIST_SQL);
+        self.rows("can't list webhooks", list, decode).await
     }
 
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool> {

@@ -2,24 +2,26 @@
 
 use super::copy::Copy;
 use super::households::households;
-use super::rows::{companion, companion_columns, named};
+use super::rows::{companion, companion_columns};
+use super::talks;
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, bind, query};
-use crate::row::{count, first, slug};
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::companion::{COMPANIONS_MAX, TALKERS_MIN};
 use parlor_model::{AccountId, Companion, ConversationId, Household, Slug};
 use parlor_ports::companions::{
-    Attempt, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice, RecoveryRecord,
-    RunawayRecord, TalkRecord, companion_id,
+    Attempt, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice, RunawayRecord,
+    TalkRecord, UNREAD_MAX, companion_id,
 };
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::{PortError, PortResult};
-use sqlx::postgres::{PgConnection, PgRow};
+use sqlx::Error;
+use sqlx::postgres::PgConnection;
 use sqlx::types::Json;
-use sqlx::{Error, Row};
 use uuid::Uuid;
 
 const GIVE: &str = "can't give companions";
@@ -106,6 +108,12 @@ const NOTICES_SQL: &str = "
 SELECT id, kind, body, companion_id, coins, created_at, read_at FROM notifications
 WHERE owner = $1 AND created_at <= $2
 ORDER BY owner, created_at DESC, id DESC OFFSET $3 LIMIT $4";
+
+decode_fields! {
+    RunawayRecord: id, character, name, ran_at, difficulty, attempts;
+    Notice: id, kind, text, companion, coins, created_at, read_at;
+    MoodPoint: at, companion, mood;
+}
 
 #[async_trait]
 impl Companions for PostgresStore {
@@ -233,16 +241,20 @@ impl Companions for PostgresStore {
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        self.read_talk(owner, id, now).await
+        let mark = query!(talks::READ_SQL, id, owner, now);
+        self.changed("can't mark a conversation as read", mark)
+            .await
     }
 
     async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
-        self.count_unread(world, owner).await
+        let count = query!(talks::UNREAD_SQL, owner, world, UNREAD_MAX);
+        self.one_row("can't count unread conversations", count, decode)
+            .await
     }
 
     async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>> {
         let list = query!(RUNAWAYS_SQL, world, owner);
-        self.rows("can't list runaways", list, runaway).await
+        self.rows("can't list runaways", list, decode).await
     }
 
     async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome> {
@@ -262,7 +274,8 @@ impl Companions for PostgresStore {
         owner: AccountId,
         since: DateTime<Utc>,
     ) -> PortResult<Vec<MoodPoint>> {
-        self.list_moods(world, owner, since).await
+        let list = query!(talks::MOODS_SQL, owner, world, since);
+        self.rows("can't list moods", list, decode).await
     }
 
     async fn notices(
@@ -275,11 +288,11 @@ impl Companions for PostgresStore {
         let list = query!(
             NOTICES_SQL,
             owner,
-            super::talks::time_of(from),
+            talks::time_of(from),
             from.minor,
             i64::from(limit) + 1
         );
-        let notices = self.rows("can't list notifications", list, notice).await?;
+        let notices: Vec<Notice> = self.rows("can't list notifications", list, decode).await?;
         Ok(Page::of_times(notices, limit, from, |n| n.created_at))
     }
 }
@@ -427,8 +440,7 @@ async fn try_to_win_back(
     let find = query!(COINS_SQL, attempt.owner);
     let coins: Option<i64> = connection.row(find, first).await?;
     let find = query!(KEY_SQL, attempt.owner, &attempt.key);
-    let known: Option<Json<RecoveryRecord>> = connection.row(find, first).await?;
-    if let Some(Json(made)) = known {
+    if let Some(made) = connection.row(find, decode).await? {
         return Ok(AttemptOutcome::Made(made));
     }
     let find = query!(
@@ -492,27 +504,4 @@ async fn make(
     );
     connection.run(statement).await?;
     Ok(())
-}
-
-fn runaway(row: &PgRow) -> Result<RunawayRecord, Error> {
-    Ok(RunawayRecord {
-        id: row.try_get(0)?,
-        character: slug(row.try_get(1)?)?,
-        name: row.try_get(2)?,
-        ran_at: row.try_get(3)?,
-        difficulty: named(row.try_get(4)?)?,
-        attempts: count(row.try_get(5)?)?,
-    })
-}
-
-fn notice(row: &PgRow) -> Result<Notice, Error> {
-    Ok(Notice {
-        id: row.try_get(0)?,
-        kind: row.try_get(1)?,
-        text: row.try_get(2)?,
-        companion: row.try_get(3)?,
-        coins: count(row.try_get(4)?)?,
-        created_at: row.try_get(5)?,
-        read_at: row.try_get(6)?,
-    })
 }

@@ -1,5 +1,6 @@
 //! The pool of topics.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
 use crate::store::PostgresStore;
 use chrono::{DateTime, Utc};
@@ -7,9 +8,6 @@ use parlor_model::Slug;
 use parlor_model::world::Topic;
 use parlor_ports::PortResult;
 use parlor_ports::companions::PoolState;
-use sqlx::Row;
-use sqlx::postgres::PgRow;
-use sqlx::types::Json;
 
 /// Maximum number of topics in one pool.
 const TOPICS_MAX: i64 = 10_000;
@@ -45,6 +43,10 @@ const FAILED_SQL: &str = "
 INSERT INTO topic_sources (world, asked_at, refreshed_at, error) VALUES ($1, $2, NULL, $3)
 ON CONFLICT (world) DO UPDATE SET asked_at = $2, error = $3";
 
+decode_fields! {
+    PoolState: asked_at, refreshed_at, error;
+}
+
 /// Each topic's text, and the whole topic as JSON.
 fn columns(topics: &[Topic]) -> (Vec<&str>, Vec<String>) {
     let column = |topic: &Topic| serde_json::to_string(topic).unwrap_or_default();
@@ -58,22 +60,14 @@ impl PostgresStore {
         world: &Slug,
         now: DateTime<Utc>,
     ) -> PortResult<Vec<Topic>> {
-        let topic = |row: &PgRow| Ok(row.try_get::<Json<Topic>, _>(0)?.0);
         let list = query!(READ_SQL, world, now, TOPICS_MAX);
-        self.rows("can't read the pool of topics", list, topic)
+        self.rows("can't read the pool of topics", list, decode)
             .await
     }
 
     pub(super) async fn read_pool_state(&self, world: &Slug) -> PortResult<PoolState> {
-        let state = |row: &PgRow| {
-            Ok(PoolState {
-                asked_at: row.try_get(0)?,
-                refreshed_at: row.try_get(1)?,
-                error: row.try_get(2)?,
-            })
-        };
         let find = query!(STATE_SQL, world);
-        let found = self.row("can't look at the source of topics", find, state);
+        let found = self.row("can't look at the source of topics", find, decode);
         Ok(found.await?.unwrap_or_default())
     }
 

@@ -4,13 +4,13 @@ use super::rows::named;
 use crate::connection::TimedConnection;
 use crate::parameter::{array, query};
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, first, message, message_columns, slug,
+    CONVERSATION_COLUMNS, conversation, conversation_columns, message, message_columns, slug,
 };
 use crate::store::PostgresStore;
 use chrono::{DateTime, Datelike, Utc};
 use parlor_model::{AccountId, ConversationId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::companions::{MoodPoint, TalkDetails, TalkParticipant, TalkRecord, UNREAD_MAX};
+use parlor_ports::companions::{TalkDetails, TalkParticipant, TalkRecord};
 use parlor_ports::page::{Cursor, Page};
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
@@ -49,14 +49,14 @@ const END_OF_TIMES: DateTime<Utc> = match DateTime::from_timestamp(253_402_300_7
     Some(time) => time,
     None => DateTime::UNIX_EPOCH,
 };
-const READ_SQL: &str = "
+pub(super) const READ_SQL: &str = "
 UPDATE conversations SET read_at = coalesce(read_at, $3) WHERE id = $1 AND owner = $2";
-const UNREAD_SQL: &str = "
+pub(super) const UNREAD_SQL: &str = "
 SELECT count(*) FROM (
     SELECT read_at FROM conversations WHERE owner = $1 AND world = $2
     ORDER BY owner, created_at DESC LIMIT $3
 ) latest WHERE latest.read_at IS NULL";
-const MOODS_SQL: &str = "
+pub(super) const MOODS_SQL: &str = "
 SELECT c.created_at, p.companion_id, p.mood_after
 FROM conversations c JOIN conversation_participants p ON p.conversation_id = c.id
 WHERE c.owner = $1 AND c.world = $2 AND c.created_at >= $3
@@ -106,40 +106,6 @@ impl PostgresStore {
             Ok(records(&mut connection, &rows).await?.pop())
         })
         .await
-    }
-
-    pub(super) async fn read_talk(
-        &self,
-        owner: AccountId,
-        id: ConversationId,
-        now: DateTime<Utc>,
-    ) -> PortResult<bool> {
-        let mark = query!(READ_SQL, id, owner, now);
-        self.changed("can't mark a conversation as read", mark)
-            .await
-    }
-
-    pub(super) async fn count_unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
-        let count = query!(UNREAD_SQL, owner, world, UNREAD_MAX);
-        let count = self.one_row("can't count unread conversations", count, first::<i64>);
-        Ok(u32::try_from(count.await?).unwrap_or(UNREAD_MAX))
-    }
-
-    pub(super) async fn list_moods(
-        &self,
-        world: &Slug,
-        owner: AccountId,
-        since: DateTime<Utc>,
-    ) -> PortResult<Vec<MoodPoint>> {
-        let point = |row: &PgRow| {
-            Ok(MoodPoint {
-                at: row.try_get(0)?,
-                companion: row.try_get(1)?,
-                mood: named(row.try_get(2)?)?,
-            })
-        };
-        let list = query!(MOODS_SQL, owner, world, since);
-        self.rows("can't list moods", list, point).await
     }
 }
 

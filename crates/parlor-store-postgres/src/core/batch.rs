@@ -2,9 +2,10 @@
 
 use crate::bundle::{ClearingRows, OutboxBundle};
 use crate::connection::TimedConnection;
+use crate::decode::decode;
 use crate::ledger::{Ledger, LedgerEntry, LoggedChange};
 use crate::parameter::{Query, array, bind, query};
-use crate::row::{array_text, envelope_data, json_text, tuple};
+use crate::row::{array_text, envelope_data, json_text};
 use chrono::{DateTime, Utc};
 use parlor_model::{EventId, OutboxRow};
 use sqlx::Error;
@@ -169,7 +170,7 @@ pub(crate) async fn write(
         query = bind_parked(query, &parked);
         query = bind!(query, array(&outbox.taken.others), array(&outbox.replaces));
     }
-    let (base, opened, messages): (Option<i64>, _, _) = connection.one_row(query, tuple).await?;
+    let (base, opened, messages): (Option<i64>, _, _) = connection.one_row(query, decode).await?;
     Ok(base.map(|base| WriteResult {
         base,
         opened,

@@ -1,6 +1,7 @@
 //! The log of changes: messages and happenings in (xact, seq) order, up to the point where a running transaction
 //! could still add entries.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
 use crate::row::{count, message, message_columns, pace_from_micros, slug, strange};
 use crate::store::PostgresStore;
@@ -48,6 +49,10 @@ SELECT xact::text::bigint, seq FROM (
     ORDER BY xact DESC, seq DESC LIMIT 1)
 ) latest ORDER BY latest.xact DESC, latest.seq DESC LIMIT 1";
 
+decode_fields! {
+    Cursor: major, minor;
+}
+
 #[async_trait]
 impl Changes for PostgresStore {
     async fn changes(&self, after: Cursor, limit: u32) -> PortResult<Vec<Change>> {
@@ -58,7 +63,7 @@ impl Changes for PostgresStore {
 
     async fn latest_change(&self) -> PortResult<Cursor> {
         let find = query!(LATEST_SQL);
-        let latest = self.row("can't read the end of the log of changes", find, cursor);
+        let latest = self.row("can't read the end of the log of changes", find, decode);
         Ok(latest.await?.unwrap_or(Cursor::START))
     }
 
@@ -88,16 +93,9 @@ fn change(row: &PgRow) -> Result<Change, Error> {
         other => return Err(strange("happening", other)),
     };
     Ok(Change {
-        cursor: cursor(row)?,
+        cursor: decode(row)?,
         world: slug(row.try_get(2)?)?,
         what,
-    })
-}
-
-fn cursor(row: &PgRow) -> Result<Cursor, Error> {
-    Ok(Cursor {
-        major: row.try_get(0)?,
-        minor: row.try_get(1)?,
     })
 }
 

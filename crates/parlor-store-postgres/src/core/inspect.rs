@@ -1,16 +1,16 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{first, first_slug, message, message_columns, names, tuple};
+use crate::row::{first, message, message_columns, names};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use parlor_model::{ConversationId, LatencyBreakdown, MessageId, Slug};
+use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::inspect::{
     AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
-use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 
 /// Finds a message's conversation by searching the newest messages.
@@ -61,6 +61,11 @@ UNION SELECT world COLLATE "C" FROM llm_usage
 UNION SELECT world COLLATE "C" FROM sessions
 ORDER BY 1"#;
 
+decode_fields! {
+    AnswerTiming: created_at, latency;
+    StoreCounts: active, conversations;
+}
+
 #[async_trait]
 impl Inspection for PostgresStore {
     async fn inspect(
@@ -75,20 +80,14 @@ impl Inspection for PostgresStore {
     }
 
     async fn tally(&self, worlds: &[Slug]) -> PortResult<StoreCounts> {
-        let find = query!(TALLY_SQL, array(worlds), COUNTED_MAX);
-        let (active, all) = self
-            .one_row("can't count conversations", find, tuple)
-            .await?;
-        let count = |n: i64| u32::try_from(n).unwrap_or(COUNTED_MAX);
-        Ok(StoreCounts {
-            active: count(active),
-            conversations: count(all),
-        })
+        let count = query!(TALLY_SQL, array(worlds), COUNTED_MAX);
+        self.one_row("can't count conversations", count, decode)
+            .await
     }
 
     async fn worlds(&self) -> PortResult<Vec<Slug>> {
         let list = query!(WORLDS_SQL);
-        self.rows("can't list the worlds", list, first_slug).await
+        self.rows("can't list the worlds", list, decode).await
     }
 }
 
@@ -111,24 +110,11 @@ async fn look_into(
     let row = find.fetch_optional(&mut *connection).await?;
     let Some(row) = row else { return Ok(None) };
     let find = query!(NEXT_SQL, conversation, row.try_get::<i64, _>(2)?);
-    let next = connection.row(find, answer).await?;
+    let next = connection.row(find, decode).await?;
     Ok(Some(InspectionResult {
         message: message(&row, ONE_MESSAGE)?,
         audience: names(&row, 0)?,
-        latency: latency(&row, 1)?,
+        latency: decode_at(&row, 1)?,
         next,
     }))
-}
-
-fn answer(row: &PgRow) -> Result<AnswerTiming, Error> {
-    Ok(AnswerTiming {
-        created_at: row.try_get(0)?,
-        latency: latency(row, 1)?,
-    })
-}
-
-fn latency(row: &PgRow, column: usize) -> Result<Option<LatencyBreakdown>, Error> {
-    Ok(row
-        .try_get::<Option<i64>, _>(column)?
-        .map(LatencyBreakdown::unpack))
 }

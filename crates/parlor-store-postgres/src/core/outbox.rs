@@ -2,8 +2,9 @@
 
 use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{envelope_data, first, message, message_columns, slug, strange, tuple};
+use crate::row::{envelope_data, first, message, message_columns, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -115,6 +116,10 @@ struct Sendable {
     data: String,
 }
 
+decode_fields! {
+    DeadLetter: id, world, inbox, reason, at, headers, body;
+}
+
 #[async_trait]
 impl OutboxStore for PostgresStore {
     async fn take_outbox(
@@ -188,8 +193,7 @@ impl OutboxStore for PostgresStore {
 
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>> {
         let list = query!(LETTERS_SQL, world, limit);
-        self.rows("can't list dead letters", list, dead_letter)
-            .await
+        self.rows("can't list dead letters", list, decode).await
     }
 
     async fn take_dead_letters(
@@ -247,7 +251,7 @@ impl PostgresStore {
                 BUNDLES_MAX,
             );
             let bundles: Vec<(i64, String, DateTime<Utc>, String)> =
-                transaction.rows(list, tuple).await?;
+                transaction.rows(list, decode).await?;
             if bundles.is_empty() {
                 return transaction.rollback().await;
             }
@@ -388,18 +392,5 @@ fn outbox_row(row: &PgRow) -> Result<OutboxRow, Error> {
         envelope: Arc::new(envelope),
         due_at: row.try_get(1)?,
         parked: false,
-    })
-}
-
-fn dead_letter(row: &PgRow) -> Result<DeadLetter, Error> {
-    let Json(headers) = row.try_get::<Json<Vec<(String, String)>>, _>(5)?;
-    Ok(DeadLetter {
-        id: row.try_get(0)?,
-        world: slug(row.try_get(1)?)?,
-        inbox: row.try_get(2)?,
-        reason: row.try_get(3)?,
-        at: row.try_get(4)?,
-        headers,
-        body: row.try_get(6)?,
     })
 }

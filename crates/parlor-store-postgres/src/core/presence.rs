@@ -1,15 +1,14 @@
 //! Status reports from roles: a handful of rows, each written once a second.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{json_text, tuple};
+use crate::row::json_text;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{DesiredState, FORGOTTEN_AFTER, Presence, RoleRecord, RoleReport};
-use sqlx::postgres::PgRow;
 use sqlx::types::Json;
-use sqlx::{Error, Row};
 use std::collections::HashMap;
 use uuid::Uuid;
 
@@ -36,6 +35,10 @@ UPDATE presence SET ended = true WHERE id = $1 AND supervised_at IS NOT NULL";
 const ROLES_SQL: &str = "
 SELECT id, report, seen_at, ended, supervised_at, stopped FROM presence
 ORDER BY began_at, id LIMIT $1";
+
+decode_fields! {
+    RoleRecord: id, report, seen_at, ended, supervised_at, wanted;
+}
 
 #[async_trait]
 impl Presence for PostgresStore {
@@ -65,7 +68,7 @@ impl Presence for PostgresStore {
         let reports = array(roles.iter().map(|(_, report)| json_text(report)));
         let began = array(roles.iter().map(|(_, report)| report.started_at));
         let keep = query!(LOOK_AFTER_SQL, ids, reports, began, now);
-        let rows: Vec<(Uuid, bool)> = self.rows("can't look after roles", keep, tuple).await?;
+        let rows: Vec<(Uuid, bool)> = self.rows("can't look after roles", keep, decode).await?;
         let stopped: HashMap<_, _> = rows.into_iter().collect();
         let of = |id| DesiredState::stopped_if(stopped.get(id).copied().unwrap_or_default());
         Ok(roles.iter().map(|(id, _)| of(id)).collect())
@@ -78,7 +81,7 @@ impl Presence for PostgresStore {
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
         let list = query!(ROLES_SQL, limit);
-        self.rows("can't list roles", list, record).await
+        self.rows("can't list roles", list, decode).await
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
@@ -89,16 +92,4 @@ impl Presence for PostgresStore {
         );
         self.changed("can't set a role's desired state", want).await
     }
-}
-
-fn record(row: &PgRow) -> Result<RoleRecord, Error> {
-    let Json(report) = row.try_get(1)?;
-    Ok(RoleRecord {
-        id: row.try_get(0)?,
-        report,
-        seen_at: row.try_get(2)?,
-        ended: row.try_get(3)?,
-        supervised_at: row.try_get(4)?,
-        wanted: DesiredState::stopped_if(row.try_get(5)?),
-    })
 }

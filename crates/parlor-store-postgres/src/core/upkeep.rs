@@ -3,9 +3,10 @@
 use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
 use crate::core::step::lock;
+use crate::decode::decode;
 use crate::ledger::Ledger;
 use crate::parameter::query;
-use crate::row::{first, tuple};
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -71,7 +72,7 @@ impl Upkeep for PostgresStore {
     async fn server_report(&self) -> PortResult<ServerReport> {
         const WHAT: &str = "can't ask for the server's settings";
         let (version, is_kept): (String, bool) =
-            self.one_row(WHAT, query!(SERVER_SQL), tuple).await?;
+            self.one_row(WHAT, query!(SERVER_SQL), decode).await?;
         let mut report = ServerReport::of("PostgreSQL", &version, OLDEST);
         if !is_kept {
             report.warn(

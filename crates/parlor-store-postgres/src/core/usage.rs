@@ -1,7 +1,8 @@
 //! Budgets and usage figures for language models.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{bigint, first, slug};
+use crate::row::{bigint, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
@@ -10,8 +11,6 @@ use parlor_ports::PortResult;
 use parlor_ports::usage::{
     BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageEntry, UsageStore, entries_of,
 };
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
 
 /// $3 calls and $4 tokens to reserve, $5 and $6 the limits. Returns no row if a limit would be exceeded.
 const RESERVE_SQL: &str = "
@@ -37,6 +36,11 @@ const LIST_SQL: &str = "
 SELECT world, day, model, counter, value FROM llm_usage
 WHERE day >= $1 AND ($2::text IS NULL OR world = $2)
 ORDER BY day DESC, world, model";
+
+decode_fields! {
+    UsageAmount: calls, tokens;
+    BudgetDay: world, day;
+}
 
 #[async_trait]
 impl UsageStore for PostgresStore {
@@ -66,14 +70,8 @@ impl UsageStore for PostgresStore {
     }
 
     async fn spent(&self, of: &BudgetDay) -> PortResult<UsageAmount> {
-        let amount = |row: &PgRow| {
-            Ok(UsageAmount {
-                calls: row.try_get::<i64, _>(0)?.unsigned_abs(),
-                tokens: row.try_get::<i64, _>(1)?.unsigned_abs(),
-            })
-        };
         let find = query!(SPENT_SQL, &of.world, of.day);
-        let spent = self.row("can't read what is spent of a budget", find, amount);
+        let spent = self.row("can't read what is spent of a budget", find, decode);
         Ok(spent.await?.unwrap_or_default())
     }
 
@@ -100,7 +98,7 @@ impl UsageStore for PostgresStore {
 
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>> {
         let list = query!(LIST_SQL, from, world);
-        let counters = self.rows("can't list the usage of models", list, counter);
+        let counters = self.rows("can't list the usage of models", list, decode);
         Ok(entries_of(counters.await?))
     }
 }
@@ -118,13 +116,4 @@ fn merged(entries: &[UsageEntry]) -> Vec<UsageEntry> {
         }
     }
     merged
-}
-
-fn counter(row: &PgRow) -> Result<(BudgetDay, String, String, u64), Error> {
-    let of = BudgetDay {
-        world: slug(row.try_get(0)?)?,
-        day: row.try_get(1)?,
-    };
-    let value: i64 = row.try_get(4)?;
-    Ok((of, row.try_get(2)?, row.try_get(3)?, value.unsigned_abs()))
 }

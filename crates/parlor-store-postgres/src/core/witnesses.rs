@@ -1,14 +1,12 @@
 //! Message audiences, and people's private conversations.
 
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
-use crate::row::{names, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::witnesses::{PrivateSearch, Witnesses};
-use sqlx::Row;
-use sqlx::postgres::PgRow;
 use std::collections::HashMap;
 
 const AUDIENCES_SQL: &str = "
@@ -22,6 +20,10 @@ const NOTE_SQL: &str = "INSERT INTO private_searches (at, searcher, world) VALUE
 const SEARCHES_SQL: &str =
     "SELECT at, searcher, world FROM private_searches ORDER BY at DESC LIMIT $1";
 
+decode_fields! {
+    PrivateSearch: at, searcher, world;
+}
+
 #[async_trait]
 impl Witnesses for PostgresStore {
     async fn audiences(
@@ -29,19 +31,14 @@ impl Witnesses for PostgresStore {
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>> {
         let list = query!(AUDIENCES_SQL, conversation);
-        let audience = |row: &PgRow| Ok((MessageId(row.try_get(0)?), names(row, 1)?));
-        let found = self
-            .rows("can't read who heard what", list, audience)
-            .await?;
+        let found: Vec<(MessageId, Vec<Name>)> =
+            self.rows("can't read who heard what", list, decode).await?;
         Ok(found.into_iter().collect())
     }
 
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
         let list = query!(TALKS_SQL, world, limit);
-        self.rows("can't list people's talks", list, |row| {
-            row.try_get(0).map(ConversationId)
-        })
-        .await
+        self.rows("can't list people's talks", list, decode).await
     }
 
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()> {
@@ -52,14 +49,7 @@ impl Witnesses for PostgresStore {
 
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {
         let list = query!(SEARCHES_SQL, limit);
-        let search = |row: &PgRow| {
-            Ok(PrivateSearch {
-                at: row.try_get(0)?,
-                searcher: row.try_get(1)?,
-                world: slug(row.try_get(2)?)?,
-            })
-        };
-        self.rows("can't list searches in people's talks", list, search)
+        self.rows("can't list searches in people's talks", list, decode)
             .await
     }
 }

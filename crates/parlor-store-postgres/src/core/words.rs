@@ -1,8 +1,9 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{array_text, first, message, message_columns, names, ordinal, tuple};
+use crate::row::{array_text, first, message, message_columns, names, ordinal};
 use chrono::{DateTime, Utc};
 use parlor_model::Message;
 use parlor_model::Name;
@@ -121,7 +122,7 @@ struct UnindexedLine {
 
 /// Indexes up to `limit` messages in the caller's transaction, and returns how many.
 pub(crate) async fn index(connection: &mut TimedConnection, limit: u32) -> Result<u32, Error> {
-    let done: Option<(i64, i64)> = connection.row(query!(LOCK_SQL), tuple).await?;
+    let done: Option<(i64, i64)> = connection.row(query!(LOCK_SQL), decode).await?;
     let Some((xact, seq)) = done else {
         return Ok(0);
     };
@@ -203,6 +204,10 @@ async fn count(connection: &mut TimedConnection, lines: &[&UnindexedLine]) -> Re
     connection.run(count_lines).await.map(drop)
 }
 
+decode_fields! {
+    Volume: lines, words;
+}
+
 /// How common each word is in its world, and how much of that world is indexed, in order.
 pub(crate) async fn counted(
     connection: &mut TimedConnection,
@@ -213,22 +218,15 @@ pub(crate) async fn counted(
         array(pairs.iter().map(|(world, _)| *world)),
         array(pairs.iter().map(|(_, word)| *word)),
     );
-    let rows = list.fetch_all(connection).await?;
-    let number = |row: &PgRow, at| Ok::<_, Error>(row.try_get::<i64, _>(at)?.unsigned_abs());
-    rows.iter()
+    let found: Vec<(u64, Volume)> = connection.rows(list, decode).await?;
+    let counted = found
+        .into_iter()
         .zip(pairs)
-        .map(|(row, (_, word))| {
-            let asked = QueryWord {
-                word: (*word).to_owned(),
-                lines: number(row, 0)?,
-            };
-            let volume = Volume {
-                lines: number(row, 1)?,
-                words: number(row, 2)?,
-            };
-            Ok((asked, volume))
-        })
-        .collect()
+        .map(|((lines, volume), (_, word))| {
+            let word = (*word).to_owned();
+            (QueryWord { word, lines }, volume)
+        });
+    Ok(counted.collect())
 }
 
 /// Builds an index query in which every group must match through one of its terms. Terms are words or marks, made of

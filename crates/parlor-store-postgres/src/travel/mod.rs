@@ -4,8 +4,9 @@ mod past;
 mod relief;
 
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{first, json_text, ordinal, pace_from_micros, slug, tuple, word};
+use crate::row::{first, json_text, ordinal, pace_from_micros, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
@@ -106,6 +107,11 @@ INSERT INTO moves (id, world, run, from_place, to_place, state, made_by, scene, 
 SELECT u.id, $1, $2, NULL, u.data::json -> 'to' ->> 'slug', 'sent', 'start', '', $3, u.data
 FROM unnest($4::uuid[], $5::text[]) AS u (id, data)";
 
+decode_fields! {
+    Whereabouts: character, place, state, since, tired, moves;
+    Occupant: slug, tired, since, arriving;
+}
+
 #[async_trait]
 impl Journeys for PostgresStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
@@ -135,19 +141,16 @@ impl Journeys for PostgresStore {
 
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
         self.with_connection("can't read a run", |mut connection| async move {
-            let find = query!(RUN_SQL, world);
-            let run = find.fetch_optional(&mut *connection).await?;
-            let Some(run) = run else { return Ok(None) };
-            let id = RunId(run.try_get(0)?);
-            let counts: Vec<(String, i64)> = connection.rows(query!(COUNTS_SQL, id), tuple).await?;
-            let moves = counts
-                .iter()
-                .map(|(by, count)| Ok((word(by)?, count.unsigned_abs())));
+            let run = connection.row(query!(RUN_SQL, world), decode).await?;
+            let Some((id, number, at)): Option<(RunId, _, _)> = run else {
+                return Ok(None);
+            };
+            let moves = connection.rows(query!(COUNTS_SQL, id), decode).await?;
             Ok(Some(TravelRun {
                 id,
-                number: run.try_get::<i64, _>(1)?.unsigned_abs(),
-                at: run.try_get(2)?,
-                moves: moves.collect::<Result<_, Error>>()?,
+                number,
+                at,
+                moves,
             }))
         })
         .await
@@ -155,14 +158,13 @@ impl Journeys for PostgresStore {
 
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
         let list = query!(CROWDS_SQL, world);
-        let people = self.rows("can't list who is where", list, whereabouts);
+        let people = self.rows("can't list who is where", list, decode);
         Ok(gather(people.await?, named))
     }
 
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
         let find = query!(WHERE_IS_SQL, world, character);
-        self.row("can't find where somebody is", find, whereabouts)
-            .await
+        self.row("can't find where somebody is", find, decode).await
     }
 
     async fn journey(
@@ -235,8 +237,8 @@ async fn read_places(
         Ok(PlaceRecord {
             paused: row.try_get(0)?,
             pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
-            run: row.try_get::<Option<_>, _>(2)?.map(RunId),
-            arrival: row.try_get::<Option<&str>, _>(3)?.map(word).transpose()?,
+            run: decode_at(row, 2)?,
+            arrival: decode_at(row, 3)?,
             relieved: row.try_get(4)?,
             here: Vec::new(),
             crowds: Vec::new(),
@@ -255,12 +257,7 @@ async fn read_places(
     for row in &rows {
         let n = ordinal(row)?;
         if let Some(record) = records.get_mut(n) {
-            record.here.push(Occupant {
-                slug: slug(row.try_get(1)?)?,
-                tired: count(row.try_get(2)?),
-                since: row.try_get(3)?,
-                arriving: row.try_get(4)?,
-            });
+            record.here.push(decode_at(row, 1)?);
         }
     }
     crowds(connection, requests, &mut records).await?;
@@ -294,12 +291,12 @@ async fn crowds(
         array(list.iter().map(|(_, place, _)| *place)),
         array(list.iter().map(|(.., run)| *run)),
     );
-    let counts: Vec<i64> = connection.rows(find, first).await?;
+    let counts: Vec<u32> = connection.rows(find, decode).await?;
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
         let counted = request.crowds.iter().map(|place| {
             let at = asked.get(&(&request.world, place, run.0));
-            at.and_then(|at| counts.get(*at)).map_or(0, |n| count(*n))
+            at.and_then(|at| counts.get(*at)).copied().unwrap_or(0)
         });
         record.crowds = counted.collect();
     }
@@ -350,20 +347,4 @@ fn read_move(row: &PgRow) -> Result<Move, Error> {
         arrived_at: row.try_get(2)?,
         ..made
     })
-}
-
-fn whereabouts(row: &PgRow) -> Result<Whereabouts, Error> {
-    Ok(Whereabouts {
-        character: slug(row.try_get(0)?)?,
-        place: slug(row.try_get(1)?)?,
-        state: word(row.try_get(2)?)?,
-        since: row.try_get(3)?,
-        tired: count(row.try_get(4)?),
-        moves: row.try_get::<i64, _>(5)?.unsigned_abs(),
-    })
-}
-
-/// Converts a count, saturating at `u32::MAX`.
-fn count(number: i64) -> u32 {
-    u32::try_from(number).unwrap_or(u32::MAX)
 }

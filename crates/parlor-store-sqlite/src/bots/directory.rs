@@ -1,8 +1,10 @@
 //! The directory of bots, which join and leave at run time.
 
 use crate::codec;
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -12,7 +14,6 @@ use parlor_model::Name;
 use parlor_model::{ConversationId, EventId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::directory::{BotRecord, Directory, Lease, NewBot};
-use rusqlite::Row;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
@@ -59,6 +60,17 @@ const LOST: &str = "SELECT ifnull(sum(messages), 0) FROM losses WHERE world = ?1
 /// A feed doesn't count as keeping anybody busy.
 const BUSY: &str = "SELECT participants FROM conversations
      WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND status = 0 AND kind <> 4";
+/// The latest message of a conversation has its greatest `seq`.
+const SILENT: &str = "SELECT c.id FROM conversations c
+     WHERE c.world = (SELECT id FROM worlds WHERE name = ?1) AND c.status = 0 AND c.kind <> 4
+       AND c.created_at < ?2
+       AND ifnull((SELECT m.created_at FROM messages m WHERE m.conversation = c.seq
+                   ORDER BY m.seq DESC LIMIT 1), 0) < ?2
+     ORDER BY c.seq LIMIT ?3";
+
+decode_fields! {
+    BotRecord: name, host, since, dialect, key_digest, last_seen;
+}
 
 #[async_trait]
 impl Directory for SqliteStore {
@@ -88,10 +100,8 @@ impl Directory for SqliteStore {
     }
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
-        self.write("renew a lease of bots", move |tx| {
-            Ok(tx.run(RENEW, params![lease.host, lease.now, lease.until])? > 0)
-        })
-        .await
+        let renew = query!(RENEW, lease.host, lease.now, lease.until);
+        self.changed("renew a lease of bots", renew).await
     }
 
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
@@ -114,7 +124,7 @@ impl Directory for SqliteStore {
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.write("sweep the directory", move |tx| {
             let now = params![now];
-            let gone = tx.rows(GONE, now, bot)?;
+            let gone = tx.rows(GONE, now, decode::<(Slug, BotRecord)>)?;
             tx.run(FORGET_HOSTS, now)?;
             let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
             for world in worlds {
@@ -126,12 +136,9 @@ impl Directory for SqliteStore {
     }
 
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        self.read("read versions of directories", |conn| {
-            conn.rows(VERSIONS, [], |row| {
-                Ok((codec::slug(row, 0)?, codec::number(row, 1)?))
-            })
-        })
-        .await
+        let list = query!(VERSIONS);
+        self.rows("read versions of directories", list, decode)
+            .await
     }
 
     async fn bots(
@@ -141,13 +148,8 @@ impl Directory for SqliteStore {
         after: Option<&Slug>,
         limit: u32,
     ) -> PortResult<Vec<BotRecord>> {
-        let world = world.clone();
-        let after = after.map_or_else(String::new, ToString::to_string);
-        self.read("list bots", move |conn| {
-            let values = params![world, after, now, limit];
-            conn.rows(LIST, values, |row| Ok(bot(row)?.1))
-        })
-        .await
+        let list = query!(LIST, world, after.map_or("", Slug::as_str), now, limit);
+        self.rows("list bots", list, |row| decode_at(row, 1)).await
     }
 
     async fn bot(
@@ -156,17 +158,15 @@ impl Directory for SqliteStore {
         name: &Slug,
         now: DateTime<Utc>,
     ) -> PortResult<Option<BotRecord>> {
-        let (world, name) = (world.clone(), name.clone());
-        self.read("look for a bot", move |conn| {
-            conn.row(FIND, params![world, name, now], |row| Ok(bot(row)?.1))
-        })
-        .await
+        let find = query!(FIND, world, name, now);
+        self.row("look for a bot", find, |row| decode_at(row, 1))
+            .await
     }
 
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
         let world = world.clone();
         self.read("count bots", move |conn| {
-            conn.one_row(COUNT, params![world, now], |row| codec::number(row, 0))
+            conn.one_row(COUNT, params![world, now], decode)
         })
         .await
     }
@@ -199,14 +199,8 @@ impl Directory for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.silent(world, before, limit));
         }
-        let world = world.clone();
-        self.read("list silent conversations", move |conn| {
-            let values = params![world, before, limit];
-            conn.rows(SILENT, values, |row| {
-                Ok(ConversationId(codec::uuid(row, 0)?))
-            })
-        })
-        .await
+        let list = query!(SILENT, world, before, limit);
+        self.rows("list silent conversations", list, decode).await
     }
 
     async fn record_in_flight(
@@ -241,7 +235,7 @@ impl Directory for SqliteStore {
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
         self.write("count lost messages", move |tx| {
             let mut counts: BTreeMap<Slug, u64> = BTreeMap::new();
-            for world in tx.rows(LOSE, params![now], |row| codec::slug(row, 0))? {
+            for world in tx.rows(LOSE, params![now], decode)? {
                 *counts.entry(world).or_default() += 1;
             }
             let mut add = tx.conn.prepare_cached(ADD_LOST)?;
@@ -257,30 +251,9 @@ impl Directory for SqliteStore {
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64> {
         let worlds = worlds.to_vec();
         self.read("read how many messages are lost", move |conn| {
-            let lost =
-                |world: &Slug| conn.one_row(LOST, [world.as_str()], |row| codec::number(row, 0));
+            let lost = |world: &Slug| conn.one_row(LOST, [world.as_str()], decode::<u64>);
             worlds.iter().map(lost).sum()
         })
         .await
     }
-}
-
-/// The latest message of a conversation has its greatest `seq`.
-const SILENT: &str = "SELECT c.id FROM conversations c
-     WHERE c.world = (SELECT id FROM worlds WHERE name = ?1) AND c.status = 0 AND c.kind <> 4
-       AND c.created_at < ?2
-       AND ifnull((SELECT m.created_at FROM messages m WHERE m.conversation = c.seq
-                   ORDER BY m.seq DESC LIMIT 1), 0) < ?2
-     ORDER BY c.seq LIMIT ?3";
-
-fn bot(row: &Row<'_>) -> rusqlite::Result<(Slug, BotRecord)> {
-    let record = BotRecord {
-        name: codec::slug(row, 1)?,
-        host: codec::uuid(row, 2)?,
-        since: codec::time(row, 3)?,
-        dialect: row.get(4)?,
-        key_digest: row.get(5)?,
-        last_seen: codec::time(row, 6)?,
-    };
-    Ok((codec::slug(row, 0)?, record))
 }

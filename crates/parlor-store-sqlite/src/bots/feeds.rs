@@ -3,8 +3,10 @@
 use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, PLACE};
 use crate::core::commit::{self, EncodedStep};
 use crate::core::library::{one_more, page};
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -15,8 +17,8 @@ use parlor_model::{MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
 use parlor_ports::page::{Cursor, Page};
+use rusqlite::Row;
 use rusqlite::types::Value;
-use rusqlite::{Connection, Row};
 
 /// `posts.kind` of a repost.
 const REPOST: i64 = 2;
@@ -59,7 +61,7 @@ pub(crate) const WORDS: &str = "SELECT p.author, m.text FROM posts AS p
      ORDER BY p.at DESC LIMIT ?4";
 
 /// The query for the posts matching `which`, a condition on `p`. A repost shows the original's counts.
-fn query(which: &str) -> String {
+fn posts_where(which: &str) -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE}, p.author, p.kind, p.about, o.likes, o.replies, o.reposts
          FROM posts AS p
@@ -72,7 +74,7 @@ fn query(which: &str) -> String {
 
 /// The query for one post.
 pub(crate) fn find_query() -> String {
-    query("p.id = ?2 AND +p.world = (SELECT id FROM worlds WHERE name = ?1)")
+    posts_where("p.id = ?2 AND +p.world = (SELECT id FROM worlds WHERE name = ?1)")
 }
 
 /// Lists up to ?3 posts before ?2; ?4 is the filter's argument. The `+` makes SQLite use the other index.
@@ -98,7 +100,11 @@ pub(crate) fn posts_query(which: &PostFilter) -> String {
                 ORDER BY q.seq DESC LIMIT ?3)"
         }
     };
-    format!("{} ORDER BY p.seq DESC LIMIT ?3", query(which))
+    format!("{} ORDER BY p.seq DESC LIMIT ?3", posts_where(which))
+}
+
+decode_fields! {
+    FeedCounts: following, followers, posts;
 }
 
 #[async_trait]
@@ -159,13 +165,8 @@ impl Feeds for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.posted_words(world, from, until, limit));
         }
-        let world = world.clone();
-        self.read("read what was posted", move |conn| {
-            conn.rows(WORDS, params![world, from, until, limit], |row| {
-                Ok((codec::slug(row, 0)?, row.get(1)?))
-            })
-        })
-        .await
+        let list = query!(WORDS, world, from, until, limit);
+        self.rows("read what was posted", list, decode).await
     }
 
     async fn like_post(
@@ -226,25 +227,19 @@ impl Feeds for SqliteStore {
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        let posts = self.ephemeral.as_ref();
-        let posts = posts.map(|ephemeral| ephemeral.posts_count(world, name));
-        let (world, name) = (world.clone(), name.clone());
-        self.read("count somebody's posts and followers", move |conn| {
-            let kept = standing(conn, &world, &name)?;
-            Ok(FeedCounts {
-                posts: posts.unwrap_or(kept.posts),
-                ..kept
-            })
-        })
-        .await
+        let find = query!(STANDING, world, name);
+        let found = self.row("count somebody's posts and followers", find, decode);
+        let mut counts: FeedCounts = found.await?.unwrap_or_default();
+        if let Some(ephemeral) = &self.ephemeral {
+            counts.posts = ephemeral.posts_count(world, name);
+        }
+        Ok(counts)
     }
 
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
         let (world, name) = (world.clone(), name.clone());
         self.read("list somebody's follows and followers", move |conn| {
-            let names = |sql: &str| -> Result<Vec<Slug>> {
-                conn.rows(sql, params![world, name, limit], |row| codec::slug(row, 0))
-            };
+            let names = |sql| conn.rows(sql, params![world, name, limit], decode);
             Ok(Ties {
                 follows: names(FOLLOWED)?,
                 followed_by: names(FOLLOWERS)?,
@@ -259,8 +254,7 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     if tx.exists(IS_THERE, params![id])? {
         return Ok(PostResult::Before);
     }
-    let found: Option<(u32, i64)> =
-        tx.row(FEED, params![feed], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let found: Option<(u32, i64)> = tx.row(FEED, params![feed], decode)?;
     if found.is_some_and(|(_, status)| status == codec::CLOSED) {
         return Ok(PostResult::Closed);
     }
@@ -288,17 +282,6 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     };
     tx.run(count, params![post.about])?;
     Ok(PostResult::Now)
-}
-
-fn standing(conn: &Connection, world: &Slug, name: &Slug) -> Result<FeedCounts> {
-    let found = conn.row(STANDING, params![world, name], |row| {
-        Ok(FeedCounts {
-            following: row.get(0)?,
-            followers: row.get(1)?,
-            posts: row.get(2)?,
-        })
-    })?;
-    Ok(found.unwrap_or_default())
 }
 
 fn post(row: &Row<'_>) -> rusqlite::Result<Post> {

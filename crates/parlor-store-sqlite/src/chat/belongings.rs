@@ -1,18 +1,18 @@
 //! The data stored about a person, for their export.
 
-use super::accounts::payment;
-use crate::codec;
+use crate::decode::{DecodeRow, decode, decode_fields};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
-use parlor_model::AccountId;
+use chrono::{DateTime, Utc};
+use parlor_model::{AccountId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::Payment;
 use parlor_ports::belongings::{Belongings, Home, KeptAttempt};
 use parlor_ports::page::{Cursor, Page};
-use rusqlite::Row;
-use std::collections::BTreeMap;
+use uuid::Uuid;
 
 /// CROSS JOIN puts the few worlds first, since the households index starts with the world.
 const HOMES: &str = "SELECT w.id, w.name, h.made_at FROM worlds AS w \
@@ -24,26 +24,26 @@ const ATTEMPTS: &str = "SELECT key, made, made_at FROM recovery_attempts \
 const PAYMENTS: &str = "SELECT key, coins, made_at FROM payments \
      WHERE account = ?1 AND made_at <= ?2 ORDER BY made_at DESC, key LIMIT ?4 OFFSET ?3";
 
+decode_fields! {
+    KeptAttempt: key, made, at;
+}
+
 #[async_trait]
 impl Belongings for SqliteStore {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
         self.read("list the worlds of somebody's companions", move |conn| {
-            let mut homes = conn.prepare_cached(HOMES)?;
-            let mut arrivals = conn.prepare_cached(ARRIVALS)?;
-            let mut rows = homes.query(params![owner])?;
-            let mut all = Vec::new();
-            while let Some(row) = rows.next()? {
-                let world: i64 = row.get(0)?;
-                let came = arrivals.query_map(params![world, owner], |row| {
-                    Ok((codec::uuid(row, 0)?, codec::time(row, 1)?))
-                })?;
-                all.push(Home {
-                    world: codec::slug(row, 1)?,
-                    since: codec::time(row, 2)?,
-                    arrivals: came.collect::<rusqlite::Result<BTreeMap<_, _>>>()?,
-                });
-            }
-            Ok(all)
+            let homes: Vec<(i64, Slug, DateTime<Utc>)> =
+                conn.rows(HOMES, params![owner], decode)?;
+            let home = |(number, world, since): (i64, _, _)| {
+                let arrivals: Vec<(Uuid, DateTime<Utc>)> =
+                    conn.rows(ARRIVALS, params![number, owner], decode)?;
+                Ok(Home {
+                    world,
+                    since,
+                    arrivals: arrivals.into_iter().collect(),
+                })
+            };
+            homes.into_iter().map(home).collect()
         })
         .await
     }
@@ -54,16 +54,10 @@ impl Belongings for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<KeptAttempt>> {
-        let attempt = |row: &Row<'_>| {
-            Ok(KeptAttempt {
-                key: row.get(0)?,
-                made: codec::json(row, 1)?,
-                at: codec::time(row, 2)?,
-            })
-        };
-        let from = after.unwrap_or(Cursor::NEWEST);
-        let found = self.part(ATTEMPTS, owner, from, limit, attempt).await?;
-        Ok(Page::of_times(found, limit, from, |attempt| attempt.at))
+        self.newest_first(ATTEMPTS, owner, after, limit, |attempt: &KeptAttempt| {
+            attempt.at
+        })
+        .await
     }
 
     async fn all_payments(
@@ -72,28 +66,26 @@ impl Belongings for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Payment>> {
-        let from = after.unwrap_or(Cursor::NEWEST);
-        let found = self.part(PAYMENTS, owner, from, limit, payment).await?;
-        Ok(Page::of_times(found, limit, from, |payment| {
+        self.newest_first(PAYMENTS, owner, after, limit, |payment: &Payment| {
             payment.made_at
-        }))
+        })
+        .await
     }
 }
 
 impl SqliteStore {
-    /// Reads up to `limit` + 1 of a person's rows, starting at a cursor.
-    async fn part<T: Send + 'static>(
+    /// A page of a person's rows, ordered by `time`.
+    async fn newest_first<T: DecodeRow + Send + 'static>(
         &self,
-        list: &'static str,
+        sql: &'static str,
         owner: AccountId,
-        from: Cursor,
+        after: Option<Cursor>,
         limit: u32,
-        read: impl Fn(&Row<'_>) -> rusqlite::Result<T> + Send + 'static,
-    ) -> PortResult<Vec<T>> {
-        self.read("list somebody's data", move |conn| {
-            let limits = params![owner, from.major, from.minor, limit + 1];
-            conn.rows(list, limits, &read)
-        })
-        .await
+        time: fn(&T) -> DateTime<Utc>,
+    ) -> PortResult<Page<T>> {
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let list = query!(sql, owner, from.major, from.minor, limit + 1);
+        let found = self.rows("list somebody's data", list, decode).await?;
+        Ok(Page::of_times(found, limit, from, time))
     }
 }

@@ -1,8 +1,10 @@
 //! Characters added to a world while its server runs.
 
 use crate::codec::{self, first};
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -14,7 +16,6 @@ use parlor_ports::catalogue::{
     Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, KeptCard, OwnedCharacter,
     PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
 };
-use rusqlite::Row;
 use uuid::Uuid;
 
 const HAS_ACCOUNT: &str = "SELECT 1 FROM accounts WHERE id = ?1";
@@ -76,6 +77,14 @@ const OWNED: &str = "SELECT world, slug, name, card, picture_bytes IS NOT NULL,
      ifnull(address, slug) AS found_by FROM catalogue WHERE owner = ?1 ORDER BY world, found_by";
 const PICTURE: &str = "SELECT picture FROM catalogue_pictures WHERE world = ?1 AND slug = ?2";
 
+decode_fields! {
+    CatalogueSize: characters, card_bytes, picture_bytes;
+    SlugHolder: amount, version, owner, name, address, is_apart;
+    OwnedCharacter: world, slug, name, card, picture, address;
+    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart;
+    KeptCard: version, card, picture, address;
+}
+
 #[async_trait]
 impl Catalogue for SqliteStore {
     async fn put_character(
@@ -106,69 +115,35 @@ impl Catalogue for SqliteStore {
     }
 
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
-        self.read("list somebody's characters", move |conn| {
-            conn.rows(OWNED, params![owner], |row| {
-                Ok(OwnedCharacter {
-                    world: codec::slug(row, 0)?,
-                    slug: codec::slug(row, 1)?,
-                    name: row.get(2)?,
-                    card: row.get(3)?,
-                    picture: row.get(4)?,
-                    address: codec::slug(row, 5)?,
-                })
-            })
-        })
-        .await
+        let list = query!(OWNED, owner);
+        self.rows("list somebody's characters", list, decode).await
     }
 
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        self.read("read versions of catalogues", |conn| {
-            conn.rows(VERSIONS, [], |row| {
-                Ok((codec::slug(row, 0)?, codec::number(row, 1)?))
-            })
-        })
-        .await
+        let list = query!(VERSIONS);
+        self.rows("read versions of catalogues", list, decode).await
     }
 
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
-        let world = world.clone();
-        self.read("list a catalogue", move |conn| {
-            conn.rows(LIST, params![world], listed)
-        })
-        .await
+        let list = query!(LIST, world);
+        self.rows("list a catalogue", list, decode).await
     }
 
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>> {
-        let (world, slug) = (world.clone(), slug.clone());
-        self.read("read a card", move |conn| {
-            let card = |row: &Row<'_>| {
-                Ok(KeptCard {
-                    version: codec::number(row, 0)?,
-                    card: row.get(1)?,
-                    picture: row.get(2)?,
-                    address: codec::slug(row, 3)?,
-                })
-            };
-            conn.row(CARD, params![world, slug], card)
-        })
-        .await
+        let find = query!(CARD, world, slug);
+        self.row("read a card", find, decode).await
     }
 
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
-        let (world, slug) = (world.clone(), slug.clone());
-        self.read("read a picture", move |conn| {
-            conn.row(PICTURE, params![world, slug], first)
-        })
-        .await
+        let find = query!(PICTURE, world, slug);
+        self.row("read a picture", find, decode).await
     }
 }
 
 /// Removes a character and, if it belonged to a person, all traces of it.
 fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Result<bool> {
-    let removed = tx.row(REMOVE, params![world, slug, owner], |row| {
-        let owner = codec::optional_uuid(row, 1)?;
-        Ok((row.get::<_, String>(0)?, owner, row.get::<_, bool>(2)?))
-    })?;
+    let removed: Option<(String, Option<Uuid>, bool)> =
+        tx.row(REMOVE, params![world, slug, owner], decode)?;
     let Some((name, owner, is_apart)) = removed else {
         return Ok(false);
     };
@@ -192,9 +167,7 @@ fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Re
 
 /// Removes all of a person's characters.
 pub(crate) fn remove_all_of(tx: &mut Tx<'_>, owner: Uuid) -> Result<()> {
-    let all: Vec<(Slug, Slug)> = tx.rows(ALL_OF, params![owner], |row| {
-        Ok((codec::slug(row, 0)?, codec::slug(row, 1)?))
-    })?;
+    let all: Vec<(Slug, Slug)> = tx.rows(ALL_OF, params![owner], decode)?;
     for (world, slug) in all {
         remove(tx, &world, &slug, Some(owner))?;
     }
@@ -245,24 +218,13 @@ fn put(
 /// Loads the facts that decide whether a character can be put in the catalogue.
 fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContext> {
     let (world, who) = (&entry.world, &entry.slug);
-    let before = |row: &Row<'_>| {
-        Ok(SlugHolder {
-            amount: amount(row)?,
-            version: codec::number(row, 3)?,
-            owner: codec::optional_uuid(row, 4)?,
-            name: row.get(5)?,
-            address: codec::slug(row, 6)?,
-            is_apart: row.get(7)?,
-        })
-    };
-    let before = tx.row(BEFORE, params![world, who], before)?;
     let other = |query, text: &str| -> Result<Option<Slug>> {
         let values = params![world, who, entry.owner, entry.is_apart, text];
-        tx.row(query, values, |row| codec::slug(row, 0))
+        tx.row(query, values, decode)
     };
-    let others = |owner: Option<Uuid>| tx.one_row(OTHERS, params![world, who, owner], amount);
+    let others = |owner: Option<Uuid>| tx.one_row(OTHERS, params![world, who, owner], decode);
     Ok(PutContext {
-        before,
+        before: tx.row(BEFORE, params![world, who], decode)?,
         namesake: other(NAMESAKE, folded)?,
         neighbour: other(NEIGHBOUR, entry.address.as_str())?,
         others: others(None)?,
@@ -273,29 +235,7 @@ fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContex
     })
 }
 
-fn amount(row: &Row<'_>) -> rusqlite::Result<CatalogueSize> {
-    Ok(CatalogueSize {
-        characters: codec::number(row, 0)?,
-        card_bytes: codec::number(row, 1)?,
-        picture_bytes: codec::number(row, 2)?,
-    })
-}
-
 /// Increments the version of a world's catalogue.
 fn advance(tx: &Tx<'_>, world: &Slug) -> Result<i64> {
     tx.one_row(ADVANCE, params![world], first)
-}
-
-fn listed(row: &Row<'_>) -> rusqlite::Result<CatalogueListing> {
-    Ok(CatalogueListing {
-        slug: codec::slug(row, 0)?,
-        name: row.get(1)?,
-        version: codec::number(row, 2)?,
-        picture: row.get(3)?,
-        added_at: codec::time(row, 4)?,
-        changed_at: codec::time(row, 5)?,
-        address: codec::slug(row, 6)?,
-        owner: codec::optional_uuid(row, 7)?,
-        is_apart: row.get(8)?,
-    })
 }

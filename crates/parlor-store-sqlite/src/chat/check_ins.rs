@@ -1,9 +1,9 @@
 //! Check-ins: which characters may write to which people first.
 
-use super::memories::acquaintance;
-use crate::codec;
-use crate::companions::rows::to_json;
+use crate::codec::to_json;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -12,7 +12,6 @@ use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::memories::Acquaintance;
-use rusqlite::Row;
 use uuid::Uuid;
 
 const KEEP: &str =
@@ -26,6 +25,10 @@ const OWNED: &str = "SELECT owner, world, character, allowed, due_at FROM check_
 const DUE: &str = "SELECT owner, world, character, allowed, due_at FROM check_ins
      WHERE world = ?1 AND due_at <= ?2 ORDER BY due_at LIMIT ?3";
 
+decode_fields! {
+    KeptCheckIn: of, allowed, due_at;
+}
+
 #[async_trait]
 impl CheckIns for SqliteStore {
     async fn keep_check_in(
@@ -33,20 +36,16 @@ impl CheckIns for SqliteStore {
         check_in: &KeptCheckIn,
         due_before: Option<DateTime<Utc>>,
     ) -> PortResult<bool> {
-        let new = check_in.clone();
-        let statement = due_before.map_or(KEEP, |_| ADVANCE);
-        self.write("keep a check-in", move |tx| {
-            let values = params![
-                new.of.owner,
-                new.of.world,
-                new.of.character,
-                to_json(&new.allowed),
-                new.due_at,
-                due_before,
-            ];
-            Ok(tx.run(statement, values)? > 0)
-        })
-        .await
+        let keep = query!(
+            due_before.map_or(KEEP, |_| ADVANCE),
+            check_in.of.owner,
+            check_in.of.world,
+            check_in.of.character,
+            to_json(&check_in.allowed),
+            check_in.due_at,
+            due_before
+        );
+        self.changed("keep a check-in", keep).await
     }
 
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()> {
@@ -62,10 +61,8 @@ impl CheckIns for SqliteStore {
     }
 
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>> {
-        self.read("list somebody's check-ins", move |conn| {
-            conn.rows(OWNED, params![owner], check_in)
-        })
-        .await
+        let list = query!(OWNED, owner);
+        self.rows("list somebody's check-ins", list, decode).await
     }
 
     async fn due_check_ins(
@@ -74,18 +71,7 @@ impl CheckIns for SqliteStore {
         now: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<KeptCheckIn>> {
-        let world = world.clone();
-        self.read("list check-ins that are due", move |conn| {
-            conn.rows(DUE, params![world, now, limit], check_in)
-        })
-        .await
+        let list = query!(DUE, world, now, limit);
+        self.rows("list check-ins that are due", list, decode).await
     }
-}
-
-fn check_in(row: &Row<'_>) -> rusqlite::Result<KeptCheckIn> {
-    Ok(KeptCheckIn {
-        of: acquaintance(row)?,
-        allowed: codec::json(row, 3)?,
-        due_at: codec::time(row, 4)?,
-    })
 }

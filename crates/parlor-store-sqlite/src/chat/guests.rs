@@ -1,7 +1,9 @@
 //! Guests.
 
-use crate::codec::{self, first};
+use crate::codec::first;
+use crate::decode::decode;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -22,6 +24,7 @@ const SPEND_LINE: &str = "UPDATE guests SET seen_at = ?2, lines = iif(instr(line
      WHERE account = ?1 AND (instr(lines, ?4) OR json_array_length(lines) < ?3)";
 const SPEND_ANSWER: &str =
     "UPDATE guests SET seen_at = ?2, answers = answers + 1 WHERE account = ?1 AND answers < ?3";
+const SILENT: &str = "SELECT account FROM guests WHERE seen_at < ?1 LIMIT ?2";
 const REGISTER: &str =
     "UPDATE OR IGNORE accounts SET username = ?2, folded = ?3, name = ?4, password = ?5
      WHERE id = (SELECT account FROM guests WHERE account = ?1)";
@@ -63,10 +66,8 @@ impl Guests for SqliteStore {
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
-        self.read("read a guest", move |conn| {
-            conn.row(LINES, params![guest], first)
-        })
-        .await
+        let find = query!(LINES, guest);
+        self.row("read a guest", find, decode).await
     }
 
     async fn spend_as_guest(
@@ -75,17 +76,13 @@ impl Guests for SqliteStore {
         spending: GuestSpending,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        self.write("count what a guest says", move |tx| {
-            let spent = match spending {
-                GuestSpending::Line(key) => tx.run(
-                    SPEND_LINE,
-                    params![guest, now, GUEST_LINES_MAX, key.to_string()],
-                ),
-                GuestSpending::Answer => tx.run(SPEND_ANSWER, params![guest, now, GUEST_LINES_MAX]),
-            };
-            Ok(spent? > 0)
-        })
-        .await
+        let spend = match spending {
+            GuestSpending::Line(key) => {
+                query!(SPEND_LINE, guest, now, GUEST_LINES_MAX, key.to_string())
+            }
+            GuestSpending::Answer => query!(SPEND_ANSWER, guest, now, GUEST_LINES_MAX),
+        };
+        self.changed("count what a guest says", spend).await
     }
 
     async fn register_guest(
@@ -125,13 +122,7 @@ impl Guests for SqliteStore {
     }
 
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
-        self.read("list silent guests", move |conn| {
-            conn.rows(
-                "SELECT account FROM guests WHERE seen_at < ?1 LIMIT ?2",
-                params![before, limit],
-                |row| codec::uuid(row, 0).map(AccountId),
-            )
-        })
-        .await
+        let list = query!(SILENT, before, limit);
+        self.rows("list silent guests", list, decode).await
     }
 }

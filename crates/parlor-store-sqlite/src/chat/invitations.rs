@@ -1,7 +1,8 @@
 //! Invitations to sign up.
 
-use crate::codec;
+use crate::decode::decode;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -16,18 +17,14 @@ const TAKE: &str = "DELETE FROM invitations WHERE digest = ?1 RETURNING expires_
 #[async_trait]
 impl Invitations for SqliteStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
-        let code = code.0;
-        self.write("keep an invitation", move |tx| {
-            tx.run(ADD, params![code, expires_at])?;
-            Ok(())
-        })
-        .await
+        let add = query!(ADD, code.0, expires_at);
+        self.execute("keep an invitation", add).await
     }
 
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {
         let code = code.0;
         self.write("use an invitation", move |tx| {
-            tx.row(TAKE, params![code], |row| codec::time(row, 0))
+            tx.row(TAKE, params![code], decode)
         })
         .await
     }

@@ -1,8 +1,7 @@
 //! API keys for worlds that are not public.
 
 use crate::codec;
-use crate::parameter::params;
-use crate::statements::Statements;
+use crate::query::query;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -27,56 +26,40 @@ const DIGEST: usize = 7;
 #[async_trait]
 impl ApiKeys for SqliteStore {
     async fn add_key(&self, record: &KeyRecord, digest: &KeyDigest) -> PortResult<bool> {
-        let (record, digest) = (record.clone(), digest.0);
-        self.write("keep a key", move |tx| {
-            let values = params![
-                record.prefix,
-                digest,
-                record.name,
-                words_of(&record.worlds),
-                record.created_at,
-                record.expires_at,
-                record.revoked_at,
-                record.last_used_at,
-                record.signs_in,
-            ];
-            Ok(tx.run(ADD, values)? > 0)
-        })
-        .await
+        let add = query!(
+            ADD,
+            record.prefix,
+            digest.0,
+            record.name,
+            words_of(&record.worlds),
+            record.created_at,
+            record.expires_at,
+            record.revoked_at,
+            record.last_used_at,
+            record.signs_in
+        );
+        self.changed("keep a key", add).await
     }
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {
-        let prefix = prefix.to_owned();
-        self.read("look for a key", move |conn| {
-            conn.row(FIND, params![prefix], |row| {
-                Ok((record(row)?, KeyDigest(row.get(DIGEST)?)))
-            })
-        })
-        .await
+        let key = |row: &Row<'_>| Ok((record(row)?, KeyDigest(row.get(DIGEST)?)));
+        let find = query!(FIND, prefix);
+        self.row("look for a key", find, key).await
     }
 
     async fn keys(&self, limit: u32) -> PortResult<Vec<KeyRecord>> {
-        self.read("list keys", move |conn| {
-            conn.rows(LIST, params![limit], record)
-        })
-        .await
+        let list = query!(LIST, limit);
+        self.rows("list keys", list, record).await
     }
 
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool> {
-        let prefix = prefix.to_owned();
-        self.write("revoke a key", move |tx| {
-            Ok(tx.run(REVOKE, params![prefix, now])? > 0)
-        })
-        .await
+        let revoke = query!(REVOKE, prefix, now);
+        self.changed("revoke a key", revoke).await
     }
 
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
-        let prefix = prefix.to_owned();
-        self.write("record the use of a key", move |tx| {
-            tx.run(USE, params![prefix, now])?;
-            Ok(())
-        })
-        .await
+        let note = query!(USE, prefix, now);
+        self.execute("record the use of a key", note).await
     }
 }
 

@@ -1,8 +1,8 @@
 //! What characters remember of people.
 
-use super::sessions::line;
-use crate::codec;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -10,7 +10,6 @@ use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, Memories, PAST_CHARS_MAX, PersonMemory};
-use rusqlite::Row;
 use uuid::Uuid;
 
 const LIST: &str =
@@ -27,6 +26,11 @@ const PAST: &str = "SELECT l.id, l.ord, l.role, substr(l.text, 1, ?6), l.fallbac
      WHERE s.owner = ?1 AND s.world = ?2 AND s.character = ?3 AND l.at > ?4 AND l.text <> ''
      ORDER BY l.at DESC, s.seq DESC, l.ord DESC LIMIT ?5";
 
+decode_fields! {
+    Acquaintance: owner, world, character;
+    PersonMemory: notes, since, summary, through, pinned, pinned_for, revision;
+}
+
 #[async_trait]
 impl Memories for SqliteStore {
     async fn memories(
@@ -34,23 +38,10 @@ impl Memories for SqliteStore {
         owner: Uuid,
         with: Option<(&Slug, &Slug)>,
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
-        let with = with.map(|(world, character)| (world.to_string(), character.to_string()));
         let (world, character) = with.unzip();
-        self.read("read what is remembered of somebody", move |conn| {
-            conn.rows(LIST, params![owner, world, character], |row| {
-                let memory = PersonMemory {
-                    notes: row.get(3)?,
-                    since: codec::time(row, 4)?,
-                    summary: row.get(5)?,
-                    through: codec::time(row, 6)?,
-                    pinned: row.get(7)?,
-                    pinned_for: row.get(8)?,
-                    revision: row.get(9)?,
-                };
-                Ok((acquaintance(row)?, memory))
-            })
-        })
-        .await
+        let list = query!(LIST, owner, world.cloned(), character.cloned());
+        self.rows("read what is remembered of somebody", list, decode)
+            .await
     }
 
     async fn keep_memory(
@@ -88,31 +79,22 @@ impl Memories for SqliteStore {
         since: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let of = of.clone();
-        self.read("read somebody's past talks", move |conn| {
-            let values = params![
-                of.owner,
-                of.world,
-                of.character,
-                since,
-                limit,
-                PAST_CHARS_MAX,
-            ];
-            let mut lines = conn.rows(PAST, values, |row| {
-                Ok((ConversationId(codec::uuid(row, 7)?), line(row)?))
-            })?;
-            lines.reverse();
-            Ok(lines)
-        })
-        .await
+        let past = query!(
+            PAST,
+            of.owner,
+            of.world,
+            of.character,
+            since,
+            limit,
+            PAST_CHARS_MAX
+        );
+        let lines: Vec<(SessionLine, ConversationId)> = self
+            .rows("read somebody's past talks", past, decode)
+            .await?;
+        Ok(lines
+            .into_iter()
+            .rev()
+            .map(|(line, id)| (id, line))
+            .collect())
     }
-}
-
-/// Reads an acquaintance from a row that begins with owner, world and character.
-pub(super) fn acquaintance(row: &Row<'_>) -> rusqlite::Result<Acquaintance> {
-    Ok(Acquaintance {
-        owner: codec::uuid(row, 0)?,
-        world: codec::slug(row, 1)?,
-        character: codec::slug(row, 2)?,
-    })
 }

@@ -1,8 +1,8 @@
 //! Each person's language model usage.
 
 use crate::codec;
-use crate::parameter::params;
-use crate::statements::Statements;
+use crate::decode::{decode_at, decode_fields};
+use crate::query::query;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
@@ -20,24 +20,25 @@ const OF_ONE: &str =
 const OF_ALL: &str =
     "SELECT * FROM person_usage WHERE ?1 IS NULL AND day >= ?2 ORDER BY day DESC, account, model";
 
+decode_fields! {
+    Spending: calls, tokens_in, tokens_out, cost_micros;
+}
+
 #[async_trait]
 impl PersonUsageStore for SqliteStore {
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()> {
-        let usage = usage.clone();
-        self.write("count what somebody asked of a model", move |tx| {
-            let values = params![
-                usage.account,
-                usage.day.to_string(),
-                usage.model,
-                usage.spent.calls.cast_signed(),
-                usage.spent.tokens_in.cast_signed(),
-                usage.spent.tokens_out.cast_signed(),
-                usage.spent.cost_micros.cast_signed(),
-            ];
-            tx.run(ADD, values)?;
-            Ok(())
-        })
-        .await
+        let add = query!(
+            ADD,
+            usage.account,
+            usage.day.to_string(),
+            usage.model,
+            usage.spent.calls.cast_signed(),
+            usage.spent.tokens_in.cast_signed(),
+            usage.spent.tokens_out.cast_signed(),
+            usage.spent.cost_micros.cast_signed()
+        );
+        self.execute("count what somebody asked of a model", add)
+            .await
     }
 
     async fn person_usage(
@@ -45,26 +46,18 @@ impl PersonUsageStore for SqliteStore {
         account: Option<Uuid>,
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>> {
-        self.read("read what people asked of models", move |conn| {
-            let values = params![account, from.to_string()];
-            conn.rows(account.map_or(OF_ALL, |_| OF_ONE), values, usage)
-        })
-        .await
+        let sql = account.map_or(OF_ALL, |_| OF_ONE);
+        let list = query!(sql, account, from.to_string());
+        self.rows("read what people asked of models", list, usage)
+            .await
     }
 }
 
 fn usage(row: &Row<'_>) -> rusqlite::Result<PersonUsage> {
-    let count = |column| row.get(column).map(i64::unsigned_abs);
-    let day = codec::text(row, 1)?.parse::<NaiveDate>();
     Ok(PersonUsage {
         account: codec::uuid(row, 0)?,
-        day: day.map_err(|error| codec::unreadable(1, error))?,
+        day: codec::parsed(row, 1)?,
         model: row.get(2)?,
-        spent: Spending {
-            calls: count(3)?,
-            tokens_in: count(4)?,
-            tokens_out: count(5)?,
-            cost_micros: count(6)?,
-        },
+        spent: decode_at(row, 3)?,
     })
 }

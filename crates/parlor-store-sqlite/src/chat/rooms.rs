@@ -1,8 +1,10 @@
 //! Rooms.
 
-use crate::codec::{self, first};
+use crate::codec::first;
+use crate::decode::{decode, decode_fields};
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -11,7 +13,7 @@ use parlor_model::room::{Room, RoomLine, RoomMember};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
-use rusqlite::{Connection, Row};
+use rusqlite::Connection;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -52,6 +54,10 @@ const FORGET_HOSTS: &str = "DELETE FROM room_hosts WHERE alive_until < ?1";
 const RENEW_HOST: &str =
     "INSERT INTO room_hosts VALUES (?1, ?2) ON CONFLICT (id) DO UPDATE SET alive_until = ?2";
 
+decode_fields! {
+    Room: id, world, owner, revision, created_at, updated_at, state, members;
+}
+
 #[async_trait]
 impl RoomStore for SqliteStore {
     async fn commit_room(
@@ -79,15 +85,13 @@ impl RoomStore for SqliteStore {
     }
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
-        self.read("read a room", move |conn| conn.row(ONE, params![id], room))
-            .await
+        let find = query!(ONE, id);
+        self.row("read a room", find, decode).await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
-        self.read("list somebody's rooms", move |conn| {
-            conn.rows(OF_PERSON, params![account, limit], room)
-        })
-        .await
+        let list = query!(OF_PERSON, account, limit);
+        self.rows("list somebody's rooms", list, decode).await
     }
 
     async fn room_revisions(
@@ -123,7 +127,7 @@ impl RoomStore for SqliteStore {
             } else {
                 lines!("ASC")
             };
-            let mut lines: Vec<RoomLine> = conn.rows(list, values, |row| codec::json(row, 0))?;
+            let mut lines: Vec<RoomLine> = conn.rows(list, values, decode)?;
             lines.sort_by_key(|line| line.order);
             Ok(lines)
         })
@@ -131,8 +135,8 @@ impl RoomStore for SqliteStore {
     }
 
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
-        self.read("read a line of a room", move |conn| line(conn, room, id))
-            .await
+        let find = query!(LINE, room, id);
+        self.row("read a line of a room", find, decode).await
     }
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
@@ -153,7 +157,7 @@ impl RoomStore for SqliteStore {
         self.write("note who holds rooms", move |tx| {
             tx.run(FORGET_HOSTS, params![now])?;
             tx.run(RENEW_HOST, params![host, until])?;
-            tx.rows("SELECT id FROM room_hosts", [], |row| codec::uuid(row, 0))
+            tx.rows("SELECT id FROM room_hosts", [], decode)
         })
         .await
     }
@@ -162,7 +166,7 @@ impl RoomStore for SqliteStore {
 /// `room` has only the members that have changed.
 fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
     for new in lines.iter().filter(|line| line.changes.is_none()) {
-        if line(conn, room.id, new.id)?.is_some() {
+        if conn.exists(LINE, params![room.id, new.id])? {
             return Ok(false);
         }
     }
@@ -195,23 +199,6 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
         conn.run(ADD_LINE, values)?;
     }
     Ok(true)
-}
-
-fn line(conn: &Connection, room: ConversationId, id: MessageId) -> Result<Option<RoomLine>> {
-    conn.row(LINE, params![room, id], |row| codec::json(row, 0))
-}
-
-fn room(row: &Row<'_>) -> rusqlite::Result<Room> {
-    Ok(Room {
-        id: ConversationId(codec::uuid(row, 0)?),
-        world: codec::slug(row, 1)?,
-        owner: codec::uuid(row, 2)?,
-        revision: row.get(3)?,
-        created_at: codec::time(row, 4)?,
-        updated_at: codec::time(row, 5)?,
-        state: codec::json(row, 6)?,
-        members: codec::json(row, 7)?,
-    })
 }
 
 fn json(value: &impl Serialize) -> Result<String> {

@@ -1,9 +1,10 @@
 //! Editing lines and stopping answers.
 
 use super::sessions::FORGET_SUMMARY;
-use crate::codec::first;
-use crate::companions::rows::to_json;
+use crate::codec::{first, to_json};
+use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -22,28 +23,20 @@ const REPLACE: &str =
 const COUNT_CHANGE: &str = "UPDATE sessions
      SET changes = changes + 1, title = iif(title = ?2, nullif(?3, ''), title) WHERE seq = ?1";
 
+decode_fields! {
+    SessionState: lines, changes, stops, stopped_after;
+}
+
 #[async_trait]
 impl SessionEdits for SqliteStore {
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>> {
-        self.read("read the state of a session", move |conn| {
-            conn.row(STATE, params![id], |row| {
-                Ok(SessionState {
-                    lines: row.get(0)?,
-                    changes: row.get(1)?,
-                    stops: row.get(2)?,
-                    stopped_after: row.get(3)?,
-                })
-            })
-        })
-        .await
+        let find = query!(STATE, id);
+        self.row("read the state of a session", find, decode).await
     }
 
     async fn stop_session(&self, id: ConversationId) -> PortResult<()> {
-        self.write("stop an answer", move |tx| {
-            tx.run(STOP, params![id])?;
-            Ok(())
-        })
-        .await
+        let stop = query!(STOP, id);
+        self.execute("stop an answer", stop).await
     }
 
     async fn replace_line(&self, replacement: &LineReplacement) -> PortResult<bool> {

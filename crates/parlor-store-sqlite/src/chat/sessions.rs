@@ -3,20 +3,21 @@
 use crate::codec::{self, first};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::{ConversationId, LineChanges, MessageId, Session, SessionLine};
+use parlor_model::{ConversationId, MessageId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::sessions::{
     AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
 };
-use rusqlite::types::ValueRef;
 use rusqlite::{OptionalExtension, Row};
 use uuid::Uuid;
 
@@ -87,6 +88,10 @@ const FORGET_EVENTS: [&str; 2] = [
 /// The index of the `seq` column in [`session_columns`].
 const SEQ: usize = 11;
 
+decode_fields! {
+    SessionLine: id, order, role, text, fallback, at, changes;
+}
+
 #[async_trait]
 impl Sessions for SqliteStore {
     async fn begin_session(
@@ -153,10 +158,8 @@ impl Sessions for SqliteStore {
     }
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
-        self.write("close a session", move |tx| {
-            Ok(tx.run(CLOSE, params![id, now])? > 0)
-        })
-        .await
+        let close = query!(CLOSE, id, now);
+        self.changed("close a session", close).await
     }
 
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
@@ -175,10 +178,8 @@ impl Sessions for SqliteStore {
     }
 
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {
-        self.read("look for a session", move |conn| {
-            conn.row(FIND, params![id], session)
-        })
-        .await
+        let find = query!(FIND, id);
+        self.row("look for a session", find, session).await
     }
 
     async fn sessions(
@@ -187,15 +188,12 @@ impl Sessions for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Session>> {
-        let filter = filter.clone();
-        self.read("list sessions", move |conn| {
-            let (world, character) = filter.with.clone().unzip();
-            let before = after.map_or(i64::MAX, |cursor| cursor.minor);
-            let values = params![filter.owner, before, world, character, limit];
-            let found = conn.rows(LIST, values, |row| Ok((session(row)?, row.get(SEQ)?)))?;
-            Ok(sessions_page(found, limit))
-        })
-        .await
+        let (world, character) = filter.with.clone().unzip();
+        let before = after.map_or(i64::MAX, |cursor| cursor.minor);
+        let placed = |row: &Row<'_>| Ok((session(row)?, row.get(SEQ)?));
+        let list = query!(LIST, filter.owner, before, world, character, limit);
+        let found = self.rows("list sessions", list, placed).await?;
+        Ok(sessions_page(found, limit))
     }
 
     async fn session_lines(
@@ -204,10 +202,8 @@ impl Sessions for SqliteStore {
         after: u32,
         limit: u32,
     ) -> PortResult<Vec<SessionLine>> {
-        self.read("read lines of a session", move |conn| {
-            conn.rows(LINES, params![id, after, limit], line)
-        })
-        .await
+        let list = query!(LINES, id, after, limit);
+        self.rows("read lines of a session", list, decode).await
     }
 
     async fn session_line(
@@ -215,10 +211,8 @@ impl Sessions for SqliteStore {
         id: ConversationId,
         line: MessageId,
     ) -> PortResult<Option<SessionLine>> {
-        self.read("read a line of a session", move |conn| {
-            conn.row(ONE_LINE, params![id, line], self::line)
-        })
-        .await
+        let find = query!(ONE_LINE, id, line);
+        self.row("read a line of a session", find, decode).await
     }
 
     async fn lines_since(
@@ -229,7 +223,7 @@ impl Sessions for SqliteStore {
         self.read("read new lines of sessions", move |conn| {
             let mut all = Vec::new();
             for (id, after) in &seen {
-                let lines = conn.rows(LINES, params![id, after, LINES_SINCE_MAX], line)?;
+                let lines = conn.rows(LINES, params![id, after, LINES_SINCE_MAX], decode)?;
                 all.extend(lines.into_iter().map(|line| (*id, line)));
             }
             Ok(all)
@@ -243,11 +237,8 @@ impl Sessions for SqliteStore {
         owner: Uuid,
         title: &str,
     ) -> PortResult<bool> {
-        let title = title.to_owned();
-        self.write("rename a session", move |tx| {
-            Ok(tx.run(RENAME, params![id, owner, title])? > 0)
-        })
-        .await
+        let rename = query!(RENAME, id, owner, title);
+        self.changed("rename a session", rename).await
     }
 
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool> {
@@ -264,13 +255,11 @@ impl Sessions for SqliteStore {
 }
 
 fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
-    let place = tx.row(PLACE, params![new.session], |row| {
-        Ok((row.get::<_, i64>(0)?, row.get::<_, u32>(1)?))
-    })?;
+    let place: Option<(i64, u32)> = tx.row(PLACE, params![new.session], decode)?;
     let Some((session, lines)) = place else {
         return Ok(AppendResult::Gone);
     };
-    let known = tx.row(FIND_LINE, params![session, new.id], line)?;
+    let known = tx.row(FIND_LINE, params![session, new.id], decode)?;
     if let Some(known) = known {
         return Ok(AppendResult::Known(known));
     }
@@ -300,9 +289,7 @@ pub(crate) fn delete(
     only: Option<ConversationId>,
 ) -> Result<Vec<ConversationId>> {
     let values = params![owner, only];
-    let found: Vec<_> = tx.rows(OWNED, values, |row| {
-        Ok((row.get::<_, i64>(0)?, ConversationId(codec::uuid(row, 1)?)))
-    })?;
+    let found: Vec<(i64, ConversationId)> = tx.rows(OWNED, values, decode)?;
     if found.is_empty() {
         return Ok(Vec::new());
     }
@@ -316,21 +303,6 @@ pub(crate) fn delete(
     }
     tx.erase();
     Ok(found.into_iter().map(|(_, id)| id).collect())
-}
-
-pub(super) fn line(row: &Row<'_>) -> rusqlite::Result<SessionLine> {
-    Ok(SessionLine {
-        id: MessageId(codec::uuid(row, 0)?),
-        order: row.get(1)?,
-        role: codec::variant(row, 2)?,
-        text: row.get(3)?,
-        fallback: row.get(4)?,
-        at: codec::time(row, 5)?,
-        changes: match row.get_ref(6)? {
-            ValueRef::Null => LineChanges::default(),
-            _ => codec::json(row, 6)?,
-        },
-    })
 }
 
 fn session(row: &Row<'_>) -> rusqlite::Result<Session> {

@@ -1,7 +1,9 @@
 //! Webhooks and their pending deliveries. Triggers add the deliveries.
 
 use crate::codec;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -21,37 +23,25 @@ const TAKE: &str = "UPDATE webhook_deliveries SET due_at = ?3, tries = tries + 1
 const POSTPONE: &str = "UPDATE webhook_deliveries SET due_at = ?2 WHERE number = ?1";
 const DONE: &str = "DELETE FROM webhook_deliveries WHERE number = ?1 AND ?2 IS NULL";
 
+decode_fields! {
+    Webhook: id, url, secret, world;
+}
+
 #[async_trait]
 impl Webhooks for SqliteStore {
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()> {
-        let new = webhook.clone();
-        self.write("keep a webhook", move |tx| {
-            tx.run(ADD, params![new.id, new.url, new.secret, new.world])?;
-            Ok(())
-        })
-        .await
+        let add = query!(ADD, webhook.id, webhook.url, webhook.secret, webhook.world);
+        self.execute("keep a webhook", add).await
     }
 
     async fn webhooks(&self) -> PortResult<Vec<Webhook>> {
-        self.read("list webhooks", |conn| {
-            conn.rows(LIST, [], |row| {
-                let world: Option<String> = row.get(3)?;
-                Ok(Webhook {
-                    id: codec::uuid(row, 0)?,
-                    url: row.get(1)?,
-                    secret: row.get(2)?,
-                    world: world.map(|_| codec::slug(row, 3)).transpose()?,
-                })
-            })
-        })
-        .await
+        let list = query!(LIST);
+        self.rows("list webhooks", list, decode).await
     }
 
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool> {
-        self.write("remove a webhook", move |tx| {
-            Ok(tx.run(REMOVE, params![id])? > 0)
-        })
-        .await
+        let remove = query!(REMOVE, id);
+        self.changed("remove a webhook", remove).await
     }
 
     async fn take_deliveries(

@@ -1,7 +1,6 @@
 //! Writes a run's batches, each as a whole.
 
-use super::rows::to_json;
-use crate::codec::{self, first};
+use crate::codec::{self, first, to_json};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;

@@ -6,6 +6,5 @@
 pub(crate) mod bulk;
 pub(crate) mod people;
 mod pool;
-pub(crate) mod rows;
 pub(crate) mod runs;
 pub(crate) mod talks;

@@ -1,11 +1,12 @@
 //! Each person's companions, runaways and notifications.
 
-use super::rows::{self, COMPANION, named, to_json};
-use super::runs::households;
+use super::runs::{COMPANION, households};
 use super::talks;
-use crate::codec::{self, first};
+use crate::codec::{first, to_json};
+use crate::decode::{decode, decode_fields};
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
@@ -64,6 +65,13 @@ const NOTICE: &str = "INSERT INTO notifications (id, owner, world, kind, text, c
 pub(crate) const NOTICES: &str = "SELECT id, kind, text, companion, coins, created_at, read_at \
      FROM notifications WHERE owner = ?1 AND created_at <= ?2 \
      ORDER BY created_at DESC, id DESC LIMIT ?4 OFFSET ?3";
+
+decode_fields! {
+    RunawayRecord: id, character, name, ran_at, difficulty, attempts;
+    Notice: id, kind, text, companion, coins, created_at, read_at;
+    Companion: id, character, name, number, mood, unhappy_count, activity, busy_until, team_slot,
+        version;
+}
 
 #[async_trait]
 impl Companions for SqliteStore {
@@ -146,9 +154,7 @@ impl Companions for SqliteStore {
                 return Ok(Vec::new());
             };
             let after = after.map_or(Uuid::nil(), |owner| owner.0);
-            let owners: Vec<Uuid> = conn.rows(AFTER, params![number, after, limit], |row| {
-                codec::uuid(row, 0)
-            })?;
+            let owners: Vec<Uuid> = conn.rows(AFTER, params![number, after, limit], decode)?;
             match (owners.first(), owners.last()) {
                 (Some(from), Some(to)) => households(conn, &world, *from, *to),
                 _ => Ok(Vec::new()),
@@ -192,7 +198,7 @@ impl Companions for SqliteStore {
                 COMPANION.replace("c.", "")
             );
             let values = params![world, owner, companion, until, now];
-            tx.row(&sql, values, |row| rows::companion(row, 0))
+            tx.row(&sql, values, decode)
         })
         .await
     }
@@ -250,10 +256,8 @@ impl Companions for SqliteStore {
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        self.write("mark a conversation as read", move |tx| {
-            talks::mark_read(tx.conn, owner, id, now)
-        })
-        .await
+        let mark = query!(talks::READ, id, owner, now);
+        self.changed("mark a conversation as read", mark).await
     }
 
     async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
@@ -270,16 +274,7 @@ impl Companions for SqliteStore {
             let Some(world) = find_world(conn, world.as_str())? else {
                 return Ok(Vec::new());
             };
-            conn.rows(RUNAWAYS, params![world, owner], |row| {
-                Ok(RunawayRecord {
-                    id: codec::uuid(row, 0)?,
-                    character: codec::slug(row, 1)?,
-                    name: row.get(2)?,
-                    ran_at: codec::time(row, 3)?,
-                    difficulty: named(row, 4)?,
-                    attempts: row.get(5)?,
-                })
-            })
+            conn.rows(RUNAWAYS, params![world, owner], decode)
         })
         .await
     }
@@ -311,25 +306,10 @@ impl Companions for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Notice>> {
-        self.read("list notifications", move |conn| {
-            let from = after.unwrap_or(Cursor::NEWEST);
-            let limits = params![owner, from.major, from.minor, limit + 1];
-            let items: Vec<Notice> = conn.rows(NOTICES, limits, |row| {
-                Ok(Notice {
-                    id: codec::uuid(row, 0)?,
-                    kind: row.get(1)?,
-                    text: row.get(2)?,
-                    companion: codec::optional_uuid(row, 3)?,
-                    coins: row.get(4)?,
-                    created_at: codec::time(row, 5)?,
-                    read_at: codec::optional_time(row, 6)?,
-                })
-            })?;
-            Ok(Page::of_times(items, limit, from, |notice| {
-                notice.created_at
-            }))
-        })
-        .await
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let list = query!(NOTICES, owner, from.major, from.minor, limit + 1);
+        let notices: Vec<Notice> = self.rows("list notifications", list, decode).await?;
+        Ok(Page::of_times(notices, limit, from, |n| n.created_at))
     }
 }
 
@@ -387,13 +367,11 @@ fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutcome> {
     let world = tx.world(attempt.world.as_str())?;
     let conn = tx.conn;
     let owner = attempt.owner;
-    let known = conn.row(KEY, params![owner, attempt.key], |row| codec::json(row, 0))?;
+    let known = conn.row(KEY, params![owner, attempt.key], decode)?;
     if let Some(made) = known {
         return Ok(AttemptOutcome::Made(made));
     }
-    let coins: Option<u64> = conn.row(COINS, params![owner], |row| {
-        Ok(row.get::<_, i64>(0)?.unsigned_abs())
-    })?;
+    let coins: Option<u64> = conn.row(COINS, params![owner], decode)?;
     let values = params![world, owner, attempt.companion];
     let attempts: Option<u32> = conn.row(ATTEMPTS, values, first)?;
     let (Some(coins), Some(attempts)) = (coins, attempts) else {

@@ -1,7 +1,7 @@
 //! The pool of topics.
 
-use super::rows::to_json;
-use crate::codec;
+use crate::codec::to_json;
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -27,27 +27,22 @@ const DONE: &str = "INSERT INTO topic_sources (world, asked_at, refreshed_at) VA
 const FAILED: &str = "INSERT INTO topic_sources (world, asked_at, error) VALUES (?1, ?2, ?3) \
      ON CONFLICT (world) DO UPDATE SET asked_at = ?2, error = ?3";
 
+decode_fields! {
+    PoolState: asked_at, refreshed_at, error;
+}
+
 pub(super) fn read(conn: &Connection, world: &Slug, now: DateTime<Utc>) -> Result<Vec<Topic>> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
-    conn.rows(READ, params![world, now, TOPICS_MAX], |row| {
-        codec::json(row, 0)
-    })
+    conn.rows(READ, params![world, now, TOPICS_MAX], decode)
 }
 
 pub(super) fn state(conn: &Connection, world: &Slug) -> Result<PoolState> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(PoolState::default());
     };
-    let state = conn.row(STATE, params![world], |row| {
-        Ok(PoolState {
-            asked_at: codec::optional_time(row, 0)?,
-            refreshed_at: codec::optional_time(row, 1)?,
-            error: row.get(2)?,
-        })
-    })?;
-    Ok(state.unwrap_or_default())
+    Ok(conn.row(STATE, params![world], decode)?.unwrap_or_default())
 }
 
 pub(super) fn refresh(

@@ -1,10 +1,11 @@
 //! Beginning runs, splitting them into batches, claiming batches and finishing runs; also leases.
 
-use super::rows::{COMPANION, companion, named};
 use super::{bulk, pool};
 use crate::codec::{self, first};
+use crate::decode::{decode, decode_at};
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
@@ -61,6 +62,10 @@ const FINISH: &str = "UPDATE generation_runs SET status = 'done', ended_at = ifn
 const LEASE: &str = "INSERT INTO leases (name, holder, held_until) VALUES (?1, ?2, ?4) \
      ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, held_until = excluded.held_until \
      WHERE holder = excluded.holder OR held_until < ?3";
+
+/// The columns of a companion; the table is `c`.
+pub(super) const COMPANION: &str = "c.id, c.character, c.name, c.number, c.mood, c.unhappy_count, \
+     c.activity, c.busy_until, c.team_slot, c.version";
 
 /// Households between two owners, with their companions, in order.
 pub(crate) fn households_query() -> String {
@@ -210,28 +215,19 @@ impl Generation for SqliteStore {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let name = name.to_owned();
-        self.write("take a lease", move |tx| {
-            Ok(tx.run(LEASE, params![name, holder, now, until])? > 0)
-        })
-        .await
+        let take = query!(LEASE, name, holder, now, until);
+        self.changed("take a lease", take).await
     }
 }
 
 fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
     let world = tx.world(run.world.as_str())?;
     let conn = tx.conn;
-    let known = conn.row(DUE, params![world, run.due_at], |row| codec::uuid(row, 0))?;
-    let running = || -> Result<Option<Uuid>> {
+    let mut known = conn.row(DUE, params![world, run.due_at], decode)?;
+    if known.is_none() && run.unless_running {
         let (most, only) = limits(run);
-        conn.row(RUNNING, params![world, most, only], |row| {
-            codec::uuid(row, 0)
-        })
-    };
-    let known = match known {
-        None if run.unless_running => running()?,
-        known => known,
-    };
+        known = conn.row(RUNNING, params![world, most, only], decode)?;
+    }
     if let Some(id) = known {
         return found(conn, id);
     }
@@ -292,9 +288,7 @@ fn claim(
     until: DateTime<Utc>,
     limit: u32,
 ) -> Result<Vec<BatchRange>> {
-    let claimed: Vec<BatchRange> = conn.rows(FREE, params![run, now, limit], |row| {
-        Ok((row.get(0)?, codec::uuid(row, 1)?, codec::uuid(row, 2)?))
-    })?;
+    let claimed: Vec<BatchRange> = conn.rows(FREE, params![run, now, limit], decode)?;
     let mut claim = conn.prepare_cached(CLAIM)?;
     for (number, ..) in &claimed {
         claim.execute(params![run, number, until])?;
@@ -335,7 +329,7 @@ pub(super) fn households(
         if row.get(4)?
             && let Some(household) = households.last_mut()
         {
-            household.companions.push(companion(row, 5)?);
+            household.companions.push(decode_at(row, 5)?);
         }
     }
     Ok(households)
@@ -362,7 +356,7 @@ fn read(row: &Row<'_>) -> rusqlite::Result<GenerationRun> {
         ended_at: codec::optional_time(row, 6)?,
         percent: row.get(7)?,
         planned: row.get::<_, i64>(8)?.unsigned_abs(),
-        status: named(row, 9)?,
+        status: codec::parsed(row, 9)?,
         tally: RunTotals::default(),
     })
 }

@@ -1,16 +1,16 @@
 //! Conversations as their owner sees them.
 
-use super::rows::named;
 use crate::codec::{
     self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MessageContext, first, message,
 };
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::find_world;
 use chrono::{DateTime, Utc};
 use parlor_model::{AccountId, ConversationId, Slug};
-use parlor_ports::companions::{MoodPoint, TalkDetails, TalkParticipant, TalkRecord, UNREAD_MAX};
+use parlor_ports::companions::{MoodPoint, TalkParticipant, TalkRecord, UNREAD_MAX};
 use parlor_ports::page::{Cursor, Page};
 use rusqlite::{Connection, Row};
 
@@ -35,6 +35,11 @@ pub(crate) fn talks_query() -> String {
             AND (c.created_at < ?3 OR c.seq < ?4)
          ORDER BY c.created_at DESC, c.seq DESC LIMIT ?5"
     )
+}
+
+decode_fields! {
+    MoodPoint: at, companion, mood;
+    TalkParticipant: companion, character, name, opinion, before, after;
 }
 
 pub(super) fn list(
@@ -83,15 +88,6 @@ pub(super) fn find(
         .transpose()
 }
 
-pub(super) fn mark_read(
-    conn: &Connection,
-    owner: AccountId,
-    id: ConversationId,
-    now: DateTime<Utc>,
-) -> Result<bool> {
-    Ok(conn.run(READ, params![id, owner, now])? > 0)
-}
-
 pub(super) fn unread(conn: &Connection, world: &Slug, owner: AccountId) -> Result<u32> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(0);
@@ -109,24 +105,14 @@ pub(super) fn moods(
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
-    conn.rows(MOODS, params![owner, world, since], |row| {
-        Ok(MoodPoint {
-            at: codec::time(row, 0)?,
-            companion: codec::uuid(row, 1)?,
-            mood: named(row, 2)?,
-        })
-    })
+    conn.rows(MOODS, params![owner, world, since], decode)
 }
 
 /// Reads a record without its lines and participants.
 fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
-    let details = match row.get_ref(CONVERSATION_COLUMNS)? {
-        rusqlite::types::ValueRef::Null => TalkDetails::default(),
-        _ => codec::json(row, CONVERSATION_COLUMNS)?,
-    };
     let record = TalkRecord {
         conversation: codec::conversation(row, 0)?,
-        details,
+        details: codec::json_or_default(row, CONVERSATION_COLUMNS)?,
         read_at: codec::optional_time(row, CONVERSATION_COLUMNS + 1)?,
         participants: Vec::new(),
         messages: Vec::new(),
@@ -135,16 +121,7 @@ fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
 }
 
 fn whole(conn: &Connection, seq: i64, mut record: TalkRecord) -> Result<TalkRecord> {
-    record.participants = conn.rows(PARTICIPANTS, params![seq], |row| {
-        Ok(TalkParticipant {
-            companion: codec::uuid(row, 0)?,
-            character: codec::slug(row, 1)?,
-            name: row.get(2)?,
-            opinion: row.get(3)?,
-            before: named(row, 4)?,
-            after: named(row, 5)?,
-        })
-    })?;
+    record.participants = conn.rows(PARTICIPANTS, params![seq], decode)?;
     let place = MessageContext::of(&record.conversation);
     let sql =
         format!("SELECT {MESSAGE} FROM messages AS m WHERE m.conversation = ?1 ORDER BY m.seq");

@@ -1,8 +1,10 @@
 //! Archiving months.
 
-use crate::codec::{CLOSED, first};
+use crate::codec::{self, CLOSED, first};
+use crate::decode::decode_at;
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -10,7 +12,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::archive::{Archive, ArchivedRow, Month};
 use parlor_ports::{PortError, PortResult};
-use rusqlite::Connection;
+use rusqlite::Row;
 
 /// ?1: only messages before this time.
 const MONTHS: &str =
@@ -44,11 +46,10 @@ const THERE: &str = "SELECT m.id = unhex(?1 ->> 'id') FROM messages m WHERE m.se
 #[async_trait]
 impl Archive for SqliteStore {
     async fn months_before(&self, before: DateTime<Utc>) -> PortResult<Vec<(Month, u64)>> {
-        let end = Month::of(before).begins();
-        self.read("look for months that are over", move |conn| {
-            months(conn, end)
-        })
-        .await
+        let month = |row: &Row<'_>| Ok((codec::parsed(row, 0)?, decode_at(row, 1)?));
+        let list = query!(MONTHS, Month::of(before).begins(), CLOSED);
+        self.rows("look for months that are over", list, month)
+            .await
     }
 
     async fn month_rows(
@@ -95,19 +96,6 @@ impl Archive for SqliteStore {
         self.write("put a month back", move |tx| put(tx, &rows))
             .await
     }
-}
-
-fn months(conn: &Connection, end: DateTime<Utc>) -> Result<Vec<(Month, u64)>> {
-    let rows = conn.rows(MONTHS, params![end, CLOSED], |row| {
-        Ok((row.get::<_, String>(0)?, row.get::<_, i64>(1)?))
-    })?;
-    let mut all = Vec::new();
-    for (name, count) in rows {
-        let month = name.parse::<Month>();
-        let month = month.map_err(|error| Fault::Refused(format!("{name}: {error}")))?;
-        all.push((month, count.unsigned_abs()));
-    }
-    Ok(all)
 }
 
 fn put(tx: &mut Tx<'_>, rows: &[String]) -> Result<u64> {

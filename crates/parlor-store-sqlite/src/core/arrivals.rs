@@ -2,6 +2,7 @@
 
 use crate::codec::{self, first};
 use crate::core::happenings::MOVED;
+use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -61,10 +62,8 @@ pub(crate) fn holds(
         return Ok(false);
     }
     if let Some(id) = arrives {
-        let found = conn.row(STATE, params![id], |row| {
-            Ok((codec::variant(row, 0)?, codec::uuid(row, 1)?))
-        })?;
-        if found != Some((MoveState::Sent, run.0)) {
+        let found = conn.row(STATE, params![id], decode)?;
+        if found != Some((MoveState::Sent, run)) {
             return Ok(false);
         }
     }
@@ -164,8 +163,5 @@ pub(crate) fn current(
     conn: &Connection,
     world: i64,
 ) -> Result<Option<(RunId, i64, DateTime<Utc>)>> {
-    conn.row(RUN, params![world], |row| {
-        let id = RunId(codec::uuid(row, 0)?);
-        Ok((id, row.get(1)?, codec::time(row, 2)?))
-    })
+    conn.row(RUN, params![world], decode)
 }

@@ -1,17 +1,19 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
 use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, PLACE, first};
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
-use parlor_model::{ConversationId, LatencyBreakdown, MessageId, Slug};
+use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::inspect::{
     AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
-use rusqlite::{Connection, Row};
+use rusqlite::Connection;
 
 /// A message by its `seq`, followed by its latency legs and its conversation's `seq`.
 pub(crate) fn one_query() -> String {
@@ -47,6 +49,10 @@ pub(crate) const COUNT_ALL: &str = "WITH
 const WORLDS: &str = "SELECT name FROM worlds UNION SELECT world FROM catalogue_versions
      UNION SELECT world FROM directory_versions UNION SELECT world FROM sessions ORDER BY 1";
 
+decode_fields! {
+    AnswerTiming: created_at, latency;
+}
+
 #[async_trait]
 impl Inspection for SqliteStore {
     async fn inspect(
@@ -71,10 +77,8 @@ impl Inspection for SqliteStore {
     }
 
     async fn worlds(&self) -> PortResult<Vec<Slug>> {
-        self.read("list the worlds", |conn| {
-            conn.rows(WORLDS, [], |row| codec::slug(row, 0))
-        })
-        .await
+        let list = query!(WORLDS);
+        self.rows("list the worlds", list, decode).await
     }
 }
 
@@ -92,7 +96,7 @@ fn inspect(
         let inspected = InspectionResult {
             message: codec::placed_message(row)?,
             audience: codec::names(row, MESSAGE_AUDIENCE)?,
-            latency: latency(row, LATENCY)?,
+            latency: decode_at(row, LATENCY)?,
             next: None,
         };
         let at: (i64, i64) = (row.get(LATENCY + 1)?, row.get(MESSAGE_SEQ)?);
@@ -101,19 +105,8 @@ fn inspect(
     let Some((mut inspected, at)) = found else {
         return Ok(None);
     };
-    inspected.next = conn.row(NEXT, at, |row| {
-        Ok(AnswerTiming {
-            created_at: codec::time(row, 0)?,
-            latency: latency(row, 1)?,
-        })
-    })?;
+    inspected.next = conn.row(NEXT, at, decode)?;
     Ok(Some(inspected))
-}
-
-fn latency(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<LatencyBreakdown>> {
-    Ok(row
-        .get::<_, Option<i64>>(column)?
-        .map(LatencyBreakdown::unpack))
 }
 
 fn tally(conn: &Connection, worlds: &[Slug]) -> Result<StoreCounts> {

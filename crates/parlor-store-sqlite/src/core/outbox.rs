@@ -1,6 +1,7 @@
 //! The outbox and the dead letters.
 
 use crate::codec;
+use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -128,7 +129,7 @@ impl OutboxStore for SqliteStore {
         let count = "SELECT count(*) FROM outbox WHERE world IN
              (SELECT id FROM worlds WHERE name IN (SELECT value FROM json_each(?1)))";
         self.read("count the outbox", move |conn| {
-            conn.one_row(count, params![names], |row| codec::number(row, 0))
+            conn.one_row(count, params![names], decode)
         })
         .await
     }

@@ -1,14 +1,15 @@
 //! Status reports from roles: a handful of rows, each written once a second.
 
-use crate::codec::{self, first};
+use crate::codec::first;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{DesiredState, FORGOTTEN_AFTER, Presence, RoleRecord, RoleReport};
-use rusqlite::Row;
 use uuid::Uuid;
 
 const BEAT: &str = "INSERT INTO presence (id, report, began_at, seen_at) VALUES (?1, ?2, ?3, ?4)
@@ -21,6 +22,10 @@ const LOOK_AFTER: &str = "INSERT INTO presence (id, report, began_at, supervised
      RETURNING stopped";
 const LIST: &str = "SELECT id, report, seen_at, ended, supervised_at, stopped FROM presence
          ORDER BY began_at, id LIMIT ?1";
+
+decode_fields! {
+    RoleRecord: id, report, seen_at, ended, supervised_at, wanted;
+}
 
 #[async_trait]
 impl Presence for SqliteStore {
@@ -86,11 +91,8 @@ impl Presence for SqliteStore {
     }
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
-        self.of_roles()
-            .read("list roles", move |conn| {
-                conn.rows(LIST, params![limit], record)
-            })
-            .await
+        let list = query!(LIST, limit);
+        self.of_roles().rows("list roles", list, decode).await
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
@@ -103,17 +105,6 @@ impl Presence for SqliteStore {
             })
             .await
     }
-}
-
-fn record(row: &Row<'_>) -> rusqlite::Result<RoleRecord> {
-    Ok(RoleRecord {
-        id: codec::uuid(row, 0)?,
-        report: codec::json(row, 1)?,
-        seen_at: codec::optional_time(row, 2)?,
-        ended: row.get(3)?,
-        supervised_at: codec::optional_time(row, 4)?,
-        wanted: DesiredState::stopped_if(row.get(5)?),
-    })
 }
 
 fn encode(report: &RoleReport) -> String {

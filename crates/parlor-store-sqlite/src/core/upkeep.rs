@@ -4,9 +4,11 @@ use crate::codec::{self, first};
 use crate::core::commit;
 use crate::core::happenings::{PAUSED, RESUMED};
 use crate::core::library;
+use crate::decode::decode;
 use crate::fault::Result;
 use crate::migrate;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -100,12 +102,9 @@ impl Upkeep for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.is_paused(world));
         }
-        let world = world.clone();
-        self.read("read whether a world is paused", move |conn| {
-            let find = "SELECT paused FROM worlds WHERE name = ?1";
-            Ok(conn.row(find, params![world], first)?.unwrap_or(false))
-        })
-        .await
+        let find = query!("SELECT paused FROM worlds WHERE name = ?1", world);
+        let found = self.row("read whether a world is paused", find, first);
+        Ok(found.await?.unwrap_or(false))
     }
 
     async fn remember_key(
@@ -144,7 +143,7 @@ fn close_conversation(
     let found = tx.row(
         "SELECT seq, world, exchanges FROM conversations WHERE id = ?1 AND status = 0",
         params![id],
-        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+        decode,
     )?;
     if let Some((seq, world, exchanges)) = found {
         commit::close(tx, seq, world, exchanges, now)?;

@@ -1,6 +1,7 @@
 //! Budgets and usage figures for language models.
 
 use crate::codec;
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -32,6 +33,10 @@ const ADD: &str = "INSERT INTO llm_usage (world, day, model, counter, value)
 const LIST: &str = "SELECT w.name, u.day, u.model, u.counter, u.value
      FROM llm_usage AS u JOIN worlds AS w ON w.id = u.world
      WHERE u.day >= ?1 AND (?2 IS NULL OR w.name = ?2) ORDER BY u.day DESC, w.name, u.model";
+
+decode_fields! {
+    UsageAmount: calls, tokens;
+}
 
 #[async_trait]
 impl UsageStore for SqliteStore {
@@ -105,12 +110,7 @@ fn spent(conn: &Connection, of: &BudgetDay) -> Result<UsageAmount> {
     let Some(world) = find_world(conn, of.world.as_str())? else {
         return Ok(UsageAmount::default());
     };
-    let spent = conn.row(SPENT, params![world, number(of.day)], |row| {
-        Ok(UsageAmount {
-            calls: row.get::<_, i64>(0)?.unsigned_abs(),
-            tokens: row.get::<_, i64>(1)?.unsigned_abs(),
-        })
-    })?;
+    let spent = conn.row(SPENT, params![world, number(of.day)], decode)?;
     Ok(spent.unwrap_or_default())
 }
 

@@ -1,6 +1,7 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_SEQ, PLACE, first};
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -136,15 +137,15 @@ pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result
         .collect()
 }
 
+decode_fields! {
+    Volume: lines, words;
+}
+
 /// How much of a world is indexed.
 pub(crate) fn volume(conn: &Connection, world: i64) -> Result<Volume> {
-    let found = conn.row(VOLUME, params![world], |row| {
-        Ok(Volume {
-            lines: row.get::<_, i64>(0)?.unsigned_abs(),
-            words: row.get::<_, i64>(1)?.unsigned_abs(),
-        })
-    })?;
-    Ok(found.unwrap_or_default())
+    Ok(conn
+        .row(VOLUME, params![world], decode)?
+        .unwrap_or_default())
 }
 
 /// An index query in which every group must match through one of its terms.

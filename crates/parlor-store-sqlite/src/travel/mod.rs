@@ -8,6 +8,7 @@ use crate::core::arrivals::{CROWD, current, insert, is_made, json, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -40,6 +41,10 @@ const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves F
 /// The columns that [`read_move`] reads.
 const MOVE: &str = "SELECT m.id, m.data, m.state, m.arrived_at";
 
+decode_fields! {
+    Whereabouts: character, place, state, since, tired, moves;
+}
+
 #[async_trait]
 impl Journeys for SqliteStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
@@ -68,9 +73,7 @@ impl Journeys for SqliteStore {
             let Some((id, number, at)) = current(conn, world)? else {
                 return Ok(None);
             };
-            let moves = conn.rows(COUNTS, params![id], |row| {
-                Ok((codec::variant(row, 0)?, codec::number(row, 1)?))
-            })?;
+            let moves = conn.rows(COUNTS, params![id], decode)?;
             Ok(Some(TravelRun {
                 id,
                 number: number.unsigned_abs(),
@@ -85,7 +88,7 @@ impl Journeys for SqliteStore {
         let world = world.clone();
         self.read("list who is where", move |conn| {
             in_run(conn, &world, Vec::new, |conn, world, run| {
-                let people = conn.rows(CROWDS, params![world, run], whereabouts)?;
+                let people = conn.rows(CROWDS, params![world, run], decode)?;
                 Ok(gather(people, named))
             })
         })
@@ -98,7 +101,7 @@ impl Journeys for SqliteStore {
         self.read("find where somebody is", move |conn| {
             in_run(conn, &world, Option::default, |conn, world, run| {
                 let asked = params![world, run, character];
-                conn.row(&find, asked, whereabouts)
+                conn.row(&find, asked, decode)
             })
         })
         .await
@@ -239,17 +242,6 @@ fn read_move(row: &Row<'_>) -> rusqlite::Result<Move> {
         state: codec::variant(row, 2)?,
         arrived_at: arrived.and_then(chrono::DateTime::from_timestamp_micros),
         ..made
-    })
-}
-
-fn whereabouts(row: &Row<'_>) -> rusqlite::Result<Whereabouts> {
-    Ok(Whereabouts {
-        character: codec::slug(row, 0)?,
-        place: codec::slug(row, 1)?,
-        state: codec::variant(row, 2)?,
-        since: codec::time(row, 3)?,
-        tired: row.get(4)?,
-        moves: codec::number(row, 5)?,
     })
 }
 

@@ -1,9 +1,9 @@
 //! Grants, which keep people signed in, and public keys.
 
-use super::rows::{self, ACCOUNT_COLUMNS, GRANT_COLUMNS, account_columns, grant_columns};
+use super::account_columns;
 use crate::connection::TimedConnection;
+use crate::decode::decode;
 use crate::parameter::query;
-use crate::row::first;
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::Account;
@@ -14,6 +14,13 @@ use parlor_ports::accounts::{
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
+
+/// The columns of a grant; the table is `g`.
+macro_rules! grant_columns {
+    () => {
+        "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device"
+    };
+}
 
 /// The lock keeps the account from being deleted before the grant is inserted.
 const ADD_SQL: &str = "
@@ -94,17 +101,16 @@ pub(super) async fn rotate(
     new: &KeyDigest,
     now: DateTime<Utc>,
 ) -> Result<RotateResult, Error> {
-    let whose = |row: &PgRow| first(row).map(AccountId);
     let rotate = query!(ROTATE_SQL, id, old, new, now);
-    if let Some(account) = connection.row(rotate, whose).await? {
+    if let Some(account) = connection.row(rotate, decode::<AccountId>).await? {
         let find = query!(super::FIND_SQL, account);
-        let account = connection.row(find, |row| rows::account(row, 0)).await?;
+        let account = connection.row(find, decode).await?;
         return Ok(account.map_or(RotateResult::Unknown, |account| {
             RotateResult::Rotated(Box::new(account))
         }));
     }
     let end = query!(END_STOLEN_SQL, id, now);
-    let stolen = connection.row(end, whose).await?;
+    let stolen = connection.row(end, decode).await?;
     Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
 }
 
@@ -127,9 +133,6 @@ pub(super) fn ended(row: &PgRow) -> Result<EndedGrants, Error> {
 }
 
 pub(super) fn granted(row: &PgRow) -> Result<(Grant, KeyDigest, Account), Error> {
-    Ok((
-        rows::grant(row)?,
-        rows::digest(row, GRANT_COLUMNS + ACCOUNT_COLUMNS)?,
-        rows::account(row, GRANT_COLUMNS)?,
-    ))
+    let (grant, account, digest) = decode(row)?;
+    Ok((grant, digest, account))
 }

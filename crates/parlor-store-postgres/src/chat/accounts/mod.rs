@@ -1,12 +1,12 @@
 //! Accounts of the people who sign in.
 
 mod grants;
-mod rows;
 
 use crate::chat::catalogue;
 use crate::chat::sessions;
 use crate::companions::runs;
 use crate::connection::TimedConnection;
+use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
 use crate::row::{bigint, first};
 use crate::store::PostgresStore;
@@ -19,10 +19,16 @@ use parlor_ports::accounts::{
     AccountStore, CreateResult, EndedGrants, GRANTS_MAX, Grant, GrantFilter, KeyDigest,
     NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
 };
-use rows::{ACCOUNT_COLUMNS, account_columns};
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
+use sqlx::Error;
 use uuid::Uuid;
+
+/// The columns of an account; the table is `a`.
+macro_rules! account_columns {
+    () => {
+        "a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at"
+    };
+}
+use account_columns;
 
 const CREATE_SQL: &str = "
 INSERT INTO accounts
@@ -86,6 +92,12 @@ const SET_COINS_SQL: &str = "UPDATE accounts SET coins = $2 WHERE id = $1";
 const PAYMENTS_SQL: &str = "
 SELECT key, coins, made_at FROM payments WHERE account = $1 ORDER BY made_at DESC, key LIMIT $2";
 
+decode_fields! {
+    Account: id, username, name, role, coins, created_at, last_login_at;
+    Grant: id, account, kind, created_at, expires_at, device;
+    Payment: key, coins, made_at;
+}
+
 #[async_trait]
 impl AccountStore for PostgresStore {
     async fn create_account(
@@ -116,25 +128,19 @@ impl AccountStore for PostgresStore {
         &self,
         username: &Username,
     ) -> PortResult<Option<(Account, PasswordHash)>> {
-        let account = |row: &PgRow| {
-            let password = row.try_get(ACCOUNT_COLUMNS)?;
-            Ok((rows::account(row, 0)?, PasswordHash(password)))
-        };
         let find = query!(NAMED_SQL, username.folded());
-        self.row("can't look for an account", find, account).await
+        self.row("can't look for an account", find, decode).await
     }
 
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>> {
         let find = query!(FIND_SQL, id);
-        self.row("can't read an account", find, |row| rows::account(row, 0))
-            .await
+        self.row("can't read an account", find, decode).await
     }
 
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>> {
         let after = after.map(Username::folded).unwrap_or_default();
         let list = query!(LIST_SQL, after, limit);
-        self.rows("can't list accounts", list, |row| rows::account(row, 0))
-            .await
+        self.rows("can't list accounts", list, decode).await
     }
 
     async fn signed_in(
@@ -158,10 +164,7 @@ impl AccountStore for PostgresStore {
 
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>> {
         let list = query!(NETWORKS_SQL, username.folded());
-        self.rows("can't read known networks", list, |row| {
-            rows::digest(row, 0)
-        })
-        .await
+        self.rows("can't read known networks", list, decode).await
     }
 
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
@@ -216,7 +219,7 @@ impl AccountStore for PostgresStore {
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
         let list = query!(PAYMENTS_SQL, id, limit);
-        self.rows("can't list payments", list, payment).await
+        self.rows("can't list payments", list, decode).await
     }
 
     async fn grant(
@@ -258,7 +261,7 @@ impl AccountStore for PostgresStore {
 
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
         let list = query!(grants::LIST_SQL, id, GRANTS_MAX);
-        self.rows("can't list grants", list, rows::grant).await
+        self.rows("can't list grants", list, decode).await
     }
 
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()> {
@@ -288,9 +291,8 @@ impl AccountStore for PostgresStore {
     }
 
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
-        let key = |row: &PgRow| rows::bytes32(row.try_get(0)?).map(PublicKey);
         let list = query!(grants::KEYS_SQL, PUBLIC_KEYS_MAX);
-        self.rows("can't list public keys", list, key).await
+        self.rows("can't list public keys", list, decode).await
     }
 }
 
@@ -317,12 +319,4 @@ async fn pay(
     connection.run(query!(PAY_SQL, id, key, coins, now)).await?;
     connection.run(query!(SET_COINS_SQL, id, left)).await?;
     Ok(PaymentResult::Now(left.unsigned_abs()))
-}
-
-pub(super) fn payment(row: &PgRow) -> Result<Payment, Error> {
-    Ok(Payment {
-        key: row.try_get(0)?,
-        coins: row.try_get(1)?,
-        made_at: row.try_get(2)?,
-    })
 }

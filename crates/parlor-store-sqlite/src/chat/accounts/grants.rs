@@ -1,19 +1,17 @@
 //! Grants, which keep people signed in, and public keys.
 
-use super::rows;
 use crate::codec;
+use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
-use parlor_model::account::Account;
 use parlor_ports::accounts::{
-    ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter, GrantKind, KEY_SILENCE_MAX, KeyDigest,
-    PUBLIC_KEYS_MAX, PublicKey, RotateResult,
+    ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantKind, KEY_SILENCE_MAX, PublicKey, RotateResult,
 };
-use rusqlite::{Connection, Row};
+use rusqlite::Connection;
 use uuid::Uuid;
 
 const ADD: &str = "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
@@ -26,20 +24,22 @@ const ROTATE: &str = "UPDATE grants SET digest = ?3
      WHERE id = ?1 AND digest = ?2 AND cookie = 0 AND expires_at > ?4 RETURNING account";
 const END_STOLEN: &str = "DELETE FROM grants
      WHERE id = ?1 AND cookie = 0 AND expires_at > ?2 RETURNING account";
-const END: &str = "DELETE FROM grants WHERE id = ?1";
-const END_OWN: &str = "DELETE FROM grants WHERE account = ?1 AND id = ?2";
-const END_OTHERS: &str = "DELETE FROM grants WHERE account = ?1 AND id <> ?2";
+pub(super) const END: &str = "DELETE FROM grants WHERE id = ?1";
+pub(super) const END_OWN: &str = "DELETE FROM grants WHERE account = ?1 AND id = ?2";
+pub(super) const END_OTHERS: &str = "DELETE FROM grants WHERE account = ?1 AND id <> ?2";
 const ENDED: &str = "SELECT seq, id FROM ended_grants WHERE seq > ?1 ORDER BY seq";
-const FIND: &str =
+pub(super) const FIND: &str =
     "SELECT g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device, g.digest,
      a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at
      FROM grants AS g JOIN accounts AS a ON a.id = g.account WHERE g.id = ?1 AND g.expires_at > ?2";
-const LIST: &str = "SELECT id, account, cookie, created_at, expires_at, device FROM grants
+pub(super) const LIST: &str =
+    "SELECT id, account, cookie, created_at, expires_at, device FROM grants
      WHERE account = ?1 ORDER BY created_at DESC, id LIMIT ?2";
 const PUBLISH: &str = "INSERT INTO public_keys (key, published_at) VALUES (?1, ?2)
      ON CONFLICT (key) DO UPDATE SET published_at = max(published_at, ?2)";
 const FORGET: &str = "DELETE FROM public_keys WHERE published_at < ?1";
-const KEYS: &str = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT ?1";
+pub(super) const KEYS: &str =
+    "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT ?1";
 
 pub(super) fn add(
     tx: &mut Tx<'_>,
@@ -71,51 +71,21 @@ pub(super) fn rotate(
     new: [u8; 32],
     now: DateTime<Utc>,
 ) -> Result<RotateResult> {
-    let whose = |row: &Row<'_>| codec::uuid(row, 0).map(AccountId);
-    let rotated = tx.row(ROTATE, params![id, old, new, now], whose)?;
+    let rotated: Option<AccountId> = tx.row(ROTATE, params![id, old, new, now], decode)?;
     if let Some(account) = rotated {
-        let account = rows::find(tx.conn, account)?;
+        let account = tx.row(super::FIND, params![account], decode)?;
         return Ok(account.map_or(RotateResult::Unknown, |account| {
             RotateResult::Rotated(Box::new(account))
         }));
     }
-    let stolen = tx.row(END_STOLEN, params![id, now], whose)?;
+    let stolen = tx.row(END_STOLEN, params![id, now], decode)?;
     Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
-}
-
-pub(super) fn find(
-    conn: &Connection,
-    id: Uuid,
-    now: DateTime<Utc>,
-) -> Result<Option<(Grant, KeyDigest, Account)>> {
-    conn.row(FIND, params![id, now], |row| {
-        Ok((grant(row)?, KeyDigest(row.get(6)?), rows::account(row, 7)?))
-    })
-}
-
-pub(super) fn list(conn: &Connection, id: AccountId) -> Result<Vec<Grant>> {
-    conn.rows(LIST, params![id, GRANTS_MAX], grant)
-}
-
-pub(super) fn end(tx: &mut Tx<'_>, id: Uuid) -> Result<()> {
-    tx.run(END, params![id])?;
-    Ok(())
-}
-
-pub(super) fn end_some(tx: &mut Tx<'_>, account: AccountId, which: GrantFilter) -> Result<u64> {
-    let (end, id) = match which {
-        GrantFilter::One(id) => (END_OWN, id),
-        GrantFilter::Others(id) => (END_OTHERS, id),
-    };
-    Ok(tx.run(end, params![account, id])? as u64)
 }
 
 /// There is only one writer, so the rows become visible in `seq` order.
 pub(super) fn ended(conn: &Connection, after: u64) -> Result<EndedGrants> {
     let after = codec::integer(after);
-    let found: Vec<(i64, Uuid)> = conn.rows(ENDED, params![after], |row| {
-        Ok((row.get(0)?, codec::uuid(row, 1)?))
-    })?;
+    let found: Vec<(i64, Uuid)> = conn.rows(ENDED, params![after], decode)?;
     Ok(EndedGrants {
         next: found.last().map_or(after, |(seq, _)| *seq).unsigned_abs(),
         ids: found.into_iter().map(|(_, id)| id).collect(),
@@ -126,25 +96,4 @@ pub(super) fn publish(tx: &mut Tx<'_>, key: PublicKey, now: DateTime<Utc>) -> Re
     tx.run(PUBLISH, params![key.0, now])?;
     tx.run(FORGET, params![now - KEY_SILENCE_MAX])?;
     Ok(())
-}
-
-pub(super) fn keys(conn: &Connection) -> Result<Vec<PublicKey>> {
-    conn.rows(KEYS, params![PUBLIC_KEYS_MAX], |row| {
-        row.get(0).map(PublicKey)
-    })
-}
-
-fn grant(row: &Row<'_>) -> rusqlite::Result<Grant> {
-    Ok(Grant {
-        id: codec::uuid(row, 0)?,
-        account: AccountId(codec::uuid(row, 1)?),
-        kind: if row.get(2)? {
-            GrantKind::Cookie
-        } else {
-            GrantKind::Refresh
-        },
-        created_at: codec::time(row, 3)?,
-        expires_at: codec::time(row, 4)?,
-        device: row.get(5)?,
-    })
 }

@@ -1,14 +1,15 @@
 //! Accounts of the people who sign in.
 
 mod grants;
-mod rows;
 
 use crate::chat::catalogue;
 use crate::chat::sessions;
 use crate::codec::{self, first};
 use crate::companions::runs;
+use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -18,10 +19,9 @@ use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{
-    AccountStore, CreateResult, EndedGrants, Grant, GrantFilter, KeyDigest, NETWORKS_MAX,
-    PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
+    AccountStore, CreateResult, EndedGrants, GRANTS_MAX, Grant, GrantFilter, KeyDigest,
+    NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
 };
-use rusqlite::Row;
 use uuid::Uuid;
 
 const CREATE: &str = "INSERT INTO accounts
@@ -29,6 +29,8 @@ const CREATE: &str = "INSERT INTO accounts
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9) ON CONFLICT (folded) DO NOTHING";
 const NAMED: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at, password
      FROM accounts WHERE folded = ?1";
+const FIND: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at
+     FROM accounts WHERE id = ?1";
 const LIST: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at
      FROM accounts WHERE folded > ?1 ORDER BY folded LIMIT ?2";
 const SIGNED_IN: &str = "UPDATE accounts SET last_login_at = max(ifnull(last_login_at, ?2), ?2)
@@ -61,6 +63,12 @@ const SET_COINS: &str = "UPDATE accounts SET coins = ?2 WHERE id = ?1";
 const PAYMENTS: &str = "SELECT key, coins, made_at FROM payments WHERE account = ?1
      ORDER BY made_at DESC, key LIMIT ?2";
 
+decode_fields! {
+    Account: id, username, name, role, coins, created_at, last_login_at;
+    Grant: id, account, kind, created_at, expires_at, device;
+    Payment: key, coins, made_at;
+}
+
 #[async_trait]
 impl AccountStore for SqliteStore {
     async fn create_account(
@@ -68,52 +76,42 @@ impl AccountStore for SqliteStore {
         account: &Account,
         password: &PasswordHash,
     ) -> PortResult<CreateResult> {
-        let (account, password) = (account.clone(), password.0.clone());
-        self.write("make an account", move |tx| {
-            let values = params![
-                account.id,
-                account.username,
-                account.username.folded(),
-                account.name,
-                account.role == AccountRole::Admin,
-                codec::integer(account.coins),
-                password,
-                account.created_at,
-                account.last_login_at,
-            ];
-            Ok(if tx.run(CREATE, values)? > 0 {
-                CreateResult::Created
-            } else {
-                CreateResult::Taken
-            })
+        let create = query!(
+            CREATE,
+            account.id,
+            account.username,
+            account.username.folded(),
+            account.name,
+            account.role == AccountRole::Admin,
+            codec::integer(account.coins),
+            password.0,
+            account.created_at,
+            account.last_login_at
+        );
+        Ok(if self.changed("make an account", create).await? {
+            CreateResult::Created
+        } else {
+            CreateResult::Taken
         })
-        .await
     }
 
     async fn account_named(
         &self,
         username: &Username,
     ) -> PortResult<Option<(Account, PasswordHash)>> {
-        let folded = username.folded();
-        self.read("look for an account", move |conn| {
-            conn.row(NAMED, params![folded], |row| {
-                Ok((rows::account(row, 0)?, PasswordHash(row.get(7)?)))
-            })
-        })
-        .await
+        let find = query!(NAMED, username.folded());
+        self.row("look for an account", find, decode).await
     }
 
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>> {
-        self.read("read an account", move |conn| rows::find(conn, id))
-            .await
+        let find = query!(FIND, id);
+        self.row("read an account", find, decode).await
     }
 
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>> {
         let after = after.map(Username::folded).unwrap_or_default();
-        self.read("list accounts", move |conn| {
-            conn.rows(LIST, params![after, limit], |row| rows::account(row, 0))
-        })
-        .await
+        let list = query!(LIST, after, limit);
+        self.rows("list accounts", list, decode).await
     }
 
     async fn signed_in(
@@ -135,26 +133,18 @@ impl AccountStore for SqliteStore {
     }
 
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>> {
-        let folded = username.folded();
-        self.read("read known networks", move |conn| {
-            conn.rows(NETWORKS, params![folded], |row| Ok(KeyDigest(row.get(0)?)))
-        })
-        .await
+        let list = query!(NETWORKS, username.folded());
+        self.rows("read known networks", list, decode).await
     }
 
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
-        let name = name.to_owned();
-        self.write("set the name of an account", move |tx| {
-            Ok(tx.run(SET_NAME, params![id, name])? > 0)
-        })
-        .await
+        let set = query!(SET_NAME, id, name);
+        self.changed("set the name of an account", set).await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
-        self.write("set the role of an account", move |tx| {
-            Ok(tx.run(SET_ROLE, params![id, role == AccountRole::Admin])? > 0)
-        })
-        .await
+        let set = query!(SET_ROLE, id, role == AccountRole::Admin);
+        self.changed("set the role of an account", set).await
     }
 
     async fn set_password(
@@ -199,10 +189,8 @@ impl AccountStore for SqliteStore {
     }
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
-        self.read("list payments", move |conn| {
-            conn.rows(PAYMENTS, params![id, limit], payment)
-        })
-        .await
+        let list = query!(PAYMENTS, id, limit);
+        self.rows("list payments", list, decode).await
     }
 
     async fn grant(
@@ -237,23 +225,29 @@ impl AccountStore for SqliteStore {
         id: Uuid,
         now: DateTime<Utc>,
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>> {
-        self.read("read a grant", move |conn| grants::find(conn, id, now))
-            .await
+        let find = query!(grants::FIND, id, now);
+        self.row("read a grant", find, decode).await
     }
 
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
-        self.read("list grants", move |conn| grants::list(conn, id))
-            .await
+        let list = query!(grants::LIST, id, GRANTS_MAX);
+        self.rows("list grants", list, decode).await
     }
 
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()> {
-        self.write("end a grant", move |tx| grants::end(tx, id))
-            .await
+        let end = query!(grants::END, id);
+        self.execute("end a grant", end).await
     }
 
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64> {
-        self.write("end grants", move |tx| grants::end_some(tx, id, which))
-            .await
+        let (end, grant) = match which {
+            GrantFilter::One(grant) => (grants::END_OWN, grant),
+            GrantFilter::Others(grant) => (grants::END_OTHERS, grant),
+        };
+        self.write("end grants", move |tx| {
+            Ok(tx.run(end, params![id, grant])? as u64)
+        })
+        .await
     }
 
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
@@ -267,7 +261,8 @@ impl AccountStore for SqliteStore {
     }
 
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
-        self.read("read public keys", grants::keys).await
+        let list = query!(grants::KEYS, PUBLIC_KEYS_MAX);
+        self.rows("read public keys", list, decode).await
     }
 }
 
@@ -292,12 +287,4 @@ fn pay(
     tx.run(PAY, params![id, key, coins, now])?;
     tx.run(SET_COINS, params![id, left])?;
     Ok(PaymentResult::Now(left.unsigned_abs()))
-}
-
-pub(super) fn payment(row: &Row<'_>) -> rusqlite::Result<Payment> {
-    Ok(Payment {
-        key: row.get(0)?,
-        coins: row.get(1)?,
-        made_at: codec::time(row, 2)?,
-    })
 }
