@@ -126,8 +126,8 @@ fn filled(rows: &Rows) -> usize {
 /// Names and texts in the order in which they are applied, which the store's source has.
 fn sqlite_migrations() -> Vec<(String, String)> {
     let source = include_str!("../../crates/parlor-store-sqlite/src/migrate.rs");
-    let files = source.split("include_str!(\"../migrations/").skip(1);
-    let names = files.map(|rest| rest.split_once(".sql").unwrap().0.to_owned());
+    let files = source.split("migration!(\"").skip(1);
+    let names = files.map(|rest| rest.split_once('"').unwrap().0.to_owned());
     let text = |name: &String| {
         std::fs::read_to_string(migrations("sqlite").join(format!("{name}.sql"))).unwrap()
     };

@@ -4,72 +4,42 @@ use crate::fault::{Fault, Result};
 use rusqlite::Connection;
 use rusqlite_migration::{M, Migrations};
 
+macro_rules! migration {
+    ($name:literal) => {
+        (
+            $name,
+            include_str!(concat!("../migrations/", $name, ".sql")),
+        )
+    };
+}
+
 /// The name and SQL of each migration, in the order they are applied. An applied one never changes.
 const ALL: &[(&str, &str)] = &[
-    ("0001_tables", include_str!("../migrations/0001_tables.sql")),
-    ("0002_usage", include_str!("../migrations/0002_usage.sql")),
-    ("0003_words", include_str!("../migrations/0003_words.sql")),
-    (
-        "0004_presence",
-        include_str!("../migrations/0004_presence.sql"),
-    ),
-    ("0006_keys", include_str!("../migrations/0006_keys.sql")),
+    migration!("0001_tables"),
+    migration!("0002_usage"),
+    migration!("0003_words"),
+    migration!("0004_presence"),
+    migration!("0006_keys"),
     // Came after 0006: an applied one never moves.
-    (
-        "0005_catalogue",
-        include_str!("../migrations/0005_catalogue.sql"),
-    ),
-    (
-        "0007_accounts",
-        include_str!("../migrations/0007_accounts.sql"),
-    ),
-    (
-        "0008_sessions",
-        include_str!("../migrations/0008_sessions.sql"),
-    ),
-    (
-        "0010_companions",
-        include_str!("../migrations/0010_companions.sql"),
-    ),
+    migration!("0005_catalogue"),
+    migration!("0007_accounts"),
+    migration!("0008_sessions"),
+    migration!("0010_companions"),
     // Came after 0010: an applied one never moves.
-    (
-        "0009_journeys",
-        include_str!("../migrations/0009_journeys.sql"),
-    ),
-    (
-        "0014_directory",
-        include_str!("../migrations/0014_directory.sql"),
-    ),
-    ("0020_feeds", include_str!("../migrations/0020_feeds.sql")),
-    ("0021_losses", include_str!("../migrations/0021_losses.sql")),
-    ("0025_owners", include_str!("../migrations/0025_owners.sql")),
-    ("0026_counts", include_str!("../migrations/0026_counts.sql")),
-    (
-        "0027_identity",
-        include_str!("../migrations/0027_identity.sql"),
-    ),
-    (
-        "0029_erasures",
-        include_str!("../migrations/0029_erasures.sql"),
-    ),
-    (
-        "0030_sign_ins",
-        include_str!("../migrations/0030_sign_ins.sql"),
-    ),
-    (
-        "0031_addresses",
-        include_str!("../migrations/0031_addresses.sql"),
-    ),
-    (
-        "0033_past_talks",
-        include_str!("../migrations/0033_past_talks.sql"),
-    ),
-    (
-        "0035_lasting_talks",
-        include_str!("../migrations/0035_lasting_talks.sql"),
-    ),
-    ("0036_rooms", include_str!("../migrations/0036_rooms.sql")),
-    ("0037_guests", include_str!("../migrations/0037_guests.sql")),
+    migration!("0009_journeys"),
+    migration!("0014_directory"),
+    migration!("0020_feeds"),
+    migration!("0021_losses"),
+    migration!("0025_owners"),
+    migration!("0026_counts"),
+    migration!("0027_identity"),
+    migration!("0029_erasures"),
+    migration!("0030_sign_ins"),
+    migration!("0031_addresses"),
+    migration!("0033_past_talks"),
+    migration!("0035_lasting_talks"),
+    migration!("0036_rooms"),
+    migration!("0037_guests"),
 ];
 
 /// In a new database nobody has deleted anything yet.
