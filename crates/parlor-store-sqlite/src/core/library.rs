@@ -1,7 +1,7 @@
 //! Read queries: paged lists.
 
 use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_SEQ, PLACE, first, placed_message,
+    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, PLACE, first, placed_message,
 };
 use crate::fault::Result;
 use crate::parameter::params;
@@ -74,15 +74,13 @@ pub(crate) fn conversations_query(
     if let Some(parent) = filter.parent {
         and("c.parent =", parent.0.as_bytes().to_vec().into());
     }
-    let mut end = "";
     if let Some(world) = &filter.world {
         and(
             "c.world = (SELECT id FROM worlds WHERE name =",
             world.as_str().to_owned().into(),
         );
-        end = ")";
+        conditions.push(')');
     }
-    conditions.push_str(end);
     // A literal, so that the index on active conversations can be used.
     if let Some(status) = filter.status {
         conditions.push_str(&format!(" AND c.status = {}", status.code()));
@@ -261,21 +259,9 @@ pub(crate) fn page<T>(
     limit: u32,
     read: impl Fn(&Row<'_>) -> rusqlite::Result<T>,
 ) -> Result<Page<T>> {
-    let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-    let mut statement = conn.prepare_cached(sql)?;
-    let mut rows = statement.query(values)?;
-    let mut page = Page::empty();
-    let mut last = 0;
-    while let Some(row) = rows.next()? {
-        if page.items.len() == limit {
-            page.next = (limit > 0).then_some(Cursor {
-                major: last,
-                minor: 0,
-            });
-            break;
-        }
-        last = row.get(MESSAGE_SEQ)?;
-        page.items.push(read(row)?);
-    }
-    Ok(page)
+    let placed = |row: &Row<'_>| {
+        let major = row.get(0)?;
+        Ok((Cursor { major, minor: 0 }, read(row)?))
+    };
+    Ok(Page::of_items(conn.rows(sql, values, placed)?, limit))
 }

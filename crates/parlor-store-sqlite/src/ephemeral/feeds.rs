@@ -121,7 +121,7 @@ impl EphemeralStore {
         let limit = limit as usize;
         let (before, one_more) = (position(after), limit.saturating_add(1));
         let Some(world) = state.find_world(world) else {
-            return state.page_of_posts(Vec::new(), limit);
+            return Page::empty();
         };
         let feeds = &state.feeds;
         let all = feeds.posts.range(..before).rev();

@@ -43,10 +43,7 @@ impl EphemeralStore {
     ) -> Page<Conversation> {
         let state = self.state.lock();
         let limit = limit as usize;
-        let mut page = Page {
-            items: Vec::new(),
-            next: None,
-        };
+        let mut page = Page::empty();
         let mut last = 0;
         // Only a search by participant has to scan far, so only that is capped.
         let searched = filter
@@ -75,7 +72,7 @@ impl EphemeralStore {
     ) -> Page<Message> {
         let state = self.state.lock();
         let Some(talk) = state.talks.get(conversation) else {
-            return page(std::iter::empty(), limit);
+            return Page::empty();
         };
         let start = talk.position(after);
         page(talk.said().filter(|said| said.seq > start), limit)
@@ -321,18 +318,9 @@ fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
 }
 
 fn page<'a>(lines: impl Iterator<Item = &'a SharedLine>, limit: u32) -> Page<Message> {
-    let limit = limit as usize;
-    let mut lines = lines.peekable();
-    let (mut items, mut last) = (Vec::new(), 0);
-    while items.len() < limit
-        && let Some(said) = lines.next()
-    {
-        last = said.seq;
-        items.push((*said.message).clone());
-    }
-    let more = limit > 0 && lines.peek().is_some();
-    let next = more.then(|| cursor(last));
-    Page { items, next }
+    let lines = lines.take((limit as usize).saturating_add(1));
+    let placed = lines.map(|said| (cursor(said.seq), (*said.message).clone()));
+    Page::of_items(placed.collect(), limit)
 }
 
 pub(super) fn cursor(seq: u64) -> Cursor {
