@@ -133,7 +133,7 @@ where
 }
 
 pub(crate) fn to_json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).unwrap_or_default()
+    serde_json::to_string(value).expect("strings, numbers and lists of them always serialise")
 }
 
 /// A count as a column, as large as that can be.

@@ -1,8 +1,8 @@
 //! Rooms.
 
-use crate::codec::first;
+use crate::codec::{first, to_json};
 use crate::decode::{decode, decode_fields};
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
 use crate::parameter::params;
 use crate::query::query;
 use crate::statements::Statements;
@@ -14,7 +14,6 @@ use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
 use rusqlite::Connection;
-use serde::Serialize;
 use uuid::Uuid;
 
 macro_rules! rooms {
@@ -170,7 +169,12 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
             return Ok(false);
         }
     }
-    let (id, revision, at, state) = (room.id, room.revision, room.updated_at, json(&room.state)?);
+    let (id, revision, at, state) = (
+        room.id,
+        room.revision,
+        room.updated_at,
+        to_json(&room.state),
+    );
     let seq: Option<i64> = if revision == 1 {
         let (world, owner, created_at) = (&room.world, room.owner, room.created_at);
         let values = params![id, revision, at, state, world, owner, created_at];
@@ -182,7 +186,7 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
         return Ok(false);
     };
     for member in &room.members {
-        let values = params![seq, member.seat, member.account, json(member)?];
+        let values = params![seq, member.seat, member.account, to_json(member)];
         conn.run(KEEP_MEMBER, values)?;
     }
     for line in lines {
@@ -194,13 +198,9 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
             line.account,
             format!(" {} ", seats.join(" ")),
             line.passes_on.is_some(),
-            json(line)?,
+            to_json(line),
         ];
         conn.run(ADD_LINE, values)?;
     }
     Ok(true)
-}
-
-fn json(value: &impl Serialize) -> Result<String> {
-    serde_json::to_string(value).map_err(|error| Fault::Refused(error.to_string()))
 }

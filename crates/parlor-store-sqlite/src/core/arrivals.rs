@@ -1,6 +1,6 @@
 //! The part of a commit that writes travel: an arrival, the moves that it leads to, and their guard.
 
-use crate::codec::{self, first};
+use crate::codec::{self, first, to_json};
 use crate::core::happenings::MOVED;
 use crate::decode::decode;
 use crate::fault::Result;
@@ -39,14 +39,10 @@ pub(crate) struct EncodedMove {
 impl EncodedMove {
     pub(crate) fn encode(new: &NewMove) -> Self {
         Self {
-            json: json(&new.made),
+            json: to_json(&new.made),
             new: new.clone(),
         }
     }
-}
-
-pub(crate) fn json(made: &Move) -> String {
-    serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
 }
 
 /// True if the move is in transit in the world's current run, every departing character is at the place, and each
@@ -125,7 +121,7 @@ pub(crate) fn write(
         }
         made.state = MoveState::Arrived;
         made.arrived_at = DateTime::from_timestamp_micros(codec::micros(at));
-        log(tx, world, at, &json(&made))?;
+        log(tx, world, at, &to_json(&made))?;
     }
     for moving in moves {
         set_out(tx, world, run, moving)?;

@@ -87,7 +87,7 @@ pub(crate) fn conversations_query(
     }
     if let Some(worlds) = &filter.among {
         // The `+` keeps the scan in list order: nearly every conversation is in one of these worlds.
-        values.push(worlds_json(worlds).into());
+        values.push(codec::to_json(worlds).into());
         conditions.push_str(&format!(
             " AND +c.world IN (SELECT id FROM worlds WHERE name IN (SELECT value FROM json_each(?{})))",
             values.len()
@@ -120,11 +120,6 @@ fn of_participant(conditions: &str, name: usize) -> String {
          ) AS c CROSS JOIN worlds AS w ON w.id = c.world
          WHERE {wanted} OR c.place = {CONVERSATIONS_SEARCHED} ORDER BY c.seq DESC LIMIT ?2"
     )
-}
-
-fn worlds_json(worlds: &[Slug]) -> String {
-    let names: Vec<_> = worlds.iter().map(Slug::as_str).collect();
-    serde_json::json!(names).to_string()
 }
 
 #[async_trait]

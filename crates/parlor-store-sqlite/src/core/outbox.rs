@@ -1,6 +1,6 @@
 //! The outbox and the dead letters.
 
-use crate::codec;
+use crate::codec::{self, to_json};
 use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
@@ -125,7 +125,7 @@ impl OutboxStore for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.outbox_depth(worlds));
         }
-        let names = json(worlds.iter().map(Slug::as_str));
+        let names = to_json(&worlds);
         let count = "SELECT count(*) FROM outbox WHERE world IN
              (SELECT id FROM worlds WHERE name IN (SELECT value FROM json_each(?1)))";
         self.read("count the outbox", move |conn| {
@@ -165,15 +165,10 @@ impl OutboxStore for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.take_dead_letters(world, ids, replay, now));
         }
-        let (world, ids) = (world.clone(), json(ids.iter().map(String::as_str)));
+        let (world, ids) = (world.clone(), to_json(&ids));
         let take = move |tx: &mut Tx<'_>| take_letters(tx.conn, &world, &ids, replay, now);
         self.write("remove dead letters", take).await
     }
-}
-
-/// A JSON list, for `json_each`.
-fn json<'a>(texts: impl Iterator<Item = &'a str>) -> String {
-    serde_json::Value::from_iter(texts).to_string()
 }
 
 fn take(
@@ -215,7 +210,7 @@ fn keep(tx: &mut Tx<'_>, letter: &DeadLetter, sending: Option<&EncodedRow>) -> R
         letter.inbox,
         letter.reason,
         letter.at,
-        serde_json::json!(letter.headers).to_string(),
+        to_json(&letter.headers),
         letter.body,
         envelope.map(|e| e.id),
         row.map(|row| row.inbox.as_str()),

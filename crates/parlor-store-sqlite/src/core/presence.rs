@@ -1,6 +1,6 @@
 //! Status reports from roles: a handful of rows, each written once a second.
 
-use crate::codec::first;
+use crate::codec::{first, to_json};
 use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
 use crate::query::query;
@@ -30,7 +30,7 @@ decode_fields! {
 #[async_trait]
 impl Presence for SqliteStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
-        let (json, began) = (encode(report), report.started_at);
+        let (json, began) = (to_json(report), report.started_at);
         self.of_roles()
             .write("store a role's report", move |tx| {
                 tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
@@ -60,7 +60,7 @@ impl Presence for SqliteStore {
     ) -> PortResult<Vec<DesiredState>> {
         let roles: Vec<_> = roles
             .iter()
-            .map(|(id, report)| (*id, encode(report), report.started_at))
+            .map(|(id, report)| (*id, to_json(report), report.started_at))
             .collect();
         self.of_roles()
             .write("look after roles", move |tx| {
@@ -105,8 +105,4 @@ impl Presence for SqliteStore {
             })
             .await
     }
-}
-
-fn encode(report: &RoleReport) -> String {
-    serde_json::to_string(report).expect("a report has only string keys and nothing that fails")
 }

@@ -3,8 +3,8 @@
 mod past;
 mod relief;
 
-use crate::codec::{self, first};
-use crate::core::arrivals::{CROWD, current, insert, is_made, json, log};
+use crate::codec::{self, first, to_json};
+use crate::core::arrivals::{CROWD, current, insert, is_made, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
@@ -263,7 +263,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
         tx.run(PLACE_ALL, params![world, character, run.id, place, at])?;
     }
     for made in &run.starts {
-        let json = json(made);
+        let json = to_json(made);
         insert(tx, world, made, &json)?;
         log(tx, world, at, &json)?;
     }

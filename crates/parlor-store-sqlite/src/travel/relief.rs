@@ -1,7 +1,8 @@
 //! Lets groups that are waiting for an unavailable place continue from elsewhere.
 
 use super::{MOVE, read_move};
-use crate::core::arrivals::{holds, insert, is_made, json, log};
+use crate::codec::to_json;
+use crate::core::arrivals::{holds, insert, is_made, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::fault::Result;
@@ -57,7 +58,7 @@ pub(super) fn relieve(
     if !holds(tx.conn, world, start.run, Some(waits), &[])? || is_made(tx.conn, &start.id)? {
         return Ok(false);
     }
-    let json = json(start);
+    let json = to_json(start);
     insert(tx, world, start, &json)?;
     log(tx, world, start.sent_at, &json)?;
     send_one(tx, sending)?;
