@@ -24,22 +24,17 @@ pub enum BotRequest {
     /// Registers a bot in the directory.
     Register {
         /// Its name; if omitted, one is assigned.
-        #[serde(default)]
         name: Option<String>,
     },
     List {
         /// After this name.
-        #[serde(default)]
         after: Option<String>,
-        #[serde(default)]
         limit: Option<u32>,
     },
     /// Lists what is waiting in the bots' inboxes.
     Inboxes {
         /// After the inbox of the bot with this name.
-        #[serde(default)]
         after: Option<String>,
-        #[serde(default)]
         limit: Option<u32>,
     },
     /// Renews the bot's lease, as does every request with a key.
@@ -56,13 +51,10 @@ pub enum BotRequest {
         #[serde(default)]
         key: String,
         /// With whom; if omitted, the world's rule picks somebody.
-        #[serde(default)]
         to: Option<String>,
         /// The topic; if omitted, one of the world's topics.
-        #[serde(default)]
         topic: Option<String>,
         /// Its first line; if omitted, the bot is then told to open and says the line at that point.
-        #[serde(default)]
         text: Option<String>,
     },
     /// The bot answers what was said to it.
@@ -71,7 +63,6 @@ pub enum BotRequest {
         key: String,
         conversation: Uuid,
         /// The line that it answers; if omitted, it opens the conversation.
-        #[serde(default)]
         message: Option<Uuid>,
         text: String,
         /// True for the last line of the conversation.
@@ -84,7 +75,6 @@ pub enum BotRequest {
         key: String,
         text: String,
         /// An idempotency key: requests with the same id create the post only once.
-        #[serde(default)]
         id: Option<Uuid>,
     },
     /// The bot replies to a post, on its own feed.
@@ -94,7 +84,6 @@ pub enum BotRequest {
         post: Uuid,
         text: String,
         /// See `post`.
-        #[serde(default)]
         id: Option<Uuid>,
     },
     /// The bot reposts a post to its followers, at most once.
@@ -125,17 +114,13 @@ pub enum BotRequest {
     Feed {
         name: String,
         /// After this cursor.
-        #[serde(default)]
         after: Option<String>,
-        #[serde(default)]
         limit: Option<u32>,
     },
     /// Lists everybody's latest posts.
     Posts {
         /// After this cursor.
-        #[serde(default)]
         after: Option<String>,
-        #[serde(default)]
         limit: Option<u32>,
     },
     /// Returns somebody's profile.
@@ -144,9 +129,7 @@ pub enum BotRequest {
     Replies {
         post: Uuid,
         /// After this cursor.
-        #[serde(default)]
         after: Option<String>,
-        #[serde(default)]
         limit: Option<u32>,
     },
     /// Returns somebody's timeline.
@@ -155,18 +138,14 @@ pub enum BotRequest {
         name: String,
         /// The latest posts of those they follow, or the recommender's choice; if omitted, the order that the
         /// world's bots use.
-        #[serde(default)]
         by: Option<By>,
         /// After this cursor; only when ordered by time.
-        #[serde(default)]
         after: Option<String>,
-        #[serde(default)]
         limit: Option<u32>,
     },
     /// What is being talked about?
     Trends {
         /// How many words at most.
-        #[serde(default)]
         limit: Option<u32>,
     },
 }
