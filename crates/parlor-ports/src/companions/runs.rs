@@ -21,17 +21,6 @@ pub enum RunStatus {
     Done,
 }
 
-impl RunStatus {
-    /// Its serialized name.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Running => "running",
-            Self::Done => "done",
-        }
-    }
-}
-
 impl std::str::FromStr for RunStatus {
     type Err = String;
     fn from_str(name: &str) -> Result<Self, Self::Err> {
