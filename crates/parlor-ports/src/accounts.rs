@@ -54,7 +54,6 @@ pub enum CreateResult {
     Taken,
 }
 
-/// What a grant is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GrantKind {
     /// A refresh token, which changes each time it is used.
@@ -143,7 +142,6 @@ pub trait AccountStore: Send + Sync {
         username: &Username,
     ) -> PortResult<Option<(Account, PasswordHash)>>;
 
-    /// The account with this id.
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>>;
 
     /// Up to `limit` accounts after `after`, ordered by folded username.

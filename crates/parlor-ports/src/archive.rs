@@ -14,7 +14,6 @@ use std::str::FromStr;
 pub struct Month(NaiveDate);
 
 impl Month {
-    /// The month of a time.
     #[must_use]
     pub fn of(time: DateTime<Utc>) -> Self {
         let day = time.date_naive();

@@ -38,7 +38,6 @@ pub struct OutgoingEnvelope {
     pub envelope: Arc<Envelope>,
 }
 
-/// What to consume.
 #[derive(Debug, Clone)]
 pub struct SubscribeOptions {
     /// The consumer's name, for people and as Kafka's group: members of a group share an inbox.
@@ -110,7 +109,6 @@ pub trait Subscription: Send {
     fn settler(&self) -> Arc<dyn Settler>;
 }
 
-/// Settles deliveries.
 #[async_trait]
 pub trait Settler: Send + Sync {
     /// Settles each delivery according to its verdict, in any order. A dead letter is stored safely before its
@@ -177,7 +175,6 @@ pub struct StoreIdentity {
 /// How envelopes reach inboxes.
 #[async_trait]
 pub trait Bus: Send + Sync {
-    /// What it can do.
     fn capabilities(&self) -> BusCapabilities;
 
     /// Creates whatever is missing from the topology. Idempotent; the topology is remembered and declared again

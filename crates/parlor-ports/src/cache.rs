@@ -49,7 +49,6 @@ pub struct CounterValue {
 /// Holds data that may be lost at any time. Cheap to call.
 #[async_trait]
 pub trait Cache: Send + Sync {
-    /// What it can do.
     fn capabilities(&self) -> CacheCapabilities;
 
     /// Adds lines of sessions, in any order. A line replaces an existing one with the same order. Only the newest

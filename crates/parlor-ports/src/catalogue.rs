@@ -46,7 +46,6 @@ pub struct CatalogueEntry {
     pub slug: Slug,
     /// The slug by which people find the character.
     pub address: Slug,
-    /// The display name.
     pub name: String,
     /// The account that created the character, according to the card.
     pub owner: Option<Uuid>,
@@ -96,7 +95,6 @@ pub struct CatalogueListing {
     pub slug: Slug,
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
-    /// Its display name.
     pub name: String,
     /// See [`CatalogueEntry::owner`].
     pub owner: Option<Uuid>,
@@ -138,7 +136,6 @@ pub struct OwnedCharacter {
     pub slug: Slug,
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
-    /// The display name.
     pub name: String,
     /// The card's JSON.
     pub card: String,
@@ -213,7 +210,6 @@ pub trait Catalogue: Send + Sync {
     /// All characters in a world's catalogue, by slug; at most [`CATALOGUE_MAX`].
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>>;
 
-    /// The card of a character.
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>>;
 
     /// The picture of a character, byte for byte.
@@ -231,7 +227,6 @@ pub struct CatalogueSize {
 /// The existing character with the same slug as the one being stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SlugHolder {
-    /// The display name.
     pub name: String,
     /// See [`CatalogueEntry::address`].
     pub address: Slug,

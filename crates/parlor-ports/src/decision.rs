@@ -38,7 +38,6 @@ impl DecisionRequest {
         }
     }
 
-    /// Adds a check.
     #[must_use]
     pub fn checked(
         mut self,

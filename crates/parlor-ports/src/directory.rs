@@ -10,8 +10,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
-use parlor_model::Name;
-use parlor_model::{ConversationId, EventId, Slug};
+use parlor_model::{ConversationId, EventId, Name, Slug};
 use uuid::Uuid;
 
 /// Maximum number of bots listed in one call.

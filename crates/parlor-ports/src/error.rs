@@ -12,7 +12,6 @@ pub type PortResult<T> = Result<T, PortError>;
 pub struct PortError {
     retryable: bool,
     retry_after: Option<Duration>,
-    /// The status shown to a person who is waiting for an answer.
     state: Option<AnswerState>,
     message: String,
 }
@@ -67,7 +66,6 @@ impl PortError {
         self.state.unwrap_or(AnswerState::Unavailable)
     }
 
-    /// True when trying again can help.
     #[must_use]
     pub fn is_retryable(&self) -> bool {
         self.retryable

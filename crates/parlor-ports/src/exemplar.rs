@@ -1,7 +1,7 @@
-//! Exemplars: beside a measured value, the trace that it was measured in, so that one gets from a
-//! slow bucket of a graph to one slow conversation.
+//! Exemplars: a measured value carries the id of its trace, which leads from a slow bucket of a graph to one slow
+//! conversation.
 //!
-//! Whoever measures names the trace; whoever keeps the figures asks for it while a value is recorded:
+//! The code that measures names the trace, and the metrics recorder reads it while it records the value:
 //!
 //! ```
 //! use parlor_ports::{exemplar, metric};

@@ -3,8 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::Name;
-use parlor_model::{ConversationId, LatencyBreakdown, Message, MessageId, Slug};
+use parlor_model::{ConversationId, LatencyBreakdown, Message, MessageId, Name, Slug};
 
 /// A lookup without a conversation searches at least this many of the newest messages of all worlds. Stores keep no
 /// index of message ids, because it would cost more per line than everything else.

@@ -15,7 +15,6 @@ pub fn digest(code: &str) -> KeyDigest {
 /// Stores invitations. A change is on disk when its call returns.
 #[async_trait]
 pub trait Invitations: Send + Sync {
-    /// Stores an invitation.
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()>;
 
     /// Uses up an invitation and returns its expiry time, which may have passed. Of concurrent callers, only one

@@ -141,7 +141,6 @@ impl KeyRecord {
     }
 }
 
-/// Where keys are kept.
 #[async_trait]
 pub trait ApiKeys: Send + Sync {
     /// Stores a key. Returns false and does nothing if one with this prefix exists. The key is on disk when this

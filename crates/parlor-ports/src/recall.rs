@@ -11,9 +11,8 @@ use crate::page::{Cursor, Page};
 use crate::scene::{SceneRecord, SceneRequest};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::Name;
 use parlor_model::recall::{QueryWord, Reminder, Scale, Volume};
-use parlor_model::{Conversation, Message, Slug};
+use parlor_model::{Conversation, Message, Name, Slug};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Sort {

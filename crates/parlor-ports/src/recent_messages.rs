@@ -7,8 +7,7 @@
 use crate::store::SceneRequest;
 use foldhash::HashMap;
 use parking_lot::Mutex;
-use parlor_model::Name;
-use parlor_model::{Conversation, ConversationId, Message};
+use parlor_model::{Conversation, ConversationId, Message, Name};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -115,7 +114,6 @@ impl RecentMessages {
         }
     }
 
-    /// Forgets a conversation.
     pub fn forget(&self, id: ConversationId) {
         // Its entry in the eviction queue stays and is skipped later.
         self.0.lock().by_id.remove(&id);

@@ -57,7 +57,6 @@ pub enum RoomCommand {
 pub enum RoomLineCommand {
     /// Write another version of a character's line, or of the answer to a person's; a first answer if it has none.
     Regenerate,
-    /// Apply this edit.
     Edit(LineEdit),
     /// Create a room of their own with the lines they heard up to this one.
     Branch,
@@ -198,7 +197,6 @@ pub trait RoomApi: Send + Sync {
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
     async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError>;
 
-    /// Carries out a command.
     async fn command(
         &self,
         account: Uuid,

@@ -36,7 +36,6 @@ impl ServerReport {
         report
     }
 
-    /// Adds a warning.
     pub fn warn(&mut self, what: impl Into<String>, remedy: impl Into<String>) {
         self.warnings.push(ServerWarning {
             what: what.into(),

@@ -48,7 +48,6 @@ pub enum AppendResult {
 }
 
 impl AppendResult {
-    /// The line, where there is one.
     #[must_use]
     pub fn line(&self) -> Option<&SessionLine> {
         match self {

@@ -65,14 +65,14 @@ pub trait StepStore: Send + Sync {
     async fn scenes(&self, requests: &[SceneRequest]) -> PortResult<Vec<Option<SceneRecord>>>;
 
     /// Writes the effects of many steps in **one transaction**, in order, each under its guard
-    /// ([`parlor_model::Guard`]), and tells what became of each. On disk when it returns. A message
+    /// ([`parlor_model::Guard`]), and returns the outcome of each. On disk when it returns. A message
     /// under [`parlor_model::Guard::Aside`] gets its `order` here (its envelopes, if any, are not
-    /// changed). Every opened, closed, and every message is in the log of changes. Calling it again
+    /// changed). Every opening, closing and message is in the log of changes. Calling it again
     /// with the same effects writes nothing twice (they come back `Stale`). A step that
     /// [follows](Effects::follows) a stale one is stale too.
     ///
     /// # Errors
-    /// Retryable when the store is away; then nothing or everything of the batch was written.
+    /// Retryable if the store is unavailable; either all of the batch or none of it was written.
     async fn commit(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>>;
 }
 
@@ -147,7 +147,6 @@ pub const CONVERSATIONS_SEARCHED: u32 = 10_000;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ConversationFilter {
     pub world: Option<Slug>,
-    /// Active or closed ones.
     pub status: Option<ConversationStatus>,
     pub kind: Option<ConversationKind>,
     /// Side threads of this one.
@@ -174,7 +173,6 @@ pub enum MessageCursor {
 /// Queries for readers. None waits for a writer.
 #[async_trait]
 pub trait Library: Send + Sync {
-    /// One conversation.
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>>;
 
     /// Conversations, newest first. With a participant filter, at most [`CONVERSATIONS_SEARCHED`] are scanned, so a
@@ -282,10 +280,10 @@ pub trait Upkeep: Send + Sync {
     /// Terminal if the schema is newer than this program.
     async fn pending_migrations(&self) -> PortResult<Vec<String>>;
 
-    /// Applies them. Safe to call from several processes at once.
+    /// Applies the pending migrations. Safe to call from several processes at once.
     ///
     /// # Errors
-    /// As above.
+    /// Terminal if the schema is newer than this program.
     async fn migrate(&self) -> PortResult<()>;
 
     /// Checks reachability with a cheap round trip.

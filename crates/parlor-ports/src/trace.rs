@@ -108,7 +108,6 @@ impl Span {
         }
     }
 
-    /// Sets the start time and duration.
     #[must_use]
     pub fn at(mut self, began: DateTime<Utc>, took: Duration) -> Self {
         (self.began, self.took) = (began, took);
@@ -133,7 +132,6 @@ impl Span {
         self.failed(kind, error.to_string())
     }
 
-    /// Adds an attribute.
     #[must_use]
     pub fn with(mut self, name: &'static str, value: impl Into<Value>) -> Self {
         self.attributes.push((name, value.into()));

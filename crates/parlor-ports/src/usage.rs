@@ -166,7 +166,6 @@ pub struct Usage {
 }
 
 impl Usage {
-    /// Adds the figures of `other`.
     pub fn add(&mut self, other: &Self) {
         self.calls += other.calls;
         self.tokens_in += other.tokens_in;

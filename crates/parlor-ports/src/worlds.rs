@@ -25,7 +25,6 @@ impl Worlds {
         self.0.borrow().clone()
     }
 
-    /// The world of this name.
     #[must_use]
     pub fn get(&self, name: &Slug) -> Option<Arc<World>> {
         let worlds = self.0.borrow();

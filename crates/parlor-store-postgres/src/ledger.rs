@@ -2,10 +2,9 @@
 //! passed in are locked, so its decisions hold until they are written.
 
 use chrono::{DateTime, Utc};
-use parlor_model::Name;
 use parlor_model::{
     Conversation, ConversationId, ConversationStatus, Effects, EventId, Guard, LatencyBreakdown,
-    Message, MessageId, MessageKind, NewMessage, OutboxRow,
+    Message, MessageId, MessageKind, Name, NewMessage, OutboxRow,
 };
 use parlor_ports::store::CommitOutcome;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -17,7 +16,6 @@ pub(crate) struct LedgerEntry {
     pub(crate) conversation: Conversation,
     /// Number of messages stored, which is also the position of the latest.
     pub(crate) messages: i64,
-    /// Asides stored.
     pub(crate) asides: i64,
     /// A lower bound on the times of its messages.
     pub(crate) since: DateTime<Utc>,
@@ -112,7 +110,7 @@ pub(crate) struct Ledger<'a> {
     pub(crate) sends: BTreeMap<EventId, &'a OutboxRow>,
     pub(crate) clears: BTreeSet<EventId>,
     changes: i64,
-    /// True when the step that was booked last is stale.
+    /// True if the step that was applied last is stale.
     is_stale: bool,
 }
 
@@ -134,7 +132,6 @@ impl<'a> Ledger<'a> {
         }
     }
 
-    /// Applies one step to the ledger.
     pub(crate) fn apply(&mut self, step: &'a Effects) -> Result<CommitOutcome, OrphanMessage> {
         for id in &step.clears {
             // A row that was put back must survive its sender's clear.

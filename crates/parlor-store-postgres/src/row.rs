@@ -1,8 +1,7 @@
 //! Rows to model types and back.
 
-use parlor_model::Name;
 use parlor_model::world::Pace;
-use parlor_model::{Conversation, ConversationId, Envelope, Message, MessageId, Slug};
+use parlor_model::{Conversation, ConversationId, Envelope, Message, MessageId, Name, Slug};
 use parlor_ports::stored_enum::StoredEnum;
 use serde::Serialize;
 use sqlx::postgres::PgRow;

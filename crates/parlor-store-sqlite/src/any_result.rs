@@ -5,7 +5,6 @@
 
 use std::any::Any;
 
-/// The result of a query.
 pub(crate) struct AnyResult(Box<dyn Any + Send>);
 
 impl AnyResult {

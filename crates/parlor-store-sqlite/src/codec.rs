@@ -2,9 +2,9 @@
 
 use crate::fault::{Fault, Result};
 use chrono::{DateTime, Utc};
-use parlor_model::Name;
 use parlor_model::{
-    Conversation, ConversationId, ConversationKind, EventBody, Message, MessageId, Redelivery, Slug,
+    Conversation, ConversationId, ConversationKind, EventBody, Message, MessageId, Name,
+    Redelivery, Slug,
 };
 use parlor_ports::stored_enum::StoredEnum;
 use rusqlite::types::{FromSql, Type, ValueRef};

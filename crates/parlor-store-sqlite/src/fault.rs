@@ -6,13 +6,11 @@ use rusqlite::ErrorCode;
 /// Why a request failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Fault {
-    /// SQLite returned an error.
     #[error("{0}")]
     Sqlite(#[from] rusqlite::Error),
     /// The requested data can't be stored.
     #[error("{0}")]
     Refused(String),
-    /// The store has been closed.
     #[error("the store is closed: open it again")]
     Closed,
     /// No connection is available right now.
@@ -20,11 +18,9 @@ pub(crate) enum Fault {
     Away(String),
 }
 
-/// The result of a request.
 pub(crate) type Result<T> = std::result::Result<T, Fault>;
 
 impl Fault {
-    /// Converts to a port error.
     pub(crate) fn at(&self, doing: &str) -> PortError {
         let context = format!("sqlite: {doing}");
         match self {

@@ -6,7 +6,6 @@ use std::str::FromStr;
 /// The default number of reader connections.
 const READERS: usize = 4;
 
-/// Where the database is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Location {
     /// In a file. The file and its directory are created if missing.
@@ -28,13 +27,11 @@ pub enum LineRetention {
 /// How to open a store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SqliteOptions {
-    /// Where the database is.
     pub location: Location,
     /// Every commit waits for the disk (`synchronous=full`).
     pub synchronous_full: bool,
     /// At most this many reads at the same time.
     pub readers: usize,
-    /// Whether lines are stored or ephemeral.
     pub lines: LineRetention,
     /// Minimizes writes, for a memory card: a busy server delays commits to group them, and role status reports stay
     /// in memory.
@@ -42,7 +39,6 @@ pub struct SqliteOptions {
 }
 
 impl SqliteOptions {
-    /// A database in a file.
     #[must_use]
     pub fn file(path: impl Into<PathBuf>) -> Self {
         Self {
@@ -54,7 +50,6 @@ impl SqliteOptions {
         }
     }
 
-    /// A database in memory.
     #[must_use]
     pub fn memory() -> Self {
         Self {

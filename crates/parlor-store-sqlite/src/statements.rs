@@ -2,15 +2,13 @@
 //! is better prepared before it.
 
 use crate::fault::Result;
-
 use rusqlite::{Connection, OptionalExtension, Params, Row};
 
 /// What the queries of this crate ask of a connection or a transaction.
 pub(crate) trait Statements {
-    /// Where they run.
     fn connection(&self) -> &Connection;
 
-    /// Runs a statement; gives how many rows it changed.
+    /// Runs a statement and returns how many rows it changed.
     fn run(&self, sql: &str, values: impl Params) -> Result<usize> {
         Ok(self.connection().prepare_cached(sql)?.execute(values)?)
     }

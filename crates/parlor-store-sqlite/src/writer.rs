@@ -24,7 +24,6 @@ const GROUP_MAX: usize = 64;
 
 /// A transaction shared by several requests, as seen by the running request.
 pub(crate) struct Tx<'c> {
-    /// The connection to write on.
     pub(crate) conn: &'c Connection,
     /// When the transaction began, microseconds.
     pub(crate) now: i64,
@@ -93,7 +92,6 @@ pub(crate) fn find_world(conn: &Connection, name: &str) -> Result<Option<i64>> {
     conn.row(find, params![name], first)
 }
 
-/// The work that a write request does.
 type WriteWork = Box<dyn FnMut(&mut Tx<'_>) -> Result<AnyResult> + Send>;
 
 /// A request that may share its transaction.

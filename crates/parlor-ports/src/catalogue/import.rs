@@ -99,7 +99,6 @@ pub struct CardImporter<'a, C: ?Sized> {
 }
 
 impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
-    /// Creates an importer for this world's catalogue.
     pub fn new(catalogue: &'a C, world: &'a World) -> Self {
         Self {
             catalogue,

@@ -78,7 +78,6 @@ pub struct RunTotals {
 }
 
 impl RunTotals {
-    /// Adds another part.
     pub fn add(&mut self, other: &Self) {
         self.accounts += other.accounts;
         self.conversations += other.conversations;

@@ -124,7 +124,6 @@ SELECT (SELECT base FROM batch), 0::bigint,
     (SELECT coalesce(array_agg(message_count ORDER BY id), '{}') FROM found)"
 );
 
-/// The result of writing a batch.
 pub(crate) struct WriteResult {
     /// The batch's number times 65536.
     pub(crate) base: i64,

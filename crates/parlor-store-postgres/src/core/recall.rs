@@ -7,12 +7,11 @@ use crate::row::{conversation, conversation_columns, first, message, message_col
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::Name;
 use parlor_model::recall::{
     CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, distinctive_words,
 };
 use parlor_model::words::world_mark;
-use parlor_model::{Message, Slug};
+use parlor_model::{Message, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::recall::{

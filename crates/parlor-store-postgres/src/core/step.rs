@@ -368,8 +368,8 @@ fn clears_only(step: &Effects) -> bool {
         && step.sends.is_empty()
 }
 
-/// The conversations that steps advance, when that is all they do to conversations that are there
-/// already, each in one chain; else `None`. Such steps need no look at the tables: their guards say all.
+/// The conversations that steps advance, if that is all they do to existing conversations and each is advanced by one
+/// chain; otherwise `None`. Such steps need not read the tables first, because their guards check everything.
 fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
     let mut advanced = Vec::with_capacity(steps.len());
     for step in steps {

@@ -1,4 +1,4 @@
-//! What a move costs does not grow with the moves before it, as the server's own counters tell.
+//! The cost of a move does not grow with the number of earlier moves, according to the server's statistics.
 
 use crate::fixture::{apply, now, world};
 use crate::place::Place;
@@ -110,7 +110,7 @@ async fn a_move_does_not_read_the_moves_before_it() {
     for n in 1..=MOVES {
         apply(&store, vec![step(n)]).await;
     }
-    // A server process hands in its counts when its connection ends.
+    // A server process reports its statistics when its connection closes.
     store.close().await;
     let mut connection = place.connection().await;
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;

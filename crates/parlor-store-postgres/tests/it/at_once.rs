@@ -1,4 +1,4 @@
-//! A commit that follows its scenes takes no look at the tables, and is none the less right.
+//! A commit that follows its scenes does not read the tables first, and is still correct.
 
 use crate::fixture::{apply, conversation, message_id, now, open, say, world};
 use crate::place::Place;
@@ -39,7 +39,7 @@ fn aside(talk: &Conversation, id: u32) -> Effects {
     aside
 }
 
-/// A line, and the envelope that tells the other one.
+/// A line, and the envelope for the other participant.
 fn tell(talk: &Conversation, order: u32) -> Effects {
     let mut step = say(talk, order);
     let message = step.messages[0].message.clone();

@@ -1,5 +1,4 @@
-//! What people own is found by its owner, as the server's own plans tell; and the names that the game's
-//! tools use are there.
+//! The server's query plans find people's data by owner, and the names that the game's tools use exist.
 
 use crate::place::Place;
 use chrono::{DateTime, Utc};

@@ -1,4 +1,4 @@
-//! Connecting, and what is said when that fails.
+//! Connecting, and the error messages when that fails.
 
 use crate::place::{Place, server_url};
 use parlor_model::SystemClock;
@@ -62,7 +62,7 @@ async fn a_wrong_url_or_database_or_schema_is_final_and_says_what_to_do() {
     );
 }
 
-/// As hosted databases have it: their authorities are none that everybody knows.
+/// Hosted databases have certificates from private authorities.
 #[tokio::test]
 async fn a_server_is_known_by_the_authority_in_a_file() {
     let url = std::env::var("PARLOR_TEST_POSTGRES_TLS_URL");

@@ -1,4 +1,4 @@
-//! What only this adapter has to take care of in the log of changes: transaction ids.
+//! Transaction ids in the log of changes, which only this adapter has.
 
 use crate::fixture::{START, apply, conversation, open, say};
 use crate::place::Place;

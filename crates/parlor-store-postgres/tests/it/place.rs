@@ -19,7 +19,7 @@ pub(crate) fn server_url() -> String {
 /// than most tests do.
 static EMPTIED: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
-/// As after the migrations: neither keys nor triggers mind, and counters begin anew.
+/// Restores the state after the migrations: ignores keys and triggers, and restarts counters.
 const EMPTY_SQL: &str = "
 SET session_replication_role = replica;
 DO $$ DECLARE name text; BEGIN
@@ -77,7 +77,7 @@ impl Place {
         self.store_at(&self.url).await
     }
 
-    /// The same, by another way.
+    /// The same, through another URL.
     pub(crate) async fn store_at(&self, url: &str) -> PostgresStore {
         PostgresStore::connect(url, self.options(), Arc::new(SystemClock))
             .await

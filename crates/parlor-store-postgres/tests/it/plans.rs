@@ -1,4 +1,4 @@
-//! No statement reads a full table row by row, as the server's own counters tell.
+//! No statement reads a full table row by row, according to the server's statistics.
 
 use crate::fixture::{START, apply, conversation, message_id, now, open, row, say, world};
 use crate::place::Place;
@@ -120,7 +120,7 @@ async fn lists(store: &PostgresStore, talk: &Conversation) {
     store.latest_change().await.unwrap();
 }
 
-/// What looks at up to so many rows. Where a table has fewer, reading all of it is right.
+/// Queries that scan a bounded number of rows. If a table has fewer, reading all of it is right.
 async fn operations(store: &PostgresStore, talk: &Conversation) {
     let id = message_id(talk, 1);
     for within in [None, Some(talk.id)] {
@@ -183,7 +183,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
     fill(&filler).await;
     filler.close().await;
     let mut connection = place.connection().await;
-    // What the filling has scanned is counted when its connections have ended.
+    // The scans made while filling are counted once those connections have closed.
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;
     // As if there were many more lines.
     sqlx::raw_sql(
@@ -207,7 +207,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
         words(&store).await;
         outbox(&store).await;
     }
-    // A server process hands in its counts when its connection ends.
+    // A server process reports its statistics when its connection closes.
     store.close().await;
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;
     let after = rows_scanned(&mut connection).await;

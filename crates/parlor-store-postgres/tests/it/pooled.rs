@@ -1,7 +1,7 @@
 //! The store behind a pooler (PgBouncer), which refuses settings in the first message.
 //!
 //! In transaction mode everything that the port promises holds as well; in session mode a connection is one of the
-//! server's, so a few statements tell enough.
+//! server's, so a few statements are enough.
 
 use crate::fixture::{apply, conversation, message_id, open, say};
 use crate::place::Place;
@@ -15,7 +15,7 @@ fn pooler(database: &str) -> String {
     format!("{url}/{database}")
 }
 
-/// A store by way of the pooler, in a schema that is looked after without it.
+/// A store behind the pooler, in a schema that is managed over a direct connection.
 async fn through(database: &str, place: &Place) -> PostgresStore {
     place.store_at(&pooler(database)).await
 }

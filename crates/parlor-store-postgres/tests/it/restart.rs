@@ -49,7 +49,7 @@ impl Drop for PrivateServer {
     }
 }
 
-/// Writes lines until told to stop, each one until the store says that it is there; gives how many.
+/// Writes lines until told to stop, each one until the store confirms it; returns how many.
 async fn write(store: PostgresStore, n: u32, stop: Arc<AtomicBool>, lines: Arc<AtomicU32>) -> u32 {
     let talk = conversation(n);
     let mut order = 0;

@@ -1,4 +1,4 @@
-//! A server that vanishes without a word: nothing is reset, nothing answers.
+//! A server that vanishes silently: nothing is reset, nothing answers.
 
 use crate::fixture::{conversation, now, open};
 use crate::place::Place;
@@ -17,7 +17,7 @@ use tokio::time::timeout;
 /// Far less than the system's own quarter of an hour.
 const SOON: Duration = Duration::from_secs(20);
 
-/// What a change of the world's standing waits for.
+/// What a change to the world's state waits for.
 const LOCK_WORLD_SQL: &str =
     "SELECT pg_advisory_xact_lock(hashtextextended('parlor world silent', 0))";
 const WAITS_SQL: &str = "
@@ -56,7 +56,7 @@ async fn a_server_that_falls_silent_is_given_up_and_found_again() {
     let server: PgConnectOptions = place.url.parse().unwrap();
     let target = format!("{}:{}", server.get_host(), server.get_port());
     let (address, silence) = forward(target.clone()).await;
-    // With one place in the pool, a dead connection that kept it would be in everybody's way.
+    // The pool has one slot, so a dead connection that kept it would block everybody.
     let options = PostgresOptions {
         connections_max: 1,
         answer_timeout: Duration::from_secs(1),
@@ -99,7 +99,7 @@ async fn a_server_that_falls_silent_is_given_up_and_found_again() {
     );
 
     silence.send_replace(());
-    // Another world: the server has not heard either, and keeps this one locked for a while.
+    // Another world: the server has not noticed the failure either, and keeps this one locked for a while.
     let world = Slug::new("office").unwrap();
     let paused = timeout(SOON, store.set_paused(&world, true, now())).await;
     let paused = paused.expect("another way");

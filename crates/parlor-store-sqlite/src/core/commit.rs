@@ -9,8 +9,9 @@ use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
 use chrono::{DateTime, Utc};
-use parlor_model::Name;
-use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, Message, NewMessage};
+use parlor_model::{
+    Conversation, ConversationId, Effects, EventId, Guard, Message, Name, NewMessage,
+};
 use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
 use parlor_ports::store::CommitOutcome;
 use rusqlite::{CachedStatement, Connection, OptionalExtension};
@@ -112,7 +113,6 @@ pub(crate) fn position(exchanges: u32, carried: u32, asides: i64) -> i64 {
     i64::from(exchanges.saturating_sub(carried)) + asides
 }
 
-/// The result of writing a batch.
 pub(crate) struct WriteResult {
     pub(crate) outcomes: Vec<CommitOutcome>,
     /// The messages written, in order.

@@ -26,7 +26,7 @@ pub(crate) fn conversation_query() -> String {
     )
 }
 
-/// How far one has come, by id.
+/// The fields of a conversation that change, by id.
 pub(crate) const STATE: &str = "SELECT c.status, c.exchanges, c.carried, c.asides, c.ended_at, \
      w.paused, w.pace FROM conversations AS c JOIN worlds AS w ON w.id = c.world WHERE c.id = ?1";
 

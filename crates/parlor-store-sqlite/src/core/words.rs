@@ -6,10 +6,9 @@ use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
-use parlor_model::Message;
-use parlor_model::Name;
 use parlor_model::recall::{QueryWord, Volume};
 use parlor_model::words::{self, marks_of};
+use parlor_model::{Message, Name};
 use rusqlite::{Connection, OptionalExtension, Row};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,9 +5,10 @@ use super::talks::{EphemeralConversation, SharedLine};
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashMapExt};
-use parlor_model::Name;
 use parlor_model::world::Pace;
-use parlor_model::{Conversation, ConversationId, ConversationKind, Message, MessageId, Slug};
+use parlor_model::{
+    Conversation, ConversationId, ConversationKind, Message, MessageId, Name, Slug,
+};
 use parlor_ports::inspect::{
     AnswerTiming, COUNTED_MAX, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };

@@ -3,9 +3,8 @@
 use super::WorldId;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
-use parlor_model::Name;
 use parlor_model::{
-    Conversation, ConversationId, ConversationStatus, LatencyBreakdown, Message, MessageKind,
+    Conversation, ConversationId, ConversationStatus, LatencyBreakdown, Message, MessageKind, Name,
     NewMessage,
 };
 use std::collections::{BTreeMap, VecDeque};

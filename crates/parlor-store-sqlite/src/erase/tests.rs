@@ -1,4 +1,4 @@
-//! Whether bytes are gone is asked of the files themselves.
+//! These tests search the files themselves for the deleted bytes.
 
 use super::*;
 use crate::{SqliteOptions, SqliteStore};
