@@ -44,14 +44,14 @@ impl Connector {
     pub(crate) async fn find(
         options: PgConnectOptions,
         bare: PgConnectOptions,
-        place: &str,
+        address: &str,
     ) -> PortResult<Self> {
-        let what = format!("can't connect to PostgreSQL at {place}");
+        let what = format!("can't connect to PostgreSQL at {address}");
         let settings = settings_of(options.get_options().unwrap_or_default());
         let found = tokio::time::timeout(CONNECT_TIMEOUT, async {
             match options.connect().await {
                 Ok(mut connection) => {
-                    let holds = keeps(&mut connection, &settings).await?;
+                    let holds = settings_apply(&mut connection, &settings).await?;
                     connection.close().await?;
                     if holds {
                         return Ok(Self::direct(options));
@@ -84,8 +84,8 @@ impl Connector {
     ) -> Result<Self, Error> {
         let options = bare.extra_float_digits(None);
         let mut first = options.connect().await?;
-        let is_lent = is_lent_by_transaction(&options, &mut first).await?;
-        if !is_lent {
+        let is_per_transaction = is_transaction_mode(&options, &mut first).await?;
+        if !is_per_transaction {
             first.close().await?;
             tracing::info!("PostgreSQL is behind a pooler that lends connections by session");
             return Ok(Self {
@@ -96,7 +96,7 @@ impl Connector {
         }
         let begin =
             set(settings, true).map_or_else(|| "BEGIN".to_owned(), |set| format!("BEGIN; {set}"));
-        let prepares = keeps_account(&mut first).await?;
+        let prepares = tracks_statements(&mut first).await?;
         first.close().await?;
         tracing::info!(
             prepared_statements = prepares,
@@ -143,7 +143,7 @@ fn is_refused_setting(error: &Error) -> bool {
 }
 
 /// Whether the startup settings took effect: a pooler may be configured to drop them. Checks the last setting.
-async fn keeps(
+async fn settings_apply(
     connection: &mut PgConnection,
     settings: &[(String, String)],
 ) -> Result<bool, Error> {
@@ -159,7 +159,7 @@ async fn keeps(
 }
 
 /// Whether two of our connections share a server connection, or one switches between server connections.
-async fn is_lent_by_transaction(
+async fn is_transaction_mode(
     options: &PgConnectOptions,
     first: &mut PgConnection,
 ) -> Result<bool, Error> {
@@ -187,7 +187,7 @@ async fn backend(connection: &mut PgConnection) -> Result<i32, Error> {
 }
 
 /// Whether the pooler makes a prepared statement available on every server connection it assigns.
-async fn keeps_account(connection: &mut PgConnection) -> Result<bool, Error> {
+async fn tracks_statements(connection: &mut PgConnection) -> Result<bool, Error> {
     let mut transaction = connection.begin().await?;
     let asked: Result<String, Error> = sqlx::query_scalar(OWN_NAME_SQL)
         .fetch_one(&mut *transaction)

@@ -117,12 +117,12 @@ impl PostgresStore {
         if let Some(schema) = &self.schema {
             migrator.create_schema(schema.to_string());
         }
-        let result = match self.begin_lent() {
+        let result = match self.pooler_begin() {
             None => migrator.run_direct(None, &mut connection, false).await,
             Some(begin) => migrate_at_once(&mut connection, begin, &mut migrator).await,
         };
         result.map_err(|error| self.migration_failed(WHAT, error))?;
-        let adopted = adopt_log(&mut connection, self.begin_lent())
+        let adopted = adopt_log(&mut connection, self.pooler_begin())
             .await
             .map_err(|error| self.failed(WHAT, &error))?;
         if adopted > 0 {

@@ -73,7 +73,7 @@ pub struct PostgresStore {
     answer_timeout: Duration,
     connector: Arc<Connector>,
     /// `host:port/database`, for messages.
-    place: Arc<str>,
+    address: Arc<str>,
     /// When a connection was last found broken: older ones are suspect.
     broken_at: Arc<Mutex<Option<Instant>>>,
 }
@@ -93,8 +93,8 @@ impl PostgresStore {
     ) -> PortResult<Self> {
         let connect = connect_options(url, &options)?;
         let bare = plain_options(&pooler::without_settings(url))?;
-        let place: Arc<str> = place_of(&connect).into();
-        let connector = Connector::find(connect, bare, &place).await?;
+        let address: Arc<str> = address_of(&connect).into();
+        let connector = Connector::find(connect, bare, &address).await?;
         let broken_at = Arc::new(Mutex::new(None));
         let pool = pool_options(&options, &connector, Arc::clone(&broken_at))
             .connect_lazy_with(connector.options.clone());
@@ -109,7 +109,7 @@ impl PostgresStore {
             faults: None,
             answer_timeout: options.answer_timeout,
             connector: Arc::new(connector),
-            place,
+            address,
             broken_at,
         })
     }
@@ -129,7 +129,7 @@ impl PostgresStore {
     }
 
     /// The SQL that begins a transaction, behind a pooler in transaction mode.
-    pub(crate) fn begin_lent(&self) -> Option<SqlStr> {
+    pub(crate) fn pooler_begin(&self) -> Option<SqlStr> {
         self.connector.begin.clone()
     }
 
@@ -156,7 +156,7 @@ impl PostgresStore {
 
     async fn acquire(&self) -> Result<TimedConnection, sqlx::Error> {
         let connection = self.pool.acquire().await?;
-        let begin = self.begin_lent();
+        let begin = self.pooler_begin();
         Ok(TimedConnection::new(connection, self.answer_timeout, begin))
     }
 
@@ -189,7 +189,7 @@ impl PostgresStore {
         if is_disconnect(error) {
             self.suspect_connections();
         }
-        port_error(&format!("{what} (PostgreSQL at {})", self.place), error)
+        port_error(&format!("{what} (PostgreSQL at {})", self.address), error)
     }
 
     /// Notifies readers in this process of a new commit.
@@ -209,7 +209,7 @@ const WHAT: &str = "can't use the store's URL";
 fn plain_options(url: &str) -> PortResult<PgConnectOptions> {
     let connect: PgConnectOptions = url
         .parse()
-        .map_err(|error| PortError::terminal(WHAT, without_source(&error)))?;
+        .map_err(|error| PortError::terminal(WHAT, url_error(&error)))?;
     let connect = match connect.get_application_name() {
         None => connect.application_name("parlor"),
         Some(_) => connect,
@@ -241,11 +241,11 @@ fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnect
 }
 
 /// The text of a URL error says what is wrong with it, never the URL itself.
-fn without_source(error: &sqlx::Error) -> String {
+fn url_error(error: &sqlx::Error) -> String {
     format!("{error}; expected postgres://user:password@host:port/database")
 }
 
-fn place_of(connect: &PgConnectOptions) -> String {
+fn address_of(connect: &PgConnectOptions) -> String {
     let database = connect
         .get_database()
         .unwrap_or_else(|| connect.get_username());

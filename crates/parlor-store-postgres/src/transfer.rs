@@ -33,7 +33,7 @@ impl PostgresStore {
         let failed = |error: Error| self.failed(WHAT, &error);
         let mut connection = self.private_connection(WHAT).await?;
         let begin = self
-            .begin_lent()
+            .pooler_begin()
             .unwrap_or_else(|| SqlStr::from_static("BEGIN"));
         let mut transaction = connection.begin_with(begin).await.map_err(failed)?;
         let (tables, counters) = shapes(&mut transaction).await.map_err(failed)?;

@@ -34,10 +34,10 @@ fn copy(from: &Path, to: &Path) -> rusqlite::Result<()> {
 /// # Errors
 /// Returns a description of the problem.
 pub fn check_file(file: &Path) -> Result<(), String> {
-    look(file).map_err(|error| error.to_string())?
+    verdict_on(file).map_err(|error| error.to_string())?
 }
 
-fn look(file: &Path) -> rusqlite::Result<Result<(), String>> {
+fn verdict_on(file: &Path) -> rusqlite::Result<Result<(), String>> {
     let connection = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
     let verdict: String =
         connection.query_row("PRAGMA integrity_check(1)", [], |row| row.get(0))?;

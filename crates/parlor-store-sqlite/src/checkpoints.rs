@@ -14,7 +14,7 @@ use std::thread::JoinHandle;
 
 /// Log size in pages (4 KiB) that triggers a checkpoint: 32 MiB. A page written ten times since the last checkpoint
 /// is copied once.
-const MOVED_AT: i64 = 8_192;
+const CHECKPOINT_AT: i64 = 8_192;
 
 /// A handle on the thread.
 pub(crate) struct Checkpoints {
@@ -30,7 +30,7 @@ impl Checkpoints {
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-log".to_owned())
             .spawn(move || run(&conn, &commits))
-            .map_err(|error| Fault::Away(format!("no thread for the log: {error}")))?;
+            .map_err(|error| Fault::Unavailable(format!("no thread for the log: {error}")))?;
         Ok(Self { committed, thread })
     }
 
@@ -51,16 +51,16 @@ impl Checkpoints {
 
 fn run(conn: &Connection, commits: &Receiver<()>) {
     while commits.recv().is_ok() {
-        if let Err(error) = look(conn) {
+        if let Err(error) = checkpoint_if_long(conn) {
             tracing::warn!(%error, "sqlite: the background checkpoint failed; the writer will do it");
         }
     }
 }
 
-fn look(conn: &Connection) -> Result<()> {
+fn checkpoint_if_long(conn: &Connection) -> Result<()> {
     let log = checkpoint(conn, "NOOP")?;
     // Past the maximum the writer checkpoints. Both at once would block each other, and the log would never restart.
-    if log.pages - log.moved >= MOVED_AT && log.pages < i64::from(connect::LOG_PAGES_MAX) {
+    if log.pages - log.moved >= CHECKPOINT_AT && log.pages < i64::from(connect::LOG_PAGES_MAX) {
         checkpoint(conn, "PASSIVE")?;
     }
     Ok(())
@@ -114,7 +114,7 @@ mod tests {
         let moved = async {
             loop {
                 let log = checkpoint(&conn, "NOOP").unwrap();
-                if log.pages > MOVED_AT && log.moved == log.pages {
+                if log.pages > CHECKPOINT_AT && log.moved == log.pages {
                     return;
                 }
                 tokio::time::sleep(Duration::from_millis(10)).await;

@@ -220,7 +220,7 @@ impl MessageContext {
         }
     }
 
-    /// From the columns [`PLACE`], `at` being the first of them.
+    /// From the columns [`CONTEXT`], `at` being the first of them.
     fn read(row: &Row<'_>, at: usize) -> rusqlite::Result<Self> {
         Ok(Self {
             conversation: ConversationId(uuid(row, at)?),
@@ -231,7 +231,7 @@ impl MessageContext {
 }
 
 /// The columns that [`MessageContext::read`] reads, of `conversations AS c`.
-pub(crate) const PLACE: &str = "c.id, c.parent, c.kind";
+pub(crate) const CONTEXT: &str = "c.id, c.parent, c.kind";
 
 /// The columns that [`message`] reads, of `messages AS m`, always first in a row. [`MESSAGE_SEQ`], [`MESSAGE_ID`]
 /// and [`MESSAGE_AUDIENCE`] are indexes into them.
@@ -263,8 +263,8 @@ pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<
     })
 }
 
-/// A message from the columns [`MESSAGE`], followed by [`PLACE`].
-pub(crate) fn placed_message(row: &Row<'_>) -> rusqlite::Result<Message> {
+/// A message from the columns [`MESSAGE`], followed by [`CONTEXT`].
+pub(crate) fn message_with_context(row: &Row<'_>) -> rusqlite::Result<Message> {
     message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)
 }
 

@@ -15,7 +15,7 @@ pub(crate) enum Fault {
     Closed,
     /// No connection is available right now.
     #[error("{0}")]
-    Away(String),
+    Unavailable(String),
 }
 
 pub(crate) type Result<T> = std::result::Result<T, Fault>;
@@ -24,8 +24,8 @@ impl Fault {
     pub(crate) fn at(&self, doing: &str) -> PortError {
         let context = format!("sqlite: {doing}");
         match self {
-            Self::Away(_) => PortError::retryable(&context, self),
-            Self::Sqlite(error) if can_pass(error) => PortError::retryable(&context, self),
+            Self::Unavailable(_) => PortError::retryable(&context, self),
+            Self::Sqlite(error) if is_transient(error) => PortError::retryable(&context, self),
             Self::Sqlite(error) if is_unmigrated(error) => PortError::terminal(
                 &context,
                 format_args!("{error}: the tables are not there, start without --no-migrate"),
@@ -38,7 +38,7 @@ impl Fault {
 }
 
 /// True if another process holds the database, or a resource that an operator can free has run out.
-fn can_pass(error: &rusqlite::Error) -> bool {
+fn is_transient(error: &rusqlite::Error) -> bool {
     matches!(
         error.sqlite_error_code(),
         Some(

@@ -92,11 +92,11 @@ fn lists_of_messages_are_read_from_a_place_on() {
         "messages_by_world (world=? AND rowid<?)",
     );
     assert_indexed(
-        library::PLACE_OF_ORDER,
+        library::SEQ_OF_ORDER,
         "messages_by_conversation (conversation=?)",
     );
     assert_indexed(
-        library::PLACE_OF_MESSAGE,
+        library::SEQ_OF_MESSAGE,
         "messages_by_conversation (conversation=?)",
     );
 }

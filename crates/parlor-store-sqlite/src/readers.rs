@@ -52,7 +52,7 @@ impl Readers {
             result
         });
         task.await
-            .map_err(|error| Fault::Away(format!("the reading thread ended: {error}")))?
+            .map_err(|error| Fault::Unavailable(format!("the reading thread ended: {error}")))?
     }
 
     /// Waits for running reads to finish, then closes the connections.

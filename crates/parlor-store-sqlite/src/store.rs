@@ -51,8 +51,8 @@ impl SqliteStore {
         } else {
             None
         };
-        let passes = options.lines == LineRetention::Passing;
-        let ephemeral = passes.then(|| Arc::new(EphemeralStore::new(clock.clone())));
+        let is_ephemeral = options.lines == LineRetention::Passing;
+        let ephemeral = is_ephemeral.then(|| Arc::new(EphemeralStore::new(clock.clone())));
         tokio::task::spawn_blocking(move || {
             Writer::start(connect::writer(&chosen)?, clock, chosen.spares_disk)
         })
@@ -85,7 +85,7 @@ impl SqliteStore {
     }
 
     /// The store that holds role status reports.
-    pub(crate) fn of_roles(&self) -> &Self {
+    pub(crate) fn presence_store(&self) -> &Self {
         self.roles.as_deref().unwrap_or(self)
     }
 

@@ -164,7 +164,7 @@ impl Writer {
         std::thread::Builder::new()
             .name("parlor-sqlite".to_owned())
             .spawn(move || service.run(inbox))
-            .map_err(|error| Fault::Away(format!("no thread for the writer: {error}")))?;
+            .map_err(|error| Fault::Unavailable(format!("no thread for the writer: {error}")))?;
         Ok(Self {
             requests,
             commits,
@@ -311,11 +311,11 @@ impl Service {
                 let mut first = Some(fault);
                 // One error, many callers: the first gets the error itself, the others its text. It is retryable for
                 // all of them or for none.
-                let passes = first.as_ref().is_some_and(|f| f.at("").is_retryable());
+                let is_retryable = first.as_ref().is_some_and(|f| f.at("").is_retryable());
                 end_all(group, || {
                     Err(first.take().unwrap_or_else(|| {
-                        if passes {
-                            Fault::Away(text.clone())
+                        if is_retryable {
+                            Fault::Unavailable(text.clone())
                         } else {
                             Fault::Refused(text.clone())
                         }

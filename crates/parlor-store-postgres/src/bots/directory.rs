@@ -67,7 +67,7 @@ const BUSY_SQL: &str = "
 SELECT who, count(*) FROM conversations c, unnest(c.participants) AS who
 WHERE c.world = $1 AND c.status = 'ACTIVE' AND c.kind <> 'feed' GROUP BY who";
 /// $1 world, $2 host, $3 events.
-const TAKE_IN_HAND_SQL: &str = "
+const RECORD_IN_FLIGHT_SQL: &str = "
 INSERT INTO in_hand (event, world, host) SELECT event, $1, $2 FROM unnest($3::uuid[]) AS event
 ON CONFLICT DO NOTHING";
 const COUNT_LOST_SQL: &str = "
@@ -211,7 +211,7 @@ impl Directory for PostgresStore {
         host: Uuid,
         events: &[EventId],
     ) -> PortResult<()> {
-        let note = query!(TAKE_IN_HAND_SQL, world, host, array(events));
+        let note = query!(RECORD_IN_FLIGHT_SQL, world, host, array(events));
         self.execute("can't record messages in flight", note).await
     }
 

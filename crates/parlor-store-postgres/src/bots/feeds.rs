@@ -49,7 +49,7 @@ const FOLLOWS_SQL: &str =
     "SELECT whom FROM follows WHERE world = $1 AND who = $2 AND whom = ANY ($3)";
 const FOLLOWED_BY_SQL: &str = "
 SELECT who FROM follows WHERE world = $1 AND whom = $2 ORDER BY since DESC, who LIMIT $3";
-const KNOWN_SQL: &str = "
+const FOLLOWING_SQL: &str = "
 SELECT whom FROM follows WHERE world = $1 AND who = $2 ORDER BY since DESC, whom LIMIT $3";
 const STANDING_SQL: &str = "
 SELECT (SELECT count(*) FROM follows WHERE world = $1 AND who = $2),
@@ -124,7 +124,7 @@ impl Feeds for PostgresStore {
         self.renew_partitions().await;
         for _ in 0..TRIES_MAX {
             let mut transaction = self.begin(WHAT).await?;
-            let on_feed = match place(&mut transaction, &post).await {
+            let on_feed = match insert_post(&mut transaction, &post).await {
                 Ok(Ok(on_feed)) => on_feed,
                 Ok(Err(posted)) => {
                     self.give_up(WHAT, transaction).await?;
@@ -229,7 +229,7 @@ impl Feeds for PostgresStore {
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
         const WHAT: &str = "can't list somebody's follows and followers";
         self.with_connection(WHAT, |mut connection| async move {
-            let follows = query!(KNOWN_SQL, world, name, limit);
+            let follows = query!(FOLLOWING_SQL, world, name, limit);
             let followed_by = query!(FOLLOWED_BY_SQL, world, name, limit);
             Ok(Ties {
                 follows: connection.rows(follows, decode).await?,
@@ -242,7 +242,7 @@ impl Feeds for PostgresStore {
 
 /// Writes everything for a post except its message. Returns the number of posts on its feed (`None` if the feed
 /// doesn't exist yet), or the post's result if there is nothing to write.
-async fn place(
+async fn insert_post(
     connection: &mut TimedConnection,
     post: &NewPost,
 ) -> Result<Result<Option<u32>, PostResult>, Error> {

@@ -190,8 +190,8 @@ async fn put(
     }
     let version = advance(connection, &entry.world).await?;
     let folded = entry.name.to_lowercase();
-    let around = around(connection, entry, &folded).await?;
-    let put = around.decide(entry, over, requester);
+    let put_context = put_context(connection, entry, &folded).await?;
+    let put = put_context.decide(entry, over, requester);
     if !matches!(put, PutResult::Added | PutResult::Replaced) {
         return Ok(put);
     }
@@ -216,7 +216,7 @@ async fn put(
 }
 
 /// Loads the facts that decide whether a character can be put in the catalogue.
-async fn around(
+async fn put_context(
     connection: &mut TimedConnection,
     entry: &CatalogueEntry,
     folded: &str,

@@ -55,7 +55,7 @@ impl Archive for PostgresStore {
     ) -> PortResult<Vec<ArchivedRow>> {
         const WHAT: &str = "can't read a month";
         let (conversation, position) = match after {
-            Some(place) => place_of(place).ok_or_else(|| {
+            Some(place) => parse_cursor(place).ok_or_else(|| {
                 PortError::terminal(WHAT, format_args!("'{place}' is not a valid cursor"))
             })?,
             None => (Uuid::nil(), 0),
@@ -108,7 +108,7 @@ impl Archive for PostgresStore {
     }
 }
 
-fn place_of(place: &str) -> Option<(Uuid, i64)> {
+fn parse_cursor(place: &str) -> Option<(Uuid, i64)> {
     let (conversation, position) = place.split_once(' ')?;
     Some((conversation.parse().ok()?, position.parse().ok()?))
 }

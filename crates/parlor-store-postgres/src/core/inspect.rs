@@ -74,7 +74,7 @@ impl Inspection for PostgresStore {
         within: Option<ConversationId>,
     ) -> PortResult<Option<InspectionResult>> {
         self.with_connection("can't inspect a message", |mut connection| async move {
-            look_into(&mut connection, id, within).await
+            inspect(&mut connection, id, within).await
         })
         .await
     }
@@ -91,7 +91,7 @@ impl Inspection for PostgresStore {
     }
 }
 
-async fn look_into(
+async fn inspect(
     connection: &mut TimedConnection,
     id: MessageId,
     within: Option<ConversationId>,

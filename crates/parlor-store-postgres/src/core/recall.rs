@@ -123,7 +123,7 @@ async fn remind(
     connection: &mut TimedConnection,
     reminders: &[Reminder],
 ) -> Result<Vec<Vec<Message>>, Error> {
-    let asked = ask(connection, reminders).await?;
+    let asked = query_words(connection, reminders).await?;
     let mut questions = Vec::new();
     let mut askers = Vec::new();
     for (n, (reminder, (asked, _))) in reminders.iter().zip(&asked).enumerate() {
@@ -152,7 +152,7 @@ fn question_of(reminder: &Reminder, word: &str) -> String {
 }
 
 /// The words of each reminder that are worth searching for.
-async fn ask(
+async fn query_words(
     connection: &mut TimedConnection,
     reminders: &[Reminder],
 ) -> Result<Vec<(Vec<QueryWord>, Volume)>, Error> {
@@ -194,16 +194,16 @@ async fn search(
         Sort::Newest => limit.saturating_add(1),
         Sort::Best => BEST_OF,
     };
-    let (hits, floor) = look(connection, question, (end, most), rarest).await?;
+    let (hits, floor) = find_hits(connection, question, (end, most), rarest).await?;
     let page = match question.sort {
         Sort::Newest => newest_page(hits, floor, limit),
         Sort::Best => best_page(hits, (&asked, volume), after, end, limit),
     };
-    found(connection, page).await
+    with_conversations(connection, page).await
 }
 
 /// Finds lines before `end`, newest first. Also returns the position the scan went down to.
-async fn look(
+async fn find_hits(
     connection: &mut TimedConnection,
     question: &SearchRequest,
     (end, most): (i64, u32),
@@ -263,7 +263,7 @@ async fn counted_everywhere(
 }
 
 /// Pairs each message with its conversation.
-async fn found(
+async fn with_conversations(
     connection: &mut TimedConnection,
     page: Page<Message>,
 ) -> Result<Page<SearchResult>, Error> {

@@ -47,9 +47,9 @@ const FIND: &str = "SELECT b.world, b.name, b.host, b.since, b.dialect, b.key_di
      WHERE b.world = ?1 AND b.name = ?2 AND h.until >= ?3";
 const COUNT: &str = "SELECT count(*) FROM bots b JOIN bot_hosts h ON h.id = b.host
      WHERE b.world = ?1 AND h.until >= ?2";
-const TAKE_IN_HAND: &str =
+const RECORD_IN_FLIGHT: &str =
     "INSERT INTO in_hand (event, world, host) VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING";
-const CLEAR_IN_HAND: &str = "DELETE FROM in_hand WHERE event = ?1";
+const CLEAR_IN_FLIGHT: &str = "DELETE FROM in_hand WHERE event = ?1";
 const LOSE: &str = "DELETE FROM in_hand
      WHERE NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = in_hand.host AND h.until >= ?1)
      RETURNING world";
@@ -210,7 +210,7 @@ impl Directory for SqliteStore {
     ) -> PortResult<()> {
         let (world, events) = (world.clone(), events.to_vec());
         self.write("record messages in flight", move |tx| {
-            let mut take = tx.conn.prepare_cached(TAKE_IN_HAND)?;
+            let mut take = tx.conn.prepare_cached(RECORD_IN_FLIGHT)?;
             for event in &events {
                 take.execute(params![event, world, host])?;
             }
@@ -222,7 +222,7 @@ impl Directory for SqliteStore {
     async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
         let events = events.to_vec();
         self.write("clear messages in flight", move |tx| {
-            let mut delete = tx.conn.prepare_cached(CLEAR_IN_HAND)?;
+            let mut delete = tx.conn.prepare_cached(CLEAR_IN_FLIGHT)?;
             for event in &events {
                 delete.execute(params![event])?;
             }

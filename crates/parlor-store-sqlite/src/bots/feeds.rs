@@ -1,6 +1,6 @@
 //! Public posts, and who follows whom.
 
-use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, PLACE};
+use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_COLUMNS};
 use crate::core::commit::{self, EncodedStep};
 use crate::core::library::{one_more, page};
 use crate::decode::{decode, decode_fields};
@@ -63,7 +63,7 @@ pub(crate) const WORDS: &str = "SELECT p.author, m.text FROM posts AS p
 /// The query for the posts matching `which`, a condition on `p`. A repost shows the original's counts.
 fn posts_where(which: &str) -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE}, p.author, p.kind, p.about, o.likes, o.replies, o.reposts
+        "SELECT {MESSAGE}, {CONTEXT}, p.author, p.kind, p.about, o.likes, o.replies, o.reposts
          FROM posts AS p
          CROSS JOIN messages AS m ON m.seq = p.seq
          CROSS JOIN conversations AS c ON c.seq = m.conversation
@@ -287,7 +287,7 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
 fn post(row: &Row<'_>) -> rusqlite::Result<Post> {
     let at = MESSAGE_COLUMNS + 3;
     Ok(Post {
-        message: codec::placed_message(row)?.into(),
+        message: codec::message_with_context(row)?.into(),
         author: codec::slug(row, at)?,
         kind: codec::variant(row, at + 1)?,
         about: codec::optional_uuid(row, at + 2)?.map(MessageId),

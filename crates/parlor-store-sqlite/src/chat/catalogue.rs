@@ -187,7 +187,7 @@ fn put(
         return Ok(PutResult::Gone);
     }
     let folded = entry.name.to_lowercase();
-    let put = around(tx, entry, &folded)?.decide(entry, over, requester);
+    let put = put_context(tx, entry, &folded)?.decide(entry, over, requester);
     if !matches!(put, PutResult::Added | PutResult::Replaced) {
         return Ok(put);
     }
@@ -216,7 +216,7 @@ fn put(
 }
 
 /// Loads the facts that decide whether a character can be put in the catalogue.
-fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContext> {
+fn put_context(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContext> {
     let (world, who) = (&entry.world, &entry.slug);
     let other = |query, text: &str| -> Result<Option<Slug>> {
         let values = params![world, who, entry.owner, entry.is_apart, text];

@@ -1,6 +1,6 @@
 //! The log of changes: messages and happenings in one sequence.
 
-use crate::codec::{self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, PLACE};
+use crate::codec::{self, CONTEXT, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS};
 use crate::core::happenings::{CLOSED, MOVED, OPENED, PAUSED};
 use crate::core::pacing;
 use crate::fault::Result;
@@ -20,7 +20,7 @@ use tokio::sync::watch;
 /// Messages after a position. CROSS JOIN makes messages the outer table, read in order.
 pub(crate) fn messages_query() -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE}, w.name FROM messages AS m
+        "SELECT {MESSAGE}, {CONTEXT}, w.name FROM messages AS m
          CROSS JOIN conversations AS c ON c.seq = m.conversation
          CROSS JOIN worlds AS w ON w.id = m.world
          WHERE m.seq > ?1 AND m.seq < {FIRST_BULK} ORDER BY m.seq LIMIT ?2"
@@ -87,7 +87,7 @@ fn message(row: &Row<'_>) -> rusqlite::Result<Change> {
     Ok(Change {
         cursor: cursor(row.get(codec::MESSAGE_SEQ)?),
         world: codec::slug(row, MESSAGE_COLUMNS + 3)?,
-        what: Happening::Message(codec::placed_message(row)?),
+        what: Happening::Message(codec::message_with_context(row)?),
     })
 }
 

@@ -1,6 +1,6 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
-use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, PLACE, first};
+use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, first};
 use crate::decode::{decode, decode_at, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
@@ -18,7 +18,7 @@ use rusqlite::Connection;
 /// A message by its `seq`, followed by its latency legs and its conversation's `seq`.
 pub(crate) fn one_query() -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE}, m.legs, m.conversation FROM messages AS m
+        "SELECT {MESSAGE}, {CONTEXT}, m.legs, m.conversation FROM messages AS m
          JOIN conversations AS c ON c.seq = m.conversation WHERE m.seq = ?1"
     )
 }
@@ -28,7 +28,7 @@ const LATENCY: usize = MESSAGE_COLUMNS + 3;
 pub(crate) const AMONG_NEWEST: &str = "SELECT seq FROM
      (SELECT seq, id FROM messages WHERE seq < 4611686018427387904 ORDER BY seq DESC LIMIT ?2) WHERE id = ?1";
 /// Finds a message's `seq` within its conversation.
-pub(crate) const IN_CONVERSATION: &str = crate::core::library::PLACE_OF_MESSAGE;
+pub(crate) const IN_CONVERSATION: &str = crate::core::library::SEQ_OF_MESSAGE;
 /// The next line after a position in a conversation.
 pub(crate) const NEXT: &str = "SELECT created_at, legs FROM messages
      WHERE conversation = ?1 AND seq > ?2 AND kind = 0 ORDER BY seq LIMIT 1";
@@ -94,7 +94,7 @@ fn inspect(
     let Some(place) = place else { return Ok(None) };
     let found = conn.row(&one_query(), params![place], |row| {
         let inspected = InspectionResult {
-            message: codec::placed_message(row)?,
+            message: codec::message_with_context(row)?,
             audience: codec::names(row, MESSAGE_AUDIENCE)?,
             latency: decode_at(row, LATENCY)?,
             next: None,

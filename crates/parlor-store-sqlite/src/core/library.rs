@@ -1,7 +1,7 @@
 //! Read queries: paged lists.
 
 use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, PLACE, first, placed_message,
+    self, CONTEXT, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, first, message_with_context,
 };
 use crate::fault::Result;
 use crate::parameter::params;
@@ -27,7 +27,7 @@ pub(crate) fn one_query() -> String {
 /// Messages of a conversation after ?2.
 pub(crate) fn messages_query() -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE} FROM conversations AS c JOIN messages AS m ON m.conversation = c.seq
+        "SELECT {MESSAGE}, {CONTEXT} FROM conversations AS c JOIN messages AS m ON m.conversation = c.seq
          WHERE c.id = ?1 AND m.seq > ?2 ORDER BY m.seq LIMIT ?3"
     )
 }
@@ -35,7 +35,7 @@ pub(crate) fn messages_query() -> String {
 /// Messages of a world before ?2, newest first. CROSS JOIN makes messages the outer table, read in order.
 pub(crate) fn world_messages_query() -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE} FROM messages AS m
+        "SELECT {MESSAGE}, {CONTEXT} FROM messages AS m
          CROSS JOIN conversations AS c ON c.seq = m.conversation
          WHERE m.world = (SELECT id FROM worlds WHERE name = ?1) AND m.seq < ?2
          ORDER BY m.seq DESC LIMIT ?3"
@@ -43,13 +43,13 @@ pub(crate) fn world_messages_query() -> String {
 }
 
 /// The `seq` of the latest line at or before an order.
-pub(crate) const PLACE_OF_ORDER: &str = "SELECT m.seq FROM messages AS m
+pub(crate) const SEQ_OF_ORDER: &str = "SELECT m.seq FROM messages AS m
      WHERE m.conversation = (SELECT seq FROM conversations WHERE id = ?1)
        AND m.kind <> 1 AND m.ord <= ?2
      ORDER BY m.seq DESC LIMIT 1";
 
 /// Finds a message's `seq` within its conversation.
-pub(crate) const PLACE_OF_MESSAGE: &str = "SELECT m.seq FROM messages AS m
+pub(crate) const SEQ_OF_MESSAGE: &str = "SELECT m.seq FROM messages AS m
      WHERE m.conversation = (SELECT seq FROM conversations WHERE id = ?1) AND m.id = ?2
      ORDER BY m.seq DESC LIMIT 1";
 
@@ -165,7 +165,7 @@ impl Library for SqliteStore {
         self.read("list messages", move |conn| {
             let start = place(conn, conversation, after)?;
             let values = params![conversation, start, one_more(limit)];
-            page(conn, &messages_query(), values, limit, placed_message)
+            page(conn, &messages_query(), values, limit, message_with_context)
         })
         .await
     }
@@ -183,7 +183,13 @@ impl Library for SqliteStore {
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
         self.read("list a world's messages", move |conn| {
             let values = params![world, before, one_more(limit)];
-            page(conn, &world_messages_query(), values, limit, placed_message)
+            page(
+                conn,
+                &world_messages_query(),
+                values,
+                limit,
+                message_with_context,
+            )
         })
         .await
     }
@@ -199,10 +205,10 @@ fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) 
         MessageCursor::Start | MessageCursor::Order(0) => None,
         MessageCursor::Cursor(cursor) => Some(cursor.major),
         MessageCursor::Order(order) => {
-            conn.row(PLACE_OF_ORDER, params![conversation, order], first)?
+            conn.row(SEQ_OF_ORDER, params![conversation, order], first)?
         }
         MessageCursor::Message(message) => {
-            conn.row(PLACE_OF_MESSAGE, params![conversation, message], first)?
+            conn.row(SEQ_OF_MESSAGE, params![conversation, message], first)?
         }
     };
     Ok(found.unwrap_or(0))

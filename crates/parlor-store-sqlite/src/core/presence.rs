@@ -31,7 +31,7 @@ decode_fields! {
 impl Presence for SqliteStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
         let (json, began) = (to_json(report), report.started_at);
-        self.of_roles()
+        self.presence_store()
             .write("store a role's report", move |tx| {
                 tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
                 tx.run(BEAT, params![id, json, began, now])?;
@@ -41,7 +41,7 @@ impl Presence for SqliteStore {
     }
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
-        self.of_roles()
+        self.presence_store()
             .write("let a role leave", move |tx| {
                 let alone = "DELETE FROM presence WHERE id = ?1 AND supervised_at IS NULL";
                 let supervised = "UPDATE presence SET ended = 1 WHERE id = ?1";
@@ -62,7 +62,7 @@ impl Presence for SqliteStore {
             .iter()
             .map(|(id, report)| (*id, to_json(report), report.started_at))
             .collect();
-        self.of_roles()
+        self.presence_store()
             .write("look after roles", move |tx| {
                 tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
                 let mut keep = tx.conn.prepare_cached(LOOK_AFTER)?;
@@ -80,7 +80,7 @@ impl Presence for SqliteStore {
 
     async fn give_up(&self, ids: &[Uuid]) -> PortResult<()> {
         let ids = ids.to_vec();
-        self.of_roles()
+        self.presence_store()
             .write("forget roles", move |tx| {
                 for id in &ids {
                     tx.run("DELETE FROM presence WHERE id = ?1", params![id])?;
@@ -92,11 +92,11 @@ impl Presence for SqliteStore {
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
         let list = query!(LIST, limit);
-        self.of_roles().rows("list roles", list, decode).await
+        self.presence_store().rows("list roles", list, decode).await
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
-        self.of_roles()
+        self.presence_store()
             .write("set a role's desired state", move |tx| {
                 let set = "UPDATE presence SET stopped = ?2 WHERE id = ?1 RETURNING 1";
                 let stopped = wanted == DesiredState::Stopped;

@@ -1,6 +1,6 @@
 //! Recall of older lines, for scenes and for searches.
 
-use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, PLACE, first};
+use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, first};
 use crate::core::library;
 use crate::core::words::{self, IndexBatch, Matcher, PART};
 use crate::fault::Result;
@@ -28,7 +28,7 @@ const FEW_LINES: u32 = 48;
 /// The latest messages of a world, newest first. CROSS JOIN makes messages the outer table, read in order.
 pub(crate) fn lately_query() -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE} FROM messages AS m
+        "SELECT {MESSAGE}, {CONTEXT} FROM messages AS m
          CROSS JOIN conversations AS c ON c.seq = m.conversation
          WHERE m.world = (SELECT id FROM worlds WHERE name = ?1) AND m.seq < 4611686018427387904
          ORDER BY m.seq DESC LIMIT ?2"
@@ -152,7 +152,7 @@ fn search(
         Sort::Newest => newest_page(look(limit.saturating_add(1))?, stretch.0, limit),
         Sort::Best => best_page(look(BEST_OF)?, (&asked, volume), after, stretch.1, limit),
     };
-    found(conn, page)
+    with_conversations(conn, page)
 }
 
 /// For each word, the number of lines that contain it across the searched worlds.
@@ -187,7 +187,7 @@ fn counted_everywhere(
 }
 
 /// Pairs each message with its conversation.
-fn found(conn: &Connection, page: Page<Message>) -> Result<Page<SearchResult>> {
+fn with_conversations(conn: &Connection, page: Page<Message>) -> Result<Page<SearchResult>> {
     let mut items = Vec::with_capacity(page.items.len());
     for message in page.items {
         if let Some(conversation) = library::find(conn, message.conversation_id)? {
@@ -210,7 +210,7 @@ fn witnessed(conn: &Connection, world: &Slug, name: &str, limit: u32) -> Result<
     while witnessed.len() < usize::try_from(limit).unwrap_or(usize::MAX) {
         let Some(row) = rows.next()? else { break };
         if codec::holds(codec::text(row, MESSAGE_AUDIENCE)?, name) {
-            witnessed.push(codec::placed_message(row)?);
+            witnessed.push(codec::message_with_context(row)?);
         }
     }
     Ok(witnessed)

@@ -1,6 +1,6 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
-use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_SEQ, PLACE, first};
+use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_SEQ, first};
 use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
@@ -30,7 +30,7 @@ pub(crate) const VOLUME: &str = "SELECT lines, words FROM word_volumes WHERE wor
 /// table, read in its own order, which is the log's.
 pub(crate) fn matching_query() -> String {
     format!(
-        "SELECT {MESSAGE}, {PLACE} FROM line_words
+        "SELECT {MESSAGE}, {CONTEXT} FROM line_words
          CROSS JOIN messages AS m ON m.seq = line_words.rowid
          CROSS JOIN conversations AS c ON c.seq = m.conversation
          WHERE line_words MATCH ?1 AND line_words.rowid < ?2 AND line_words.rowid >= ?3
@@ -176,7 +176,7 @@ impl Matcher {
             Ok(IndexHit {
                 seq: row.get(MESSAGE_SEQ)?,
                 audience: codec::names(row, MESSAGE_AUDIENCE)?,
-                message: codec::placed_message(row)?,
+                message: codec::message_with_context(row)?,
             })
         })
     }

@@ -27,8 +27,8 @@ const ASKED: &str = "SELECT max(id) FROM erasures WHERE id <= ?1";
 const DONE: &str = "DELETE FROM erasures WHERE id <= ?1";
 
 /// When a process first checks for erasures left by others, and how often it checks after that.
-const FIRST_LOOK: Duration = Duration::from_secs(5);
-const LOOK_EVERY: Duration = Duration::from_secs(30);
+const FIRST_CHECK: Duration = Duration::from_secs(5);
+const CHECK_EVERY: Duration = Duration::from_secs(30);
 /// How long writers are blocked while waiting for the log's last readers.
 const READERS_TIME: Duration = Duration::from_millis(100);
 /// The delay before a retry.
@@ -41,7 +41,7 @@ const REST_MAX: Duration = Duration::from_secs(300);
 /// How long a closing store waits for erasure to finish.
 const END_WITHIN: Duration = Duration::from_secs(10);
 /// The largest database that is rewritten whole if SQLite can't write single pages.
-const ANEW_BYTES_MAX: u64 = 256 << 20;
+const VACUUM_BYTES_MAX: u64 = 256 << 20;
 /// Sweeping a database of at least this size for leftover erasures is logged.
 const LARGE_BYTES: u64 = 64 << 20;
 
@@ -65,7 +65,7 @@ impl Eraser {
             path: path.to_owned(),
             turn,
             ends: ends.clone(),
-            is_asked: false,
+            is_requested: false,
             others: i64::MAX,
             swept: 0,
             waits: None,
@@ -73,7 +73,7 @@ impl Eraser {
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-eraser".to_owned())
             .spawn(move || work.run(&asks))
-            .map_err(|error| Fault::Away(format!("no thread for erasures: {error}")))?;
+            .map_err(|error| Fault::Unavailable(format!("no thread for erasures: {error}")))?;
         Ok(Self {
             asked,
             ends,
@@ -104,7 +104,7 @@ struct EraseTask {
     /// The thread's deadline; unset while the store is open.
     ends: Arc<OnceLock<Instant>>,
     /// This process requested an erasure that is not finished yet.
-    is_asked: bool,
+    is_requested: bool,
     /// The highest id among the requests that other processes made a while ago.
     others: i64,
     /// The highest request id for which all pages have been swept, leaving only the log.
@@ -115,14 +115,14 @@ struct EraseTask {
 
 impl EraseTask {
     fn run(mut self, asks: &Receiver<()>) {
-        let (mut wait, mut rested) = (FIRST_LOOK, Instant::now());
+        let (mut wait, mut rested) = (FIRST_CHECK, Instant::now());
         loop {
             let request = asks.recv_timeout(wait);
-            self.is_asked |= request.is_ok();
+            self.is_requested |= request.is_ok();
             let is_closed = request == Err(RecvTimeoutError::Disconnected);
             if is_closed {
                 let ends = *self.ends.get_or_init(|| Instant::now() + END_WITHIN);
-                if !self.is_asked {
+                if !self.is_requested {
                     return;
                 }
                 if Instant::now() >= ends {
@@ -141,22 +141,22 @@ impl EraseTask {
             let began = Instant::now();
             wait = match self.erase() {
                 Ok(true) => {
-                    self.is_asked = false;
+                    self.is_requested = false;
                     rested = Instant::now() + (began.elapsed() * RESTS).min(REST_MAX);
-                    LOOK_EVERY
+                    CHECK_EVERY
                 }
                 Ok(false) => AGAIN_AFTER,
                 Err(error) => {
                     // The tables may not be there yet.
                     tracing::debug!(%error, "sqlite: nothing is erased yet");
-                    if self.is_asked {
+                    if self.is_requested {
                         AGAIN_AFTER
                     } else {
-                        LOOK_EVERY
+                        CHECK_EVERY
                     }
                 }
             };
-            if is_closed && self.is_asked {
+            if is_closed && self.is_requested {
                 // The channel is closed, so waiting on it would return immediately.
                 std::thread::sleep(AGAIN_AFTER);
             }
@@ -165,9 +165,13 @@ impl EraseTask {
 
     /// Carries out the requested erasures. Returns false if it must be retried.
     fn erase(&mut self) -> Result<bool> {
-        let up_to = if self.is_asked { i64::MAX } else { self.others };
+        let up_to = if self.is_requested {
+            i64::MAX
+        } else {
+            self.others
+        };
         let asked: Option<i64> = self.conn.one_row(ASKED, params![up_to], first)?;
-        if !self.is_asked {
+        if !self.is_requested {
             // Requests that exist now and are still there at the next check were left behind.
             let latest: Option<i64> = self.conn.one_row(ASKED, params![i64::MAX], first)?;
             self.others = latest.unwrap_or_default();
@@ -199,19 +203,19 @@ impl EraseTask {
         let bytes = self.path.metadata().map_or(0, |file| file.len());
         let path = self.path.display();
         if !sweep::is_possible(&self.conn) {
-            return self.write_anew(bytes);
+            return self.vacuum(bytes);
         }
-        let is_logged = !self.is_asked && bytes >= LARGE_BYTES;
+        let is_logged = !self.is_requested && bytes >= LARGE_BYTES;
         if is_logged {
             tracing::info!(%path, bytes, "sqlite: overwriting what earlier versions deleted, which is needed only once; \
                 the server can be used meanwhile");
         }
         let began = Instant::now();
-        let goes_on = || match self.ends.get() {
+        let has_time = || match self.ends.get() {
             None => true,
-            Some(ends) => self.is_asked && Instant::now() < *ends,
+            Some(ends) => self.is_requested && Instant::now() < *ends,
         };
-        let is_done = PageSweep::new(&self.conn, &self.turn, &goes_on).run()?;
+        let is_done = PageSweep::new(&self.conn, &self.turn, &has_time).run()?;
         if is_logged && is_done {
             tracing::info!(%path, seconds = began.elapsed().as_secs(), "sqlite: finished overwriting");
         }
@@ -220,8 +224,8 @@ impl EraseTask {
 
     /// If single pages can't be written, rewrites the whole database while other writers wait, but only if it is
     /// small enough to be quick.
-    fn write_anew(&self, bytes: u64) -> Result<bool> {
-        if bytes > ANEW_BYTES_MAX {
+    fn vacuum(&self, bytes: u64) -> Result<bool> {
+        if bytes > VACUUM_BYTES_MAX {
             tracing::warn!(
                 path = %self.path.display(),
                 "sqlite: copies of what was deleted may be left in unused parts of the database: stop the \

@@ -63,18 +63,22 @@ pub(super) struct PageSweep<'a> {
     conn: &'a Connection,
     turn: &'a Turn,
     /// False once there is no time left.
-    goes_on: &'a dyn Fn() -> bool,
+    has_time: &'a dyn Fn() -> bool,
     seen: PageSet,
     /// Free pages known to be all zeros.
     empty: PageSet,
 }
 
 impl<'a> PageSweep<'a> {
-    pub(super) fn new(conn: &'a Connection, turn: &'a Turn, goes_on: &'a dyn Fn() -> bool) -> Self {
+    pub(super) fn new(
+        conn: &'a Connection,
+        turn: &'a Turn,
+        has_time: &'a dyn Fn() -> bool,
+    ) -> Self {
         Self {
             conn,
             turn,
-            goes_on,
+            has_time,
             seen: PageSet::default(),
             empty: PageSet::default(),
         }
@@ -85,11 +89,11 @@ impl<'a> PageSweep<'a> {
         for _ in 0..ROUNDS_MAX {
             let mut found_new = false;
             for root in self.roots()? {
-                for way in self.ways(root)? {
-                    if !(self.goes_on)() {
+                for path in self.paths(root)? {
+                    if !(self.has_time)() {
                         return Ok(false);
                     }
-                    found_new |= self.part(&way)?;
+                    found_new |= self.clean_path(&path)?;
                 }
             }
             if !found_new {
@@ -97,7 +101,7 @@ impl<'a> PageSweep<'a> {
             }
         }
         while self.transaction(false, |sweep| sweep.free_pages(false))? {
-            if !(self.goes_on)() {
+            if !(self.has_time)() {
                 return Ok(false);
             }
             self.transaction(true, |sweep| sweep.free_pages(true))?;
@@ -111,7 +115,7 @@ impl<'a> PageSweep<'a> {
     }
 
     /// The paths to all interior pages of a tree, or to its root if it has none.
-    fn ways(&mut self, root: u32) -> Result<Vec<TreePath>> {
+    fn paths(&mut self, root: u32) -> Result<Vec<TreePath>> {
         self.transaction(false, |sweep| {
             let mut inner = 0;
             let mut next = root;
@@ -120,7 +124,7 @@ impl<'a> PageSweep<'a> {
             {
                 (inner, next) = (inner + 1, *child);
             }
-            let mut ways = Vec::new();
+            let mut paths = Vec::new();
             let mut level = vec![vec![root]];
             for depth in (0..inner).rev() {
                 let mut below = Vec::new();
@@ -131,26 +135,26 @@ impl<'a> PageSweep<'a> {
                         below.extend(children.map(|child| [&pages[..], &[child]].concat()));
                     }
                     let has_leaves = depth == 0;
-                    ways.push(TreePath { pages, has_leaves });
+                    paths.push(TreePath { pages, has_leaves });
                 }
                 level = below;
             }
             if inner == 0 {
-                ways.push(TreePath {
+                paths.push(TreePath {
                     pages: vec![root],
                     has_leaves: false,
                 });
             }
-            Ok(ways)
+            Ok(paths)
         })
     }
 
     /// Cleans the page at the end of a path, and the leaves below it. Returns true if it saw new pages or the path
     /// no longer exists.
-    fn part(&mut self, way: &TreePath) -> Result<bool> {
+    fn clean_path(&mut self, path: &TreePath) -> Result<bool> {
         let mut end = None;
         let found = self.transaction(false, |sweep| {
-            end = sweep.end_of(way)?;
+            end = sweep.end_of(path)?;
             let pages = end.iter().flatten().copied();
             let new: Vec<_> = pages.filter(|page| !sweep.seen.has(*page)).collect();
             end = end.take().map(|_| new);
@@ -159,7 +163,7 @@ impl<'a> PageSweep<'a> {
         if found {
             let began = Instant::now();
             self.transaction(true, |sweep| {
-                end = sweep.end_of(way)?;
+                end = sweep.end_of(path)?;
                 sweep.clean(end.as_deref().unwrap_or_default(), true)
             })?;
             // Give other writers a turn.
@@ -175,14 +179,14 @@ impl<'a> PageSweep<'a> {
     }
 
     /// The page at the end of a path and the leaves below it; `None` if the path no longer exists.
-    fn end_of(&self, way: &TreePath) -> Result<Option<Vec<u32>>> {
-        let (Some(root), Some(last)) = (way.pages.first(), way.pages.last()) else {
+    fn end_of(&self, path: &TreePath) -> Result<Option<Vec<u32>>> {
+        let (Some(root), Some(last)) = (path.pages.first(), path.pages.last()) else {
             return Ok(None);
         };
         if *root != SCHEMA && !self.conn.exists(IS_ROOT, params![root])? {
             return Ok(None);
         }
-        for step in way.pages.windows(2) {
+        for step in path.pages.windows(2) {
             if let [above, below] = step
                 && !self.children(*above)?.contains(below)
             {
@@ -190,7 +194,7 @@ impl<'a> PageSweep<'a> {
             }
         }
         let mut pages = vec![*last];
-        if way.has_leaves {
+        if path.has_leaves {
             pages.extend(self.children(*last)?);
         }
         Ok(Some(pages))
