@@ -79,7 +79,7 @@ const RESTORED_WORDS_SQL: &str = "UPDATE words_done SET xact = '0', seq = 0 WHER
 impl PostgresStore {
     /// Names of the migrations that are not applied.
     pub(crate) async fn schema_pending(&self) -> PortResult<Vec<String>> {
-        const WHAT: &str = "can't look at the schema";
+        const WHAT: &str = "can't read the schema version";
         let applied = self.with_transaction(WHAT, |mut transaction| async move {
             let applied = applied(&mut transaction).await?;
             transaction.rollback().await?;

@@ -6,7 +6,7 @@ use parlor_ports::transfer::{TableShape, TableSource};
 use parlor_ports::{PortError, PortResult};
 use sqlx::{AssertSqlSafe, Connection, Error, PgConnection, SqlStr};
 
-const WHAT: &str = "can't take in the backup";
+const WHAT: &str = "can't import the backup";
 
 /// This schema's tables with their columns, in order of creation, so each follows the tables it refers to.
 const COLUMNS_SQL: &str = "
@@ -43,7 +43,7 @@ impl PostgresStore {
                 .map_err(failed)?
         {
             let why = format!(
-                "the store is not empty ({table}): stop the servers and say --replace, which forgets what is in it"
+                "the store is not empty ({table}): stop the servers and add --replace, which deletes its contents"
             );
             return Err(PortError::terminal("nothing was changed", why));
         }
@@ -107,7 +107,7 @@ impl PostgresStore {
         let schema = self
             .schema
             .as_deref()
-            .ok_or_else(|| PortError::terminal(WHAT, "none is named"))?;
+            .ok_or_else(|| PortError::terminal(WHAT, "no schema is named"))?;
         let make = if anew {
             format!("CREATE SCHEMA {schema}")
         } else {

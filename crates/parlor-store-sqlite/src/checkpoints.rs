@@ -30,7 +30,9 @@ impl Checkpoints {
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-log".to_owned())
             .spawn(move || run(&conn, &commits))
-            .map_err(|error| Fault::Unavailable(format!("no thread for the log: {error}")))?;
+            .map_err(|error| {
+                Fault::Unavailable(format!("can't start the checkpoint thread: {error}"))
+            })?;
         Ok(Self { committed, thread })
     }
 

@@ -164,7 +164,9 @@ impl Writer {
         std::thread::Builder::new()
             .name("parlor-sqlite".to_owned())
             .spawn(move || service.run(inbox))
-            .map_err(|error| Fault::Unavailable(format!("no thread for the writer: {error}")))?;
+            .map_err(|error| {
+                Fault::Unavailable(format!("can't start the writer thread: {error}"))
+            })?;
         Ok(Self {
             requests,
             commits,

@@ -71,7 +71,7 @@ pub enum CardImportError {
     #[error(transparent)]
     Objection(Objection),
     /// The character to be replaced belongs to an account.
-    #[error("'{0}' belongs to somebody who made that character for themselves")]
+    #[error("'{0}' belongs to the account that created it")]
     NotTheirs(Slug),
     /// The card can't be stored, regardless of what is in the catalogue.
     #[error("{0}")]
@@ -81,7 +81,7 @@ pub enum CardImportError {
     #[error("its owner has no account")]
     NoAccount,
     /// Concurrent changes to the catalogue defeated every attempt.
-    #[error("the catalogue is being changed all the time: try again in a moment")]
+    #[error("the catalogue keeps changing: try again in a moment")]
     Busy,
     /// The store is unavailable.
     #[error(transparent)]

@@ -98,7 +98,7 @@ decode_fields! {
 #[async_trait]
 impl Directory for PostgresStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
-        const WHAT: &str = "can't take bots into the directory";
+        const WHAT: &str = "can't register bots";
         let Lease { host, now, until } = lease;
         let names = array(bots.iter().map(|bot| &bot.name));
         let dialects = array(bots.iter().map(|bot| bot.dialect.as_deref()));
@@ -126,7 +126,7 @@ impl Directory for PostgresStore {
     }
 
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
-        self.with_transaction("can't let bots leave", |mut transaction| async move {
+        self.with_transaction("can't remove bots", |mut transaction| async move {
             advance(&mut transaction, world).await?;
             let let_go = query!(LET_GO_SQL, world, host, array(names));
             let left = transaction.run(let_go).await?;

@@ -114,7 +114,7 @@ impl Catalogue for PostgresStore {
         requester: Requester,
         now: DateTime<Utc>,
     ) -> PortResult<PutResult> {
-        self.with_transaction("can't keep a character", |mut transaction| async move {
+        self.with_transaction("can't store a character", |mut transaction| async move {
             let put = put(&mut transaction, entry, (over, requester), now).await?;
             let is_kept = matches!(put, PutResult::Added | PutResult::Replaced);
             transaction.commit_if(is_kept).await?;

@@ -45,7 +45,7 @@ impl CheckIns for PostgresStore {
             check_in.due_at,
             due_before,
         );
-        self.changed("can't keep a check-in", keep).await
+        self.changed("can't store a check-in", keep).await
     }
 
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()> {

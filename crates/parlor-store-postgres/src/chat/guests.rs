@@ -117,7 +117,7 @@ impl Guests for PostgresStore {
     }
 
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
-        const WHAT: &str = "can't hand a guest's talks over";
+        const WHAT: &str = "can't transfer a guest's data";
         self.with_transaction(WHAT, |mut transaction| async move {
             let lock = query!("SELECT FROM guests WHERE account = $1 FOR UPDATE", guest);
             if lock.fetch_optional(&mut *transaction).await?.is_some() {

@@ -17,7 +17,7 @@ const TAKE_SQL: &str = "DELETE FROM invitations WHERE digest = $1 RETURNING expi
 impl Invitations for PostgresStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
         let add = query!(ADD_SQL, code, expires_at);
-        self.execute("can't keep an invitation", add).await
+        self.execute("can't store an invitation", add).await
     }
 
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {

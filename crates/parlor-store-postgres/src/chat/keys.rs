@@ -40,7 +40,7 @@ impl ApiKeys for PostgresStore {
             record.last_used_at,
             record.signs_in,
         );
-        self.changed("can't keep a key", add).await
+        self.changed("can't store a key", add).await
     }
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {

@@ -39,7 +39,7 @@ impl Memories for PostgresStore {
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
         let (world, character) = with.unzip();
         let list = query!(LIST_SQL, owner, world, character);
-        self.rows("can't read what is remembered of somebody", list, decode)
+        self.rows("can't read characters' memories of a person", list, decode)
             .await
     }
 
@@ -62,7 +62,7 @@ impl Memories for PostgresStore {
             &memory.pinned_for,
             memory.revision,
         );
-        self.changed("can't keep what is remembered of somebody", keep)
+        self.changed("can't store a character's memory of a person", keep)
             .await
     }
 

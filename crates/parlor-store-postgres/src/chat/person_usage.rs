@@ -39,7 +39,7 @@ impl PersonUsageStore for PostgresStore {
             usage.spent.tokens_out.cast_signed(),
             usage.spent.cost_micros.cast_signed(),
         );
-        self.execute("can't count what somebody asked of a model", add)
+        self.execute("can't record a person's model usage", add)
             .await
     }
 
@@ -49,7 +49,7 @@ impl PersonUsageStore for PostgresStore {
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>> {
         let list = query!(account.map_or(OF_ALL_SQL, |_| OF_ONE_SQL), account, from);
-        self.rows("can't read what people asked of models", list, decode)
+        self.rows("can't read people's model usage", list, decode)
             .await
     }
 }

@@ -97,7 +97,7 @@ impl RoomStore for PostgresStore {
             Json(lines),
             array(new.map(|line| line.id)),
         );
-        self.changed("can't keep a room", commit).await
+        self.changed("can't store a room", commit).await
     }
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
@@ -157,6 +157,7 @@ impl RoomStore for PostgresStore {
         until: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>> {
         let renew = query!(RENEW_HOST_SQL, host, now, until);
-        self.rows("can't note who holds rooms", renew, first).await
+        self.rows("can't renew the lease of a room host", renew, first)
+            .await
     }
 }

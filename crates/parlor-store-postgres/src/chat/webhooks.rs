@@ -42,7 +42,7 @@ impl Webhooks for PostgresStore {
             webhook.secret.as_slice(),
             webhook.world.as_ref(),
         );
-        self.execute("can't keep a webhook", add).await
+        self.execute("can't store a webhook", add).await
     }
 
     async fn webhooks(&self) -> PortResult<Vec<Webhook>> {

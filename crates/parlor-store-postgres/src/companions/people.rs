@@ -25,7 +25,7 @@ use sqlx::types::Json;
 use uuid::Uuid;
 
 const GIVE: &str = "can't give companions";
-const TOO_MANY: &str = "nobody can have more companions than 200";
+const TOO_MANY: &str = "nobody can have more than 200 companions";
 const HOUSEHOLD_SQL: &str = "
 INSERT INTO households (world, owner, seen_at, ties, made_at)
 SELECT $1, id, $3, '', $3 FROM accounts WHERE id = $2
@@ -144,7 +144,7 @@ impl Companions for PostgresStore {
         people: &[(AccountId, Vec<NewCompanion>)],
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        const WHAT: &str = "can't make people for trials";
+        const WHAT: &str = "can't create trial accounts";
         self.with_transaction(WHAT, |mut transaction| async move {
             seed(&mut transaction, world, people, now).await?;
             transaction.commit().await
@@ -186,7 +186,7 @@ impl Companions for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let note = query!(SEEN_SQL, world, owner, now);
-        self.execute("can't note that somebody is here", note).await
+        self.execute("can't record an owner's visit", note).await
     }
 
     async fn meditate(
@@ -258,7 +258,7 @@ impl Companions for PostgresStore {
     }
 
     async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome> {
-        const WHAT: &str = "can't try to win somebody back";
+        const WHAT: &str = "can't try to win back a runaway";
         self.with_transaction(WHAT, |mut transaction| async move {
             let outcome = try_to_win_back(&mut transaction, attempt).await?;
             let is_made = matches!(outcome, AttemptOutcome::Made(_));

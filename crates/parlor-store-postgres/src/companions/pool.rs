@@ -67,7 +67,7 @@ impl PostgresStore {
 
     pub(super) async fn read_pool_state(&self, world: &Slug) -> PortResult<PoolState> {
         let find = query!(STATE_SQL, world);
-        let found = self.row("can't look at the source of topics", find, decode);
+        let found = self.row("can't read the state of the topic pool", find, decode);
         Ok(found.await?.unwrap_or_default())
     }
 
@@ -108,7 +108,7 @@ impl PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let note = query!(FAILED_SQL, world, now, reason);
-        self.execute("can't note that the pool was not refreshed", note)
+        self.execute("can't record a failed refresh of topics", note)
             .await
     }
 }

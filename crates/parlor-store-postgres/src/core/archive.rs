@@ -84,7 +84,7 @@ impl Archive for PostgresStore {
     }
 
     async fn put_rows(&self, month: Month, rows: &[String]) -> PortResult<u64> {
-        const WHAT: &str = "can't put a month back";
+        const WHAT: &str = "can't restore a month";
         self.ensure_partition(month.begins()).await?;
         let mut put = Vec::with_capacity(rows.len());
         for row in rows {

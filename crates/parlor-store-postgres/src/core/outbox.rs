@@ -187,7 +187,7 @@ impl OutboxStore for PostgresStore {
             id,
             array(&taken.emptied),
         );
-        let kept = self.execute("can't keep a dead letter", keep).await;
+        let kept = self.execute("can't store a dead letter", keep).await;
         self.end_clearing(taken, kept).await
     }
 

@@ -56,7 +56,7 @@ impl Presence for PostgresStore {
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
         let leave = query!(LEAVE_SQL, id);
-        self.execute("can't let a role leave", leave).await
+        self.execute("can't remove a role", leave).await
     }
 
     async fn look_after(
@@ -68,7 +68,7 @@ impl Presence for PostgresStore {
         let reports = array(roles.iter().map(|(_, report)| json_text(report)));
         let began = array(roles.iter().map(|(_, report)| report.started_at));
         let keep = query!(LOOK_AFTER_SQL, ids, reports, began, now);
-        let rows: Vec<(Uuid, bool)> = self.rows("can't look after roles", keep, decode).await?;
+        let rows: Vec<(Uuid, bool)> = self.rows("can't supervise roles", keep, decode).await?;
         let stopped: HashMap<_, _> = rows.into_iter().collect();
         let of = |id| DesiredState::stopped_if(stopped.get(id).copied().unwrap_or_default());
         Ok(roles.iter().map(|(id, _)| of(id)).collect())

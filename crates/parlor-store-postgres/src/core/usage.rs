@@ -59,7 +59,7 @@ impl UsageStore for PostgresStore {
             limits.calls_max.map_or(i64::MAX, bigint),
             limits.tokens_max.map_or(i64::MAX, bigint),
         );
-        let taken = self.row("can't set aside calls of a budget", reserve, first);
+        let taken = self.row("can't reserve part of a budget", reserve, first);
         Ok(taken.await?.unwrap_or(false))
     }
 

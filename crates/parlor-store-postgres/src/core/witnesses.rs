@@ -38,18 +38,17 @@ impl Witnesses for PostgresStore {
 
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
         let list = query!(TALKS_SQL, world, limit);
-        self.rows("can't list people's talks", list, decode).await
+        self.rows("can't list private conversations", list, decode)
+            .await
     }
 
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()> {
         let note = query!(NOTE_SQL, search.at, &search.searcher, &search.world);
-        self.execute("can't note a search in people's talks", note)
-            .await
+        self.execute("can't record a private search", note).await
     }
 
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {
         let list = query!(SEARCHES_SQL, limit);
-        self.rows("can't list searches in people's talks", list, decode)
-            .await
+        self.rows("can't list private searches", list, decode).await
     }
 }

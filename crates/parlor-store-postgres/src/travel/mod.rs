@@ -118,7 +118,7 @@ impl Journeys for PostgresStore {
         if requests.is_empty() {
             return Ok(Vec::new());
         }
-        self.with_connection("can't look at places", |mut connection| async move {
+        self.with_connection("can't read places", |mut connection| async move {
             read_places(&mut connection, requests).await
         })
         .await

@@ -75,7 +75,7 @@ decode_fields! {
 impl Directory for SqliteStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
         let (world, bots) = (world.clone(), bots.to_vec());
-        self.write("take bots into the directory", move |tx| {
+        self.write("register bots", move |tx| {
             tx.run(HOLD, params![lease.host, lease.now, lease.until])?;
             let mut take_in = tx.conn.prepare_cached(TAKE_IN)?;
             let taken = bots.iter().map(|bot| {
@@ -105,7 +105,7 @@ impl Directory for SqliteStore {
 
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
         let (world, names) = (world.clone(), names.to_vec());
-        self.write("let bots leave", move |tx| {
+        self.write("remove bots", move |tx| {
             let mut let_go = tx.conn.prepare_cached(LET_GO)?;
             let mut left = 0;
             for name in &names {

@@ -95,7 +95,7 @@ impl Catalogue for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<PutResult> {
         let entry = entry.clone();
-        self.write("keep a character", move |tx| {
+        self.write("store a character", move |tx| {
             put(tx, &entry, (over, requester), now)
         })
         .await

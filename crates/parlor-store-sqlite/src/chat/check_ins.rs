@@ -45,7 +45,7 @@ impl CheckIns for SqliteStore {
             check_in.due_at,
             due_before
         );
-        self.changed("keep a check-in", keep).await
+        self.changed("store a check-in", keep).await
     }
 
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()> {

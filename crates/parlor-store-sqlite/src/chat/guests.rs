@@ -106,7 +106,7 @@ impl Guests for SqliteStore {
 
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         let (to, username) = (to.id.0, to.username.to_string());
-        self.write("hand a guest's talks over", move |tx| {
+        self.write("transfer a guest's data", move |tx| {
             if tx.exists(LINES, params![guest])? {
                 tx.run(GIVE_SESSIONS, params![guest, to, username])?;
                 for statement in HAND_OVER {

@@ -18,7 +18,7 @@ const TAKE: &str = "DELETE FROM invitations WHERE digest = ?1 RETURNING expires_
 impl Invitations for SqliteStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
         let add = query!(ADD, code.0, expires_at);
-        self.execute("keep an invitation", add).await
+        self.execute("store an invitation", add).await
     }
 
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {

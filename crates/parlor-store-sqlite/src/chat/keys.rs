@@ -38,7 +38,7 @@ impl ApiKeys for SqliteStore {
             record.last_used_at,
             record.signs_in
         );
-        self.changed("keep a key", add).await
+        self.changed("store a key", add).await
     }
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {

@@ -40,7 +40,7 @@ impl Memories for SqliteStore {
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
         let (world, character) = with.unzip();
         let list = query!(LIST, owner, world.cloned(), character.cloned());
-        self.rows("read what is remembered of somebody", list, decode)
+        self.rows("read characters' memories of a person", list, decode)
             .await
     }
 
@@ -51,7 +51,7 @@ impl Memories for SqliteStore {
         erase: bool,
     ) -> PortResult<bool> {
         let (of, memory) = (of.clone(), memory.clone());
-        self.write("keep what is remembered of somebody", move |tx| {
+        self.write("store a character's memory of a person", move |tx| {
             let values = params![
                 of.owner,
                 of.world,

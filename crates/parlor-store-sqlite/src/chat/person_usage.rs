@@ -37,8 +37,7 @@ impl PersonUsageStore for SqliteStore {
             usage.spent.tokens_out.cast_signed(),
             usage.spent.cost_micros.cast_signed()
         );
-        self.execute("count what somebody asked of a model", add)
-            .await
+        self.execute("record a person's model usage", add).await
     }
 
     async fn person_usage(
@@ -48,8 +47,7 @@ impl PersonUsageStore for SqliteStore {
     ) -> PortResult<Vec<PersonUsage>> {
         let sql = account.map_or(OF_ALL, |_| OF_ONE);
         let list = query!(sql, account, from.to_string());
-        self.rows("read what people asked of models", list, usage)
-            .await
+        self.rows("read people's model usage", list, usage).await
     }
 }
 

@@ -73,7 +73,7 @@ impl RoomStore for SqliteStore {
             ..*room
         };
         let lines = lines.to_vec();
-        self.write("keep a room", move |tx| {
+        self.write("store a room", move |tx| {
             let is_kept = commit(tx.conn, &room, &lines)?;
             if is_kept && lines.iter().any(|line| !line.changes.is_none()) {
                 tx.erase();
@@ -153,7 +153,7 @@ impl RoomStore for SqliteStore {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>> {
-        self.write("note who holds rooms", move |tx| {
+        self.write("renew the lease of a room host", move |tx| {
             tx.run(FORGET_HOSTS, params![now])?;
             tx.run(RENEW_HOST, params![host, until])?;
             tx.rows("SELECT id FROM room_hosts", [], decode)

@@ -31,7 +31,7 @@ decode_fields! {
 impl Webhooks for SqliteStore {
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()> {
         let add = query!(ADD, webhook.id, webhook.url, webhook.secret, webhook.world);
-        self.execute("keep a webhook", add).await
+        self.execute("store a webhook", add).await
     }
 
     async fn webhooks(&self) -> PortResult<Vec<Webhook>> {

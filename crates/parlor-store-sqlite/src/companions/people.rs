@@ -115,7 +115,7 @@ impl Companions for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let (world, people) = (world.clone(), people.to_vec());
-        self.write("make people for trials", move |tx| {
+        self.write("create trial accounts", move |tx| {
             let number = tx.world(world.as_str())?;
             let conn = tx.conn;
             for (owner, companions) in &people {
@@ -170,7 +170,7 @@ impl Companions for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let world = world.clone();
-        self.write("note that somebody is here", move |tx| {
+        self.write("record an owner's visit", move |tx| {
             let world = tx.world(world.as_str())?;
             tx.run(SEEN, params![world, owner, now])?;
             Ok(())
@@ -281,7 +281,7 @@ impl Companions for SqliteStore {
 
     async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome> {
         let attempt = attempt.clone();
-        self.write("try to win somebody back", move |tx| {
+        self.write("try to win back a runaway", move |tx| {
             self::attempt(tx, &attempt)
         })
         .await
@@ -328,7 +328,7 @@ fn give(
     }
     let taken: Vec<u8> = conn.rows(NUMBERS, params![number, owner], first)?;
     if taken.len() + given.len() > COMPANIONS_MAX {
-        let refusal = format!("nobody can have more companions than {COMPANIONS_MAX}");
+        let refusal = format!("nobody can have more than {COMPANIONS_MAX} companions");
         return Err(Fault::Refused(refusal));
     }
     let free = (0_u8..u8::MAX).filter(|number| !taken.contains(number));

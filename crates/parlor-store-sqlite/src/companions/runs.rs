@@ -180,7 +180,7 @@ impl Generation for SqliteStore {
 
     async fn pool_state(&self, world: &Slug) -> PortResult<PoolState> {
         let world = world.clone();
-        self.read("look at the source of topics", move |conn| {
+        self.read("read the state of the topic pool", move |conn| {
             pool::state(conn, &world)
         })
         .await
@@ -202,7 +202,7 @@ impl Generation for SqliteStore {
 
     async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()> {
         let (world, reason) = (world.clone(), reason.to_owned());
-        self.write("note that the pool was not refreshed", move |tx| {
+        self.write("record a failed refresh of topics", move |tx| {
             pool::failed(tx, &world, &reason, now)
         })
         .await

@@ -93,7 +93,7 @@ impl Archive for SqliteStore {
 
     async fn put_rows(&self, _: Month, rows: &[String]) -> PortResult<u64> {
         let rows = rows.to_vec();
-        self.write("put a month back", move |tx| put(tx, &rows))
+        self.write("restore a month", move |tx| put(tx, &rows))
             .await
     }
 }

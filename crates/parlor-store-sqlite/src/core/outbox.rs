@@ -141,7 +141,7 @@ impl OutboxStore for SqliteStore {
         }
         let sending = row.map(EncodedRow::encode);
         let keep = move |tx: &mut Tx<'_>| keep(tx, &letter, sending.as_ref());
-        self.write("keep a dead letter", keep).await
+        self.write("store a dead letter", keep).await
     }
 
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>> {

@@ -42,7 +42,7 @@ impl Presence for SqliteStore {
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
         self.presence_store()
-            .write("let a role leave", move |tx| {
+            .write("remove a role", move |tx| {
                 let alone = "DELETE FROM presence WHERE id = ?1 AND supervised_at IS NULL";
                 let supervised = "UPDATE presence SET ended = 1 WHERE id = ?1";
                 for sql in [alone, supervised] {
@@ -63,7 +63,7 @@ impl Presence for SqliteStore {
             .map(|(id, report)| (*id, to_json(report), report.started_at))
             .collect();
         self.presence_store()
-            .write("look after roles", move |tx| {
+            .write("supervise roles", move |tx| {
                 tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
                 let mut keep = tx.conn.prepare_cached(LOOK_AFTER)?;
                 roles

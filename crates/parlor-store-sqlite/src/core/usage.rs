@@ -47,7 +47,7 @@ impl UsageStore for SqliteStore {
         limits: DailyLimits,
     ) -> PortResult<bool> {
         let of = of.clone();
-        self.write("set aside calls of a budget", move |tx| {
+        self.write("reserve part of a budget", move |tx| {
             let world = tx.world(of.world.as_str())?;
             let values = params![
                 world,

@@ -34,17 +34,16 @@ impl Witnesses for SqliteStore {
 
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
         let list = query!(TALKS, world, limit);
-        self.rows("list people's talks", list, decode).await
+        self.rows("list private conversations", list, decode).await
     }
 
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()> {
         let note = query!(NOTE, search.at, search.searcher, search.world);
-        self.execute("note a search in people's talks", note).await
+        self.execute("record a private search", note).await
     }
 
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {
         let list = query!(SEARCHES, limit);
-        self.rows("list searches in people's talks", list, decode)
-            .await
+        self.rows("list private searches", list, decode).await
     }
 }

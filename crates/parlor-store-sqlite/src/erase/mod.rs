@@ -73,7 +73,9 @@ impl Eraser {
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-eraser".to_owned())
             .spawn(move || work.run(&asks))
-            .map_err(|error| Fault::Unavailable(format!("no thread for erasures: {error}")))?;
+            .map_err(|error| {
+                Fault::Unavailable(format!("can't start the eraser thread: {error}"))
+            })?;
         Ok(Self {
             asked,
             ends,

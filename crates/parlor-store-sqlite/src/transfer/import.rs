@@ -26,7 +26,7 @@ pub fn import_dump(
     to: &Path,
     scratch: &Path,
 ) -> PortResult<()> {
-    import(script, version, to, scratch).map_err(|fault| fault.at("take in a dump of PostgreSQL"))
+    import(script, version, to, scratch).map_err(|fault| fault.at("import a PostgreSQL dump"))
 }
 
 fn import(script: impl BufRead, version: i64, to: &Path, scratch: &Path) -> Result<()> {

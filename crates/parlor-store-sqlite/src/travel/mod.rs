@@ -49,7 +49,7 @@ decode_fields! {
 impl Journeys for SqliteStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
         let requests = requests.to_vec();
-        self.read("look at places", move |conn| {
+        self.read("read places", move |conn| {
             requests
                 .iter()
                 .map(|request| place(conn, request))

@@ -117,7 +117,7 @@ impl AccountStore for PostgresStore {
             account.created_at,
             account.last_login_at,
         );
-        Ok(if self.changed("can't make an account", create).await? {
+        Ok(if self.changed("can't create an account", create).await? {
             CreateResult::Created
         } else {
             CreateResult::Taken
@@ -228,7 +228,7 @@ impl AccountStore for PostgresStore {
         secret: &KeyDigest,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        self.with_transaction("can't keep a grant", |mut transaction| async move {
+        self.with_transaction("can't store a grant", |mut transaction| async move {
             let added = grants::add(&mut transaction, grant, secret, now).await?;
             transaction.commit_if(added).await?;
             Ok(added)

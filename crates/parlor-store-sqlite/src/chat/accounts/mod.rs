@@ -88,7 +88,7 @@ impl AccountStore for SqliteStore {
             account.created_at,
             account.last_login_at
         );
-        Ok(if self.changed("make an account", create).await? {
+        Ok(if self.changed("create an account", create).await? {
             CreateResult::Created
         } else {
             CreateResult::Taken
@@ -200,7 +200,7 @@ impl AccountStore for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
         let (grant, secret) = (grant.clone(), secret.0);
-        self.write("keep a grant", move |tx| {
+        self.write("store a grant", move |tx| {
             grants::add(tx, &grant, secret, now)
         })
         .await
