@@ -102,17 +102,12 @@ pub(crate) struct GalleryList {
 }
 
 impl GalleryCharacter {
-    /// The character as shown to `person`, who must be allowed to see it.
-    fn seen_by(person: &Person, world: &World, character: &Character) -> Self {
-        let mine = Viewer::from(person.clone()).owns(character);
-        Self::of(world, character, person.name.as_deref(), mine)
-    }
-
-    fn of(world: &World, character: &Character, me: Option<&str>, mine: bool) -> Self {
-        let card = character.card.as_ref();
-        let me = me.unwrap_or(NAMELESS);
+    /// The character as shown to `person`, or to an anonymous caller, who must be allowed to see it.
+    fn seen_by(person: Option<&Person>, world: &World, character: &Character) -> Self {
+        let own = person.is_some_and(|person| Viewer::from(person.clone()).owns(character));
+        let name = person.and_then(|person| person.name.as_deref());
+        let own_card = character.card.as_ref().filter(|_| own);
         let id = character_id(&world.name, &character.slug);
-        let picture = character.picture.then(|| picture_of(id));
         Self {
             id,
             slug: character.address().to_string(),
@@ -120,14 +115,12 @@ impl GalleryCharacter {
             world: world.name.to_string(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
-            greeting: character.first_words(&[me.into()]),
+            greeting: character.first_words(&[name.unwrap_or(NAMELESS).into()]),
             visibility: character.visibility,
             style: character.style,
-            own: mine,
-            picture,
-            system_prompt: card
-                .filter(|_| mine)
-                .map(|card| card.fields().description.clone()),
+            own,
+            picture: character.picture.then(|| picture_of(id)),
+            system_prompt: own_card.map(|card| card.fields().description.clone()),
         }
     }
 }
@@ -180,19 +173,15 @@ async fn gallery(
             && viewer.may_list(character)
             && (viewer.owns(character) || query.own != Some(true))
     };
-    let mut items = Vec::new();
-    let mut next_cursor = None;
     // The cursor is visible to the caller, so it counts only characters they may list.
-    for (place, (world, character)) in all.filter(is_wanted).enumerate().skip(skip) {
-        if items.len() == limit {
-            next_cursor = Some(place.to_string());
-            break;
-        }
-        items.push(GalleryCharacter {
-            system_prompt: None,
-            ..GalleryCharacter::seen_by(&person, world, character)
-        });
-    }
+    let mut rest = all.filter(is_wanted).skip(skip);
+    let page = rest.by_ref().take(limit);
+    let items = page.map(|(world, character)| GalleryCharacter {
+        system_prompt: None,
+        ..GalleryCharacter::seen_by(Some(&person), world, character)
+    });
+    let items = items.collect();
+    let next_cursor = rest.next().map(|_| (skip + limit).to_string());
     Ok(Json(GalleryList { items, next_cursor }))
 }
 
@@ -208,7 +197,9 @@ async fn gallery_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    seen(&person, &app, &id).map(|found| Json(found.shape))
+    let (world, character) = visible(&person, &app, &id)?;
+    let shape = GalleryCharacter::seen_by(Some(&person), &world, &character);
+    Ok(Json(shape))
 }
 
 /// One character
@@ -226,50 +217,31 @@ async fn gallery_details(
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let person = person.map(|NamedPerson(person)| person);
-    seen_by_anybody(person, &app, &id).map(|found| Json(found.shape))
+    let (world, character) = visible_to_anybody(&person, &app, &id)?;
+    let shape = GalleryCharacter::seen_by(person.as_ref().ok(), &world, &character);
+    Ok(Json(shape))
 }
 
-/// Like [`seen`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
-fn seen_by_anybody(
-    person: Result<Person, Problem>,
+type FoundCharacter = (Arc<World>, Arc<Character>);
+
+/// The character with this id or slug, if the caller may see them.
+fn visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
+    let viewer = Viewer::from(person.clone());
+    find(&viewer, &app.options.worlds, None, id).ok_or_else(|| unknown(id))
+}
+
+/// Like [`visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
+fn visible_to_anybody(
+    person: &Result<Person, Problem>,
     app: &AppState,
     id: &str,
 ) -> Result<FoundCharacter, Problem> {
-    let refusal = match person {
-        Ok(person) => return seen(&person, app, id),
-        Err(refusal) => refusal,
-    };
-    let found = find(&Viewer::from(None), &app.options.worlds, None, id);
-    let is_shown = |(world, _): &(Arc<World>, _)| {
-        world.visiting.guests && refusal.code() == "sign_in_required"
-    };
-    let (world, character) = found.filter(is_shown).ok_or(refusal)?;
-    let shape = GalleryCharacter::of(&world, &character, None, false);
-    Ok(FoundCharacter {
-        world,
-        character,
-        shape,
-    })
-}
-
-struct FoundCharacter {
-    world: Arc<World>,
-    character: Arc<Character>,
-    /// What the caller may see of them.
-    shape: GalleryCharacter,
-}
-
-/// The character with this id or slug, if the caller may see them.
-fn seen(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
-    let viewer = Viewer::from(person.clone());
-    let found = find(&viewer, &app.options.worlds, None, id);
-    let (world, character) = found.ok_or_else(|| unknown(id))?;
-    let shape = GalleryCharacter::seen_by(person, &world, &character);
-    Ok(FoundCharacter {
-        world,
-        character,
-        shape,
-    })
+    match person {
+        Ok(person) => visible(person, app, id),
+        Err(refusal) => find(&Viewer::from(None), &app.options.worlds, None, id)
+            .filter(|(world, _)| world.visiting.guests && refusal.code() == "sign_in_required")
+            .ok_or_else(|| refusal.clone()),
+    }
 }
 
 fn unknown(id: &str) -> Problem {
@@ -318,7 +290,7 @@ async fn create_character(
     app.options.director.look_for_newcomers(&world.name).await;
     tracing::info!(world.name = %world.name, "somebody made a character");
     let character = world.newcomer(made.slug, made.address, &card);
-    let shape = GalleryCharacter::seen_by(&person, &world, &character);
+    let shape = GalleryCharacter::seen_by(Some(&person), &world, &character);
     Ok((StatusCode::CREATED, Json(shape)).into_response())
 }
 
@@ -394,12 +366,12 @@ async fn put(
 async fn change(
     person: &Person,
     app: &AppState,
-    found: FoundCharacter,
+    (world, character): FoundCharacter,
     draft: &CharacterDraft,
     picture: Option<Picture>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let (store, world) = (&app.options.store, found.world);
-    let (of, who) = (&world.name, &found.character.slug);
+    let store = &app.options.store;
+    let (of, who) = (&world.name, &character.slug);
     for _ in 0..CHANGE_TRIES_MAX {
         let kept = store.kept_card(of, who).await?;
         let kept = kept.ok_or_else(|| unknown(who.as_str()))?;
@@ -436,7 +408,7 @@ async fn change(
             ..entry.map_err(|why| full(&why))?
         };
         if put(app, &entry, kept.version, visibility).await? {
-            let shape = GalleryCharacter::seen_by(person, &world, &changed);
+            let shape = GalleryCharacter::seen_by(Some(person), &world, &changed);
             return Ok(Json(shape));
         }
     }
@@ -447,9 +419,9 @@ async fn change(
 
 /// Finds a character to change, and checks that the caller owns it.
 fn mine(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
-    let seen = seen(person, app, id)?;
-    if seen.shape.own {
-        return Ok(seen);
+    let (world, character) = visible(person, app, id)?;
+    if Viewer::from(person.clone()).owns(&character) {
+        return Ok((world, character));
     }
     Err(Problem::forbidden(
         "not_yours",
@@ -475,15 +447,15 @@ async fn change_character(
     JsonBody(mut draft): JsonBody<CharacterDraft>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     draft.check()?;
-    let seen = mine(&person, &app, &id)?;
+    let (world, character) = mine(&person, &app, &id)?;
     let name = draft.name.take();
-    if name.is_some_and(|name| name.trim() != seen.character.name) {
+    if name.is_some_and(|name| name.trim() != character.name) {
         return Err(Problem::refused(
             "invalid_character",
             "a name can't be changed: make another character",
         ));
     }
-    change(&person, &app, seen, &draft, None).await
+    change(&person, &app, (world, character), &draft, None).await
 }
 
 /// Picture of a character
@@ -501,8 +473,8 @@ async fn gallery_picture(
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let found = seen_by_anybody(person, &app, &id)?;
-    catalogue::shown(&app, &found.world, &found.character, &headers).await
+    let (world, character) = visible_to_anybody(&person, &app, &id)?;
+    catalogue::shown(&app, &world, &character, &headers).await
 }
 
 /// Give a character of yours a picture
@@ -526,21 +498,15 @@ async fn change_picture(
     Path(id): Path<String>,
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let seen = mine(&person, &app, &id)?;
+    let found = mine(&person, &app, &id)?;
     let most = RequestLimits {
         body_bytes_max: PICTURE_BYTES_MAX,
         ..app.options.limits
     };
     let picture = Picture::new(&read_body(request, most).await?)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
-    change(
-        &person,
-        &app,
-        seen,
-        &CharacterDraft::default(),
-        Some(picture),
-    )
-    .await
+    let unchanged = CharacterDraft::default();
+    change(&person, &app, found, &unchanged, Some(picture)).await
 }
 
 /// Delete a character of yours
@@ -558,8 +524,8 @@ async fn delete_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let found = mine(&person, &app, &id)?;
-    let (world, slug) = (&found.world.name, &found.character.slug);
+    let (world, character) = mine(&person, &app, &id)?;
+    let (world, slug) = (&world.name, &character.slug);
     let (store, owner) = (&app.options.store, Some(person.account.0));
     store.remove_character(world, slug, owner).await?;
     app.options.director.look_for_newcomers(world).await;
