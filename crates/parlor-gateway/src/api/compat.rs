@@ -49,24 +49,13 @@ async fn sync(
 ) -> Result<Json<Vec<SyncLine>>, Problem> {
     let worlds = app.options.worlds.all();
     let first = worlds.first().map(|world| world.name.as_str());
-    let Some(name) = query.world.as_deref().or(first) else {
-        return Ok(Json(Vec::new()));
-    };
-    let worlds = app.listened(&viewer, Some(name))?;
-    let Some(world) = worlds.first() else {
+    let listened = app.listened(&viewer, query.world.as_deref().or(first))?;
+    let Some(world) = listened.first() else {
         return Ok(Json(Vec::new()));
     };
     let store = &app.options.store;
     let page = store.world_messages(world, None, SYNC_LINES).await?;
     Ok(Json(page.items.into_iter().map(Into::into).collect()))
-}
-
-/// What a `GET` on an alias starts.
-#[derive(Clone)]
-struct AliasTarget {
-    world: Arc<World>,
-    /// The slug of the first speaker; drawn by the world's dice if `None`.
-    from: Option<String>,
 }
 
 /// The aliases. They come from world files, so they are only looked up when no route matches and can never clash
@@ -75,7 +64,9 @@ struct AliasTarget {
 pub(crate) struct Aliases {
     /// Used to identify the caller; `None` if this listener has no sign-in.
     app: Option<AppState>,
-    by_path: Arc<HashMap<String, AliasTarget>>,
+    by_path: Arc<HashMap<String, Arc<World>>>,
+    /// The slug of the first speaker; drawn by the world's dice if `None`.
+    from: Option<String>,
     director: Arc<dyn Director>,
     ids: Ids,
 }
@@ -89,24 +80,21 @@ impl Aliases {
         director: Arc<dyn Director>,
         ids: Ids,
     ) -> Self {
-        let mut by_path: HashMap<String, AliasTarget> = HashMap::new();
+        let mut by_path: HashMap<String, Arc<World>> = HashMap::new();
         for world in worlds {
             for alias in &world.trigger.aliases {
-                let trigger = AliasTarget {
-                    world: world.clone(),
-                    from: from.map(str::to_owned),
-                };
                 if let Some(other) = by_path.get(alias) {
-                    tracing::warn!(alias, world = %world.name, has = %other.world.name,
+                    tracing::warn!(alias, world = %world.name, has = %other.name,
                         "two worlds name the same alias; the first one has it");
                 } else {
-                    by_path.insert(alias.clone(), trigger);
+                    by_path.insert(alias.clone(), world.clone());
                 }
             }
         }
         Self {
             app: None,
             by_path: Arc::new(by_path),
+            from: from.map(str::to_owned),
             director,
             ids,
         }
@@ -123,8 +111,7 @@ impl Aliases {
     }
 
     /// Starts a conversation, or a run if the world's characters travel.
-    async fn start(&self, trigger: &AliasTarget, viewer: &Viewer) -> Result<Response, Problem> {
-        let world = &trigger.world;
+    async fn start(&self, world: &World, viewer: &Viewer) -> Result<Response, Problem> {
         if !viewer.may_enter(world) {
             return Err(viewer.kept_out(world));
         }
@@ -133,7 +120,7 @@ impl Aliases {
             return Ok(json(StatusCode::ACCEPTED, RunBegun::of(world, run)));
         }
         let request = StartRequest {
-            from: trigger.from.clone(),
+            from: self.from.clone(),
             key: (self.ids)(),
             ..StartRequest::default()
         };
@@ -143,20 +130,17 @@ impl Aliases {
 }
 
 /// Handles an alias, or responds with 404.
-pub(crate) async fn alias_or_nothing(
-    State(triggers): State<Aliases>,
-    request: Request,
-) -> Response {
-    let Some(trigger) = triggers.by_path.get(request.uri().path()) else {
+pub(crate) async fn alias_or_nothing(State(aliases): State<Aliases>, request: Request) -> Response {
+    let Some(world) = aliases.by_path.get(request.uri().path()) else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let mut response = if request.method() == Method::GET {
         let (mut parts, _) = request.into_parts();
-        let viewer = match &triggers.app {
+        let viewer = match &aliases.app {
             Some(app) => app.viewer(&mut parts).await,
             None => Viewer::from(None),
         };
-        triggers.start(trigger, &viewer).await.into_response()
+        aliases.start(world, &viewer).await.into_response()
     } else {
         let allow = [(header::ALLOW, "GET")];
         (StatusCode::METHOD_NOT_ALLOWED, allow).into_response()
