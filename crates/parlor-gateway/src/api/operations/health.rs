@@ -11,7 +11,6 @@ use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
 use prometheus_client::registry::Registry;
 use serde::Serialize;
-
 use std::sync::Arc;
 use std::time::Duration;
 use utoipa::ToSchema;
@@ -60,11 +59,11 @@ async fn health(State(vitals): State<Vitals>) -> Json<Health> {
     (status = 503, body = Readiness, description = "Something does not answer; `why` says what."),
 ))]
 async fn ready(State(vitals): State<Vitals>) -> Response {
-    let (bus, store) = tokio::join!(ping(vitals.bus.ping()), ping(vitals.store.ping()));
-    let dependencies = vec![
-        dependency("bus", vitals.bus.capabilities().name, bus),
-        dependency("store", vitals.store.name(), store),
-    ];
+    let (bus, store) = tokio::join!(
+        dependency("bus", vitals.bus.capabilities().name, vitals.bus.ping()),
+        dependency("store", vitals.store.name(), vitals.store.ping()),
+    );
+    let dependencies = vec![bus, store];
     let ready = dependencies.iter().all(|dependency| dependency.ready);
     let (status, word) = if ready {
         (StatusCode::OK, "ready")
@@ -79,19 +78,20 @@ async fn ready(State(vitals): State<Vitals>) -> Response {
     json(status, readiness)
 }
 
-async fn ping(answer: impl Future<Output = PortResult<()>>) -> Result<(), String> {
-    match tokio::time::timeout(PING_MAX, answer).await {
-        Ok(answer) => answer.map_err(|e| e.to_string()),
-        Err(_) => Err(format!("no answer within {} s", PING_MAX.as_secs())),
-    }
-}
-
-fn dependency(name: &'static str, kind: &'static str, answer: Result<(), String>) -> Dependency {
+async fn dependency(
+    name: &'static str,
+    kind: &'static str,
+    ping: impl Future<Output = PortResult<()>>,
+) -> Dependency {
+    let why = match tokio::time::timeout(PING_MAX, ping).await {
+        Ok(answer) => answer.err().map(|error| error.to_string()),
+        Err(_) => Some(format!("no answer within {} s", PING_MAX.as_secs())),
+    };
     Dependency {
         name,
         kind,
-        ready: answer.is_ok(),
-        why: answer.err(),
+        ready: why.is_none(),
+        why,
     }
 }
 

@@ -1,64 +1,40 @@
 //! A process's metrics, in the format that the scraper asks for.
 
 use crate::problem::Problem;
-use axum::http::{HeaderMap, HeaderValue, header};
+use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use prometheus_client::encoding::{prometheus_text, text};
 use prometheus_client::registry::Registry;
 
-/// Builds the response for a scraper that sent these headers.
-pub(crate) fn answer(figures: &Registry, headers: &HeaderMap) -> Response {
-    let format = MetricsFormat::asked_for(headers);
+const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+
+/// Responds with OpenMetrics, which has exemplars, if the scraper prefers it, and else with the Prometheus text format.
+pub(crate) fn answer(registry: &Registry, headers: &HeaderMap) -> Response {
     let mut body = String::new();
-    let written = match format {
-        MetricsFormat::Text => prometheus_text::encode(&mut body, figures),
-        MetricsFormat::OpenMetrics => text::encode(&mut body, figures),
+    let (content_type, written) = if prefers_open_metrics(headers) {
+        (OPEN_METRICS, text::encode(&mut body, registry))
+    } else {
+        let written = prometheus_text::encode(&mut body, registry);
+        (prometheus_text::CONTENT_TYPE, written)
     };
-    match written {
-        Ok(()) => ([(header::CONTENT_TYPE, format.content_type())], body).into_response(),
-        Err(error) => {
-            tracing::error!(%error, "the metrics can't be encoded");
-            Problem::internal().into_response()
-        }
+    if let Err(error) = written {
+        tracing::error!(%error, "the metrics can't be encoded");
+        return Problem::internal().into_response();
     }
+    ([(header::CONTENT_TYPE, content_type)], body).into_response()
 }
 
-/// The exposition format for metrics.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum MetricsFormat {
-    /// The Prometheus text format, for people and older scrapers.
-    Text,
-    /// With exemplars.
-    OpenMetrics,
-}
-
-impl MetricsFormat {
-    /// The format that `Accept` prefers; the text format if it doesn't list OpenMetrics.
-    fn asked_for(headers: &HeaderMap) -> Self {
-        let accepted = headers.get_all(header::ACCEPT);
-        let accepted = accepted.iter().filter_map(|value| value.to_str().ok());
-        let ranges: Vec<_> = accepted
-            .flat_map(|value| value.split(','))
-            .map(weighed)
-            .collect();
-        let weight = |name: &str| {
-            let named = ranges.iter().filter(|(range, _)| range == name);
-            named.map(|(_, weight)| *weight).fold(0.0, f32::max)
-        };
-        let open = weight("application/openmetrics-text");
-        if open > 0.0 && open >= weight("text/plain") {
-            Self::OpenMetrics
-        } else {
-            Self::Text
-        }
-    }
-
-    fn content_type(self) -> HeaderValue {
-        HeaderValue::from_static(match self {
-            Self::Text => prometheus_text::CONTENT_TYPE,
-            Self::OpenMetrics => "application/openmetrics-text; version=1.0.0; charset=utf-8",
-        })
-    }
+fn prefers_open_metrics(headers: &HeaderMap) -> bool {
+    let accepted = headers.get_all(header::ACCEPT);
+    let accepted = accepted.iter().filter_map(|value| value.to_str().ok());
+    let ranges = accepted.flat_map(|value| value.split(','));
+    let ranges: Vec<_> = ranges.map(weighed).collect();
+    let weight = |name: &str| {
+        let named = ranges.iter().filter(|(range, _)| range == name);
+        named.map(|(_, weight)| *weight).fold(0.0, f32::max)
+    };
+    let open = weight("application/openmetrics-text");
+    open > 0.0 && open >= weight("text/plain")
 }
 
 /// A media range and its weight (RFC 9110, 12.4.2 and 12.5.1).
@@ -77,28 +53,22 @@ mod tests {
     fn a_scraper_gets_the_format_that_it_prefers() {
         let prometheus = "application/openmetrics-text;version=1.0.0;q=0.5,\
             application/openmetrics-text;version=0.0.1;q=0.4,text/plain;version=0.0.4;q=0.3,*/*;q=0.2";
-        for (accept, format) in [
-            (prometheus, MetricsFormat::OpenMetrics),
-            ("application/openmetrics-text", MetricsFormat::OpenMetrics),
-            (
-                "Application/OpenMetrics-Text; version=1.0.0",
-                MetricsFormat::OpenMetrics,
-            ),
+        for (accept, prefers) in [
+            (prometheus, true),
+            ("application/openmetrics-text", true),
+            ("Application/OpenMetrics-Text; version=1.0.0", true),
             (
                 "text/plain;q=0.5, application/openmetrics-text;q=0.4",
-                MetricsFormat::Text,
+                false,
             ),
-            ("application/openmetrics-text;q=0", MetricsFormat::Text),
-            ("application/openmetrics-text;q=much", MetricsFormat::Text),
-            ("*/*", MetricsFormat::Text),
-            ("text/html,,;q=1", MetricsFormat::Text),
+            ("application/openmetrics-text;q=0", false),
+            ("application/openmetrics-text;q=much", false),
+            ("*/*", false),
+            ("text/html,,;q=1", false),
         ] {
             let headers = HeaderMap::from_iter([(header::ACCEPT, accept.parse().unwrap())]);
-            assert_eq!(MetricsFormat::asked_for(&headers), format, "{accept}");
+            assert_eq!(prefers_open_metrics(&headers), prefers, "{accept}");
         }
-        assert_eq!(
-            MetricsFormat::asked_for(&HeaderMap::new()),
-            MetricsFormat::Text
-        );
+        assert!(!prefers_open_metrics(&HeaderMap::new()));
     }
 }
