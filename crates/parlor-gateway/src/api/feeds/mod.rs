@@ -3,7 +3,6 @@
 pub(crate) mod json;
 
 use super::bots::directory::of_bots;
-
 use super::limit;
 use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};

@@ -108,12 +108,10 @@ async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) -> Response {
 #[schema(example = json!({"status": "ok", "role": "gateway", "version": "0.1.0"}))]
 pub(crate) struct Health {
     /// Always `ok`.
-    #[schema(value_type = String)]
     pub(crate) status: &'static str,
     /// Which role answers.
     pub(crate) role: String,
     /// The program's version.
-    #[schema(value_type = String)]
     pub(crate) version: &'static str,
 }
 
@@ -125,7 +123,6 @@ pub(crate) struct Health {
 }))]
 pub(crate) struct Readiness {
     /// `ready` or `unready`.
-    #[schema(value_type = String)]
     pub(crate) status: &'static str,
     /// Which role answers.
     pub(crate) role: String,
@@ -137,10 +134,8 @@ pub(crate) struct Readiness {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub(crate) struct Dependency {
     /// `bus` or `store`.
-    #[schema(value_type = String)]
     pub(crate) name: &'static str,
     /// Which adapter.
-    #[schema(value_type = String)]
     pub(crate) kind: &'static str,
     /// Whether it answers.
     pub(crate) ready: bool,

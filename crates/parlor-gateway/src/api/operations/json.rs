@@ -55,7 +55,6 @@ pub(crate) struct Role {
     /// Its state.
     pub(crate) status: RoleStatus,
     /// Its desired state: `running` or `stopped`.
-    #[schema(value_type = String)]
     pub(crate) wanted: &'static str,
     /// True if a supervisor can stop and start it.
     pub(crate) supervised: bool,
@@ -199,7 +198,6 @@ pub(crate) struct DeadLettersTaken {
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct BusEnvelope {
     /// Version of CloudEvents.
-    #[schema(value_type = String)]
     pub(crate) specversion: &'static str,
     /// The event's id.
     pub(crate) id: Uuid,
@@ -207,7 +205,6 @@ pub(crate) struct BusEnvelope {
     pub(crate) source: String,
     /// What happened: `parlor.message.said` or `parlor.message.overheard`.
     #[serde(rename = "type")]
-    #[schema(value_type = String)]
     pub(crate) kind: &'static str,
     /// The conversation.
     pub(crate) subject: Uuid,
@@ -216,7 +213,6 @@ pub(crate) struct BusEnvelope {
     /// Slug of the character that it is for.
     pub(crate) recipient: String,
     /// Media type of the data.
-    #[schema(value_type = String)]
     pub(crate) datacontenttype: &'static str,
     /// W3C trace context.
     pub(crate) traceparent: String,

@@ -3,7 +3,6 @@
 use crate::json::Move;
 use parlor_model as model;
 use serde::Serialize;
-
 use utoipa::ToSchema;
 use uuid::Uuid;
 
@@ -69,7 +68,6 @@ pub(crate) struct States {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub(crate) struct RunBegun {
     /// Always `started`.
-    #[schema(value_type = String)]
     pub(crate) status: &'static str,
     /// The world's slug.
     pub(crate) world: String,

@@ -13,7 +13,6 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-
 use parlor_model::{Character, MoveState, Slug, World};
 use parlor_ports::director::MoveWish;
 use parlor_ports::presence::RoleReport;
