@@ -32,12 +32,16 @@ const LIMIT_MAX: u32 = 200;
 
 /// Validates the requested page size.
 fn limit(wanted: Option<u32>) -> Result<u32, Problem> {
-    let limit = wanted.unwrap_or(LIMIT_DEFAULT);
-    if (1..=LIMIT_MAX).contains(&limit) {
-        return Ok(limit);
+    one_to(LIMIT_MAX, "limit", wanted.unwrap_or(LIMIT_DEFAULT))
+}
+
+/// Checks that a field of the query is between 1 and `max`.
+fn one_to(max: u32, field: &str, value: u32) -> Result<u32, Problem> {
+    if (1..=max).contains(&value) {
+        return Ok(value);
     }
-    let detail = format!("limit is {limit}: ask for 1 to {LIMIT_MAX}");
-    Err(invalid_query("limit", detail))
+    let detail = format!("{field} is {value}: ask for 1 to {max}");
+    Err(invalid_query(field, detail))
 }
 
 fn cursor(text: &str) -> Result<Cursor, Problem> {

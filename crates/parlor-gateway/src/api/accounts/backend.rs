@@ -1,15 +1,15 @@
 //! Lets an app's backend sign in its own users with an API key.
 
 use super::json::Account;
+use super::no_store;
 use crate::api::trimmed;
 use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
 use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
 use axum::Json;
 use axum::extract::{FromRequestParts, State};
-use axum::http::header;
 use axum::http::request::Parts;
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use parlor_model::account::{NAME_RULE, is_person_name};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -104,5 +104,5 @@ async fn create_tokens(
         refresh_token: pair.refresh.reveal(),
         account: Account::of(account),
     };
-    Ok(([(header::CACHE_CONTROL, "no-store")], Json(tokens)).into_response())
+    Ok(no_store(Json(tokens)))
 }

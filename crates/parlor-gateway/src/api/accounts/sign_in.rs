@@ -1,6 +1,7 @@
 //! Signing up, in and out. The `auth` role also serves these on its own.
 
-use crate::api::accounts::json::Account;
+use super::json::Account;
+use super::no_store;
 use crate::auth::{
     ACCESS_LIFE, AuthService, COOKIE, ClientAddress, Credentials, FormOrJson, GRANT_LIFE,
     GrantToken, Person, PresentedCredential, SignUp, SignUpRequest, TokenPair, invalid_token,
@@ -200,12 +201,7 @@ fn tokens(pair: &TokenPair) -> Response {
         expires_in: ACCESS_LIFE.num_seconds(),
         refresh_token: pair.refresh.reveal(),
     };
-    secret(Json(tokens))
-}
-
-/// Marks a response as not to be cached.
-fn secret(answer: impl IntoResponse) -> Response {
-    ([(header::CACHE_CONTROL, "no-store")], answer).into_response()
+    no_store(Json(tokens))
 }
 
 /// A token to validate.
@@ -250,7 +246,7 @@ async fn validate(
         _ => return Err(invalid_token(false)),
     };
     let checked = service.checked(&token).await?;
-    Ok(secret(Json(Valid {
+    Ok(no_store(Json(Valid {
         valid: true,
         sub: checked.person.account.0,
         username: checked.person.username.into(),
@@ -382,7 +378,7 @@ pub(super) async fn signed_in_now(
     token: &GrantToken,
     headers: &HeaderMap,
 ) -> Result<Response, Problem> {
-    let mut response = secret(Json(SignedIn {
+    let mut response = no_store(Json(SignedIn {
         account: Some(Account::with_guest(&*service.auth.store, account).await?),
         csrf: Some(token.csrf()),
         sign_up: service.sign_up,
@@ -408,7 +404,7 @@ async fn session(
         session.account = Some(Account::with_guest(&*service.auth.store, account).await?);
         session.csrf = Some(cookie.csrf());
     }
-    Ok(secret(Json(session)))
+    Ok(no_store(Json(session)))
 }
 
 /// The password, once more.

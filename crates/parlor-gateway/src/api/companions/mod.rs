@@ -20,7 +20,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
-use chrono::TimeDelta;
+use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_model::world::DEFAULT_BATCH;
 use parlor_model::{AccountId, ConversationId, Dice, Household, Slug, World};
@@ -94,6 +94,22 @@ impl CompanionWorld {
 
     pub(super) fn name(&self) -> &Slug {
         &self.world.name
+    }
+
+    /// An unscheduled run for everybody in the world.
+    fn new_run(&self, app: &AppState, at: DateTime<Utc>) -> NewCompanionRun {
+        let random_seed = (app.options.ids)().as_u64_pair().0;
+        NewCompanionRun {
+            world: self.name().clone(),
+            seed: self.world.seed.unwrap_or(random_seed),
+            at,
+            due_at: None,
+            percent: 100.0,
+            accounts_max: None,
+            batch: DEFAULT_BATCH,
+            only: None,
+            unless_running: false,
+        }
     }
 }
 
@@ -476,18 +492,13 @@ async fn generate(
         let detail = "a share is 0 to 100, and there is at least one person in a run";
         return Err(Problem::refused("invalid_share", detail));
     }
-    let (world, schedule) = (&room.world, room.world.schedule.as_ref());
-    let any = (app.options.ids)().as_u64_pair().0;
+    let schedule = room.world.schedule.as_ref();
     let run = NewCompanionRun {
-        world: world.name.clone(),
-        seed: world.seed.unwrap_or(any),
-        at: app.options.clock.now(),
-        due_at: None,
         percent,
         accounts_max: wish.users,
         batch: schedule.map_or(DEFAULT_BATCH, |schedule| schedule.batch),
-        only: None,
         unless_running: true,
+        ..room.new_run(&app, app.options.clock.now())
     };
     let run = app.options.store.begin_run(&run).await?;
     let begun = Generated {

@@ -16,7 +16,6 @@ use parlor_engine::companions::newcomers;
 use parlor_model::account::is_person_name;
 use parlor_model::companion::TALKERS_MIN;
 use parlor_model::name::NAME_CHARS_MAX;
-use parlor_model::world::DEFAULT_BATCH;
 use parlor_model::{AccountId, Character, Dice};
 use parlor_ports::companions::NewCompanionRun;
 use serde::{Deserialize, Serialize};
@@ -164,25 +163,17 @@ async fn choose_first(
 /// Starts a run for this person alone, so they need not wait for the next general run. Skipped if their companions
 /// would then talk too often today.
 async fn let_them_talk(app: &AppState, room: &CompanionWorld, owner: AccountId) {
-    let (world, now) = (&room.world, app.options.clock.now());
-    let schedule = world.schedule.as_ref();
+    let now = app.options.clock.now();
+    let schedule = room.world.schedule.as_ref();
     if schedule.is_some_and(|schedule| schedule.left_today(now, TALKS_A_DAY) >= TALKS_A_DAY) {
         return;
     }
-    let any = (app.options.ids)().as_u64_pair().0;
     let run = NewCompanionRun {
-        world: world.name.clone(),
-        seed: world.seed.unwrap_or(any),
-        at: now,
-        due_at: None,
-        percent: 100.0,
-        accounts_max: None,
-        batch: DEFAULT_BATCH,
         only: Some(owner),
-        unless_running: false,
+        ..room.new_run(app, now)
     };
     if let Err(error) = app.options.store.begin_run(&run).await {
-        tracing::warn!(world.name = %world.name, %error, "the first talk of new companions was not started; they will talk in the next run");
+        tracing::warn!(world.name = %room.name(), %error, "the first talk of new companions was not started; they will talk in the next run");
     }
 }
 

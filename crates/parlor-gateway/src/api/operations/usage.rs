@@ -1,7 +1,7 @@
 //! Language model usage.
 
 use crate::access::Viewer;
-use crate::api::invalid_query;
+use crate::api::one_to;
 use crate::auth::{Admin, Person};
 use crate::extract::Query;
 use crate::openapi::errors::{AdminErrors, WorldErrors};
@@ -72,12 +72,7 @@ async fn model_usage(
 }
 
 fn days(wanted: Option<u32>) -> Result<u32, Problem> {
-    let days = wanted.unwrap_or(DAYS_DEFAULT);
-    if !(1..=DAYS_MAX).contains(&days) {
-        let detail = format!("days is {days}: ask for 1 to {DAYS_MAX}");
-        return Err(invalid_query("days", detail));
-    }
-    Ok(days)
+    one_to(DAYS_MAX, "days", wanted.unwrap_or(DAYS_DEFAULT))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

@@ -8,10 +8,10 @@ use super::request::TalkRequest;
 use super::stream::AnswerStream;
 use super::{CHAT_TIME_MAX, OpenAiState, models};
 use crate::access::Viewer;
+use crate::api::events::EVENT_STREAM_HEADERS;
 use crate::problem::Problem;
 use axum::Json;
 use axum::body::Body;
-use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use parlor_model::AccountId;
@@ -72,13 +72,7 @@ pub(super) async fn answer<W: AnswerFormat>(
     let stream = AnswerStream::begin(completion, asked, wording, cutter, help, deadline).await?;
     let shutdown = options.shutdown.clone().cancelled_owned();
     let body = stream.body().take_until(shutdown);
-    let headers = [
-        (header::CONTENT_TYPE.as_str(), "text/event-stream"),
-        (header::CACHE_CONTROL.as_str(), "no-store"),
-        // Asks proxies like nginx not to buffer events.
-        ("x-accel-buffering", "no"),
-    ];
-    Ok((headers, Body::from_stream(body)).into_response())
+    Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
 }
 
 async fn whole<W: AnswerFormat>(

@@ -4,7 +4,7 @@ use super::OpenAiState;
 use super::access::{Caller, key_required};
 use crate::access::Viewer;
 use crate::extract::Path;
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use axum::Json;
 use axum::extract::State;
 use parlor_model::{Character, World};
@@ -85,7 +85,7 @@ pub(super) fn find(
 }
 
 fn unknown(id: &str) -> Problem {
-    let id: String = id.chars().take(80).collect();
+    let id = excerpt(id);
     let detail = format!(
         "there is no model '{id}', or it is not for your key: GET /v1/models lists those that are \
          (WORLD/CHARACTER)"
