@@ -145,20 +145,15 @@ fn member<'a>(
             ),
         ),
         None => {
-            let cast: Vec<_> = world
-                .public_cast()
-                .map(|c| c.address().to_string())
-                .collect();
-            let name = excerpt(name);
-            Problem::refused(
-                "unknown_character",
-                format!(
-                    "'{field}': there is no character '{name}' in '{}'; its cast: {}",
-                    world.name,
-                    cast.join(", ")
-                ),
-            )
-            .with("cast", cast)
+            let cast = world.public_cast().map(|one| one.address().to_string());
+            let cast: Vec<_> = cast.collect();
+            let detail = format!(
+                "'{field}': there is no character '{}' in '{}'; its cast: {}",
+                excerpt(name),
+                world.name,
+                cast.join(", ")
+            );
+            Problem::refused("unknown_character", detail).with("cast", cast)
         }
     };
     Err(problem.with("field", field))

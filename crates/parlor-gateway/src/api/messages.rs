@@ -90,10 +90,7 @@ async fn conversation_messages(
     Id(id): Id<ConversationId>,
     Query(query): Query<ConversationMessagesQuery>,
 ) -> Result<Json<List<Message>>, Problem> {
-    let after = query
-        .after
-        .as_deref()
-        .map_or(Ok(MessageCursor::Start), after)?;
+    let after = after(query.after.as_deref())?;
     let limit = limit(query.limit)?;
     app.conversation(&viewer, id).await?;
     let page = app.options.store.messages(id, after, limit).await?;
@@ -101,7 +98,10 @@ async fn conversation_messages(
 }
 
 /// An order is all digits, an id has four hyphens and a cursor has one, so the forms are unambiguous.
-fn after(text: &str) -> Result<MessageCursor, Problem> {
+fn after(text: Option<&str>) -> Result<MessageCursor, Problem> {
+    let Some(text) = text else {
+        return Ok(MessageCursor::Start);
+    };
     if let Ok(order) = text.parse::<u32>() {
         return Ok(MessageCursor::Order(order));
     }

@@ -98,18 +98,15 @@ async fn change(
 }
 
 fn pace(text: &str) -> Result<Pace, Problem> {
-    let pace: Result<Pace, _> = text.parse();
-    match pace {
-        Ok(pace) if pace.duration() <= PACE_MAX => Ok(pace),
-        _ => {
-            let text: String = text.chars().take(40).collect();
-            Err(Problem::refused(
-                "invalid_pace",
-                format!("'{text}' is not a pace: write 0, 30ms, 1s, 2.5s or 1m (at most a minute)"),
-            )
-            .with("field", "pace"))
-        }
+    if let Ok(pace) = text.parse::<Pace>()
+        && pace.duration() <= PACE_MAX
+    {
+        return Ok(pace);
     }
+    let text: String = text.chars().take(40).collect();
+    let detail =
+        format!("'{text}' is not a pace: write 0, 30ms, 1s, 2.5s or 1m (at most a minute)");
+    Err(Problem::refused("invalid_pace", detail).with("field", "pace"))
 }
 
 /// The cast of a world

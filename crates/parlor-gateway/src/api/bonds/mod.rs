@@ -14,7 +14,7 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use parlor_engine::bond_graph::{BondEdge, BondFigures, BondGraph, BondPeriod};
-use parlor_model::Slug;
+use parlor_model::{Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use serde::{Deserialize, Serialize};
@@ -147,19 +147,14 @@ impl From<BondFigures> for BondPeriodShape {
 
 impl From<BondEdge> for BondEdgeShape {
     fn from(edge: BondEdge) -> Self {
-        let BondPeriodShape {
-            start,
-            lines,
-            warmth,
-            affinity,
-        } = edge.total.into();
+        let total = BondPeriodShape::from(edge.total);
         Self {
             from: edge.from.into(),
             to: edge.to.into(),
-            lines,
-            warmth,
-            affinity,
-            first_at: start,
+            lines: total.lines,
+            warmth: total.warmth,
+            affinity: total.affinity,
+            first_at: total.start,
             last_at: edge.total.last_at,
             periods: edge.periods.into_iter().map(Into::into).collect(),
         }
@@ -174,36 +169,32 @@ impl WorldBonds {
     pub async fn read(store: &dyn Store, world: &Slug, request: BondsRequest) -> PortResult<Self> {
         let (mut graph, mut after, mut read) = (BondGraph::default(), None, 0);
         let is_early = |at| request.since.is_some_and(|since| at < since);
-        let complete = request.lines_max == 0
-            || loop {
-                let page = store.world_messages(world, after, READ_AT_ONCE).await?;
-                let wanted = page.items.iter().filter(|line| !is_early(line.created_at));
-                wanted
-                    .filter(|line| request.until.is_none_or(|until| line.created_at < until))
-                    .for_each(|line| graph.add(line));
-                (after, read) = (page.next, read + page.items.len());
-                let is_all =
-                    after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
-                if is_all || read >= request.lines_max {
-                    break is_all;
+        let is_late = |at| request.until.is_some_and(|until| at >= until);
+        let mut complete = request.lines_max == 0;
+        while !complete && read < request.lines_max {
+            let page = store.world_messages(world, after, READ_AT_ONCE).await?;
+            for line in &page.items {
+                if !is_early(line.created_at) && !is_late(line.created_at) {
+                    graph.add(line);
                 }
-            };
+            }
+            (after, read) = (page.next, read + page.items.len());
+            complete = after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
+        }
         let (characters, edges) = graph.finish(request.every.map(|every| match every {
             BondsEvery::Hour => BondPeriod::Hour,
             BondsEvery::Day => BondPeriod::Day,
             BondsEvery::Week => BondPeriod::Week,
         }));
+        let node = |(name, lines): (Name, u32)| BondNode {
+            name: name.into(),
+            lines,
+        };
         Ok(Self {
             world: world.to_string(),
             every: request.every,
             complete,
-            characters: characters
-                .into_iter()
-                .map(|(name, lines)| BondNode {
-                    name: name.into(),
-                    lines,
-                })
-                .collect(),
+            characters: characters.into_iter().map(node).collect(),
             bonds: edges.into_iter().map(Into::into).collect(),
         })
     }

@@ -67,9 +67,8 @@ async fn directory(
     };
     let count = store.bots_count(slug, now).await?;
     let busy = store.busy(slug).await?;
-    let shown = usize::try_from(limit).unwrap_or(usize::MAX);
-    let more = bots.len() > shown;
-    bots.truncate(shown);
+    let more = bots.len() > limit as usize;
+    bots.truncate(limit as usize);
     let next_cursor = bots.last().filter(|_| more).map(|bot| bot.name.to_string());
     let items = bots.into_iter().map(|bot| {
         let talks = busy.get(bot.name.as_str()).copied().unwrap_or(0);

@@ -85,11 +85,8 @@ async fn shown(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, P
         let past = store.past_lines(of, memory.since, LINES_MAX).await?;
         let choosing = tokio::task::spawn_blocking(move || {
             let talks = PastTalks::new(past.iter().map(|(_, line)| line));
-            talks
-                .disclosures()
-                .iter()
-                .map(|line| line.text.clone())
-                .collect()
+            let told = talks.disclosures();
+            told.iter().map(|line| line.text.clone()).collect()
         });
         shape.told = choosing.await.map_err(|_| Problem::internal())?;
     }

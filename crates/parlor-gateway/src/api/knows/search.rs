@@ -157,13 +157,11 @@ impl<'a> LineSearch<'a> {
         let Some(parent) = thread.parent_id else {
             return Ok(None);
         };
-        match self.store.conversation(parent).await? {
-            Some(parent) => {
-                self.line(parent.id, thread.carried.saturating_sub(parent.carried))
-                    .await
-            }
-            None => Ok(None),
-        }
+        let Some(parent) = self.store.conversation(parent).await? else {
+            return Ok(None);
+        };
+        let order = thread.carried.saturating_sub(parent.carried);
+        self.line(parent.id, order).await
     }
 
     async fn line(&self, conversation: ConversationId, order: u32) -> PortResult<Option<Message>> {
@@ -231,30 +229,28 @@ impl<'a> LineSearch<'a> {
             return Ok(());
         }
         let account = self.store.account(AccountId(session.owner)).await?;
-        let person: Name = account
-            .map_or_else(|| session.username.clone(), |account| account.name)
-            .as_str()
-            .into();
-        let me = file.and_then(|world| world.character(&session.character));
-        let me = me.map_or_else(|| session.address.as_str().into(), |me| me.name.clone());
-        self.found.extend(found.into_iter().map(|line| {
+        let person = account.as_ref().map_or(&session.username, |one| &one.name);
+        let person = Name::from(person.as_str());
+        let character = file.and_then(|world| world.character(&session.character));
+        let character = character.map(|character| character.name.clone());
+        let character = character.unwrap_or_else(|| session.address.as_str().into());
+        for line in found {
             let line = WitnessedLine {
                 id: line.id,
                 conversation: session.id,
                 talk: TalkKind::Session,
                 order: line.order,
-                from: if line.role == SpeakerRole::User {
-                    person.clone()
-                } else {
-                    me.clone()
+                from: match line.role {
+                    SpeakerRole::User => person.clone(),
+                    SpeakerRole::Ai => character.clone(),
                 },
-                audience: vec![person.clone(), me.clone()],
+                audience: vec![person.clone(), character.clone()],
                 text: line.text,
                 at: line.at,
                 passes_on: None,
             };
-            ((session.id, line.id), line)
-        }));
+            self.found.insert((session.id, line.id), line);
+        }
         Ok(())
     }
 

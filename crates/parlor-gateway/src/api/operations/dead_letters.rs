@@ -48,7 +48,7 @@ async fn dead_letters(
     State(app): State<AppState>,
     Query(query): Query<DeadLettersQuery>,
 ) -> Result<Json<List<DeadLetter>>, Problem> {
-    let limit = usize::try_from(limit(query.limit)?).unwrap_or(usize::MAX);
+    let limit = limit(query.limit)? as usize;
     let mut items = Vec::new();
     let worlds = match query.world.as_deref() {
         Some(name) => vec![app.enter(&viewer, name)?],

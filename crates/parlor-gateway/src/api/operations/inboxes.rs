@@ -13,14 +13,13 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_model::world::InboxKind;
-use parlor_model::{ConversationKind, ConversationStatus, Slug, World};
+use parlor_model::{ConversationKind, ConversationStatus, Slug};
 use parlor_ports::bus::InboxStatus;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::presence::InboxTraffic;
 use parlor_ports::store::ConversationFilter;
 use serde::Deserialize;
 use std::collections::{BTreeSet, HashMap};
-use std::sync::Arc;
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -35,11 +34,10 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 /// The inboxes of active conversations, in worlds with one inbox per conversation.
 async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxAddress>, Problem> {
     let mut places = Vec::new();
-    let worlds = app.options.worlds.all();
-    let is_one = |world: &&Arc<World>| {
-        entered.contains(&world.name) && world.routing.inbox == InboxKind::Conversation
-    };
-    for world in worlds.iter().filter(is_one) {
+    for world in app.options.worlds.all().iter() {
+        if !entered.contains(&world.name) || world.routing.inbox != InboxKind::Conversation {
+            continue;
+        }
         let filter = ConversationFilter {
             world: Some(world.name.clone()),
             status: Some(ConversationStatus::Active),
@@ -47,8 +45,8 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
         };
         let store = &app.options.store;
         let open = store.conversations(&filter, None, CONVERSATIONS_MAX);
-        let names = open.await?.items;
-        let names = names
+        let open = open.await?.items;
+        let names = open
             .iter()
             .filter(|one| one.kind != ConversationKind::Feed)
             .map(|one| world.inbox_between(&one.participants));
@@ -122,18 +120,10 @@ fn part(
     limit: u32,
 ) -> Page<InboxAddress> {
     let from = from.and_then(|cursor| usize::try_from(cursor.minor).ok());
-    let mut rest = places
-        .iter()
-        .filter(|place| wanted(place))
-        .enumerate()
-        .skip(from.unwrap_or(0));
-    let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-    let items: Vec<_> = rest
-        .by_ref()
-        .take(limit)
-        .map(|(_, place)| place.clone())
-        .collect();
-    let next = rest.next().and_then(|(at, _)| i64::try_from(at).ok());
+    let (skip, limit) = (from.unwrap_or(0), limit as usize);
+    let mut rest = places.iter().filter(|place| wanted(place)).skip(skip);
+    let items = rest.by_ref().take(limit).cloned().collect();
+    let next = rest.next().and_then(|_| i64::try_from(skip + limit).ok());
     Page {
         items,
         next: next.map(|minor| Cursor { major: 0, minor }),

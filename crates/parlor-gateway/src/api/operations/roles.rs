@@ -46,9 +46,10 @@ async fn roles(
     State(app): State<AppState>,
     Query(query): Query<RolesQuery>,
 ) -> Result<Json<List<Role>>, Problem> {
-    let limit = query
-        .limit
-        .map_or(Ok(ROLES_MAX), |wanted| limit(Some(wanted)))?;
+    let limit = match query.limit {
+        None => ROLES_MAX,
+        wanted => limit(wanted)?,
+    };
     let now = app.options.clock.now();
     let records = app.options.store.roles(limit).await?;
     let operates = viewer.operate().is_ok();

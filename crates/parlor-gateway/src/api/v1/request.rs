@@ -89,9 +89,9 @@ impl TalkRequest {
         let messages =
             messages.ok_or_else(|| missing("messages", "it needs at least one message"))?;
         let (lines, note) = talk(messages, "messages")?;
-        let tokens_max = match (sent.max_completion_tokens, sent.max_tokens) {
-            (Some(new), _) => tokens_max("max_completion_tokens", Some(new))?,
-            (None, old) => tokens_max("max_tokens", old)?,
+        let tokens_max = match sent.max_completion_tokens {
+            None => tokens_max("max_tokens", sent.max_tokens)?,
+            newer => tokens_max("max_completion_tokens", newer)?,
         };
         let with_usage = sent.stream_options.and_then(|o| o.include_usage);
         Ok(Self {

@@ -148,11 +148,13 @@ pub(super) async fn check_fit(
     let character = Arc::new(world.newcomer(card.slug(), card.slug(), card));
     let completion = &app.options.completion;
     let overflow = completion.persona_overflow(&world.name, character).await;
-    overflow.map_or(Ok(()), |PersonaOverflow { tokens, tokens_max }| {
-        let detail = format!(
-            "the persona has about {tokens} tokens, and the model here has room for {tokens_max} beside a talk: \
-             shorten 'system_prompt'"
-        );
-        Err(Problem::refused("too_long", detail).with("field", "system_prompt").with("limit", tokens_max))
-    })
+    let Some(PersonaOverflow { tokens, tokens_max }) = overflow else {
+        return Ok(());
+    };
+    let detail = format!(
+        "the persona has about {tokens} tokens, and the model here has room for {tokens_max} beside a talk: \
+         shorten 'system_prompt'"
+    );
+    let problem = Problem::refused("too_long", detail).with("field", "system_prompt");
+    Err(problem.with("limit", tokens_max))
 }

@@ -114,10 +114,10 @@ async fn welcome(
 
 /// Parses `after` as an id or an order. Anything else matches no line of the room.
 fn last_line(after: &str) -> LastLine {
-    after.parse().map_or_else(
-        |_| LastLine::Order(after.parse().unwrap_or(0)),
-        LastLine::Id,
-    )
+    match after.parse() {
+        Ok(id) => LastLine::Id(id),
+        Err(_) => LastLine::Order(after.parse().unwrap_or(0)),
+    }
 }
 
 fn refusal(error: RoomError) -> CloseReason {

@@ -69,8 +69,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
 
 /// Rejects requests that need unsupported features.
 fn check(sent: &ResponsesBody) -> Result<(), Problem> {
-    let is_set = |field: &Option<Value>| field.as_ref().is_some_and(|value| !value.is_null());
-    if sent.previous_response_id.is_some() || is_set(&sent.conversation) {
+    if sent.previous_response_id.is_some() || sent.conversation.is_some() {
         let field = match sent.previous_response_id {
             Some(_) => "previous_response_id",
             None => "conversation",
@@ -81,7 +80,7 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
         );
         return Err(invalid(field, detail));
     }
-    if is_set(&sent.prompt) {
+    if sent.prompt.is_some() {
         let detail = "there are no stored prompts: send 'input' and 'instructions'";
         return Err(invalid("prompt", detail));
     }

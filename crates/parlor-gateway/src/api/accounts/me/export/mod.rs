@@ -46,7 +46,7 @@ const PIECES_MAX: usize = 4;
 pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResult<Body> {
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
-    let (pieces, waiting) = mpsc::channel(PIECES_MAX);
+    let (pieces, mut waiting) = mpsc::channel(PIECES_MAX);
     tokio::spawn(async move {
         let writer = ExportWriter {
             store,
@@ -61,9 +61,7 @@ pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResu
             let _ = pieces.send(Err(io::Error::other("broken off"))).await;
         }
     });
-    let stream = futures::stream::unfold(waiting, |mut waiting| async {
-        waiting.recv().await.map(|piece| (piece, waiting))
-    });
+    let stream = futures::stream::poll_fn(move |context| waiting.poll_recv(context));
     Ok(Body::from_stream(stream))
 }
 
