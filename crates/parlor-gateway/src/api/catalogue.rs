@@ -95,19 +95,19 @@ async fn import(
             Problem::not_found("unknown_world", "this server has no world to import into")
         })?,
     };
-    let most = RequestLimits {
+    let upload_limits = RequestLimits {
         body_bytes_max: limits::FILE_BYTES_MAX,
         ..app.options.limits
     };
-    let bytes = read_body(request, most).await?;
-    casts_change(&app)?;
+    let bytes = read_body(request, upload_limits).await?;
+    require_changeable_cast(&app)?;
     // A large card takes a while to unpack.
     let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
     let card = read
         .map_err(|_| Problem::internal())?
         .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?;
     let options = ImportOptions {
-        slug: choice(query.slug)?,
+        slug: slug_choice(query.slug)?,
         replace: query.replace == Some(true),
         requester: Requester::Operator,
         id: (app.options.ids)(),
@@ -137,7 +137,7 @@ async fn import(
     Ok((status, Json(imported)).into_response())
 }
 
-fn choice(slug: Option<String>) -> Result<SlugChoice, Problem> {
+fn slug_choice(slug: Option<String>) -> Result<SlugChoice, Problem> {
     match slug.map(Slug::new).transpose() {
         Ok(slug) => Ok(slug.map_or(SlugChoice::FromName, SlugChoice::Given)),
         Err(error) => Err(Problem::malformed("invalid_query", error.to_string())),
@@ -191,9 +191,9 @@ async fn remove(
 ) -> Result<StatusCode, Problem> {
     viewer.operate()?;
     let world = app.world(&world)?;
-    casts_change(&app)?;
+    require_changeable_cast(&app)?;
     let store = &app.options.store;
-    let Some(kept) = kept(&viewer, &app, &world, &slug).await? else {
+    let Some(kept) = find_listing(&viewer, &app, &world, &slug).await? else {
         return Err(match viewer.find(&world, &slug) {
             Some(character) if character.origin == Origin::World => Problem::conflict(
                 "not_in_catalogue",
@@ -218,7 +218,7 @@ async fn remove(
 
 /// Finds the catalogue entry that an operator means by an id or slug. Reads the store, because a character that was
 /// just added is not in the cast yet. Only administrators find characters that people keep to themselves.
-async fn kept(
+async fn find_listing(
     viewer: &Viewer,
     app: &AppState,
     world: &World,
@@ -244,7 +244,7 @@ async fn kept(
 }
 
 /// Fails if this server's casts are fixed, which they are while it records a run.
-fn casts_change(app: &AppState) -> Result<(), Problem> {
+fn require_changeable_cast(app: &AppState) -> Result<(), Problem> {
     if app.options.director.casts_change() {
         return Ok(());
     }
@@ -280,11 +280,11 @@ async fn picture(
         return Err(viewer.kept_out(&world));
     }
     let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
-    shown(&app, &world, character, &headers).await
+    picture_response(&app, &world, character, &headers).await
 }
 
 /// Responds with a character's picture, or with 304 if the caller already has it.
-pub(super) async fn shown(
+pub(super) async fn picture_response(
     app: &AppState,
     world: &World,
     character: &Character,
@@ -302,8 +302,9 @@ pub(super) async fn shown(
     // Stored pictures were validated, but bytes that aren't a picture are still never served as one.
     let face = world.visiting.faces.get(&character.slug);
     let face = face.map(|face| (face.media_type, face.bytes.clone()));
-    let shown = face.or_else(|| bytes.and_then(|bytes| Some((Media::of(&bytes)?.as_str(), bytes))));
-    let Some((media, bytes)) = shown else {
+    let picture =
+        face.or_else(|| bytes.and_then(|bytes| Some((Media::of(&bytes)?.as_str(), bytes))));
+    let Some((media, bytes)) = picture else {
         let detail = format!("there is no picture of '{}'", character.address());
         return Err(Problem::not_found("no_picture", detail));
     };

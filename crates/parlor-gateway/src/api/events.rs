@@ -91,13 +91,13 @@ async fn events(
     if let Some(id) = conversation {
         app.conversation(&viewer, id).await?;
     }
-    let interest = EventFilter {
+    let filter = EventFilter {
         world: world.map(|world| world.name.clone()),
         conversation,
         closed: viewer.is_admin(),
     };
     let signed_in = viewer.sign_in().map(|id| app.auth.ended.watch(id));
-    let reader = app.live.join(interest, after).await?;
+    let reader = app.live.join(filter, after).await?;
     let shutdown = app.options.shutdown.clone();
     let over = async move {
         let signed_out = OptionFuture::from(signed_in.as_ref().map(SignInWatch::ended));

@@ -17,9 +17,9 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 /// Maximum length of a query, in bytes.
-const QUESTION_BYTES_MAX: usize = 500;
+const QUERY_BYTES_MAX: usize = 500;
 /// Maximum number of distinct words in a query.
-const QUESTION_WORDS_MAX: usize = 16;
+const QUERY_WORDS_MAX: usize = 16;
 /// The approximate length of the snippet around a match, in characters.
 const SNIPPET_CHARS: usize = 160;
 
@@ -105,7 +105,7 @@ async fn search(
     let worlds = app.listened(&viewer, query.world.as_deref())?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
-    let question = SearchRequest {
+    let request = SearchRequest {
         worlds,
         words,
         sort: match query.sort.unwrap_or_default() {
@@ -113,12 +113,12 @@ async fn search(
             Sort::Best => recall::Sort::Best,
         },
     };
-    let page = app.options.store.search(&question, after, limit).await?;
-    let hit = |found| hit(found, &question.words);
+    let page = app.options.store.search(&request, after, limit).await?;
+    let hit = |found| hit(found, &request.words);
     Ok(Json(List::mapped(page, hit)))
 }
 
-pub(super) fn words_of(question: &str) -> Result<Vec<String>, Problem> {
+pub(super) fn words_of(query: &str) -> Result<Vec<String>, Problem> {
     let at_most = |limit: usize, count: usize, unit: &str| {
         if count <= limit {
             return Ok(());
@@ -126,12 +126,12 @@ pub(super) fn words_of(question: &str) -> Result<Vec<String>, Problem> {
         let detail = format!("q has {count} {unit}: at most {limit} are allowed");
         Err(invalid_query("q", detail).with("limit", limit))
     };
-    at_most(QUESTION_BYTES_MAX, question.len(), "bytes")?;
-    let words = words::query(question);
+    at_most(QUERY_BYTES_MAX, query.len(), "bytes")?;
+    let words = words::query(query);
     if words.is_empty() {
         return Err(invalid_query("q", "q holds no word: name one to look for"));
     }
-    at_most(QUESTION_WORDS_MAX, words.len(), "different words")?;
+    at_most(QUERY_WORDS_MAX, words.len(), "different words")?;
     Ok(words)
 }
 

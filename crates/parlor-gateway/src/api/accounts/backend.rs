@@ -86,17 +86,17 @@ struct UserTokens {
 async fn create_tokens(
     _: Backend,
     State(service): State<AuthService>,
-    FormOrJson(wanted): FormOrJson<BackendUser>,
+    FormOrJson(body): FormOrJson<BackendUser>,
 ) -> Result<Response, Problem> {
-    if !(1..=USER_BYTES_MAX).contains(&wanted.user.len()) {
+    if !(1..=USER_BYTES_MAX).contains(&body.user.len()) {
         let detail = format!("'user' is the id of your user, of 1 to {USER_BYTES_MAX} bytes");
         return Err(Problem::refused("invalid_user", detail));
     }
-    let name = trimmed(wanted.name.as_deref());
+    let name = trimmed(body.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name)) {
         return Err(Problem::refused("invalid_name", NAME_RULE));
     }
-    let (account, pair) = service.vouched_for(&wanted.user, name).await?;
+    let (account, pair) = service.vouched_for(&body.user, name).await?;
     let tokens = UserTokens {
         access_token: pair.access,
         token_type: "bearer",

@@ -88,25 +88,25 @@ async fn register(
     origin: ClientAddress,
     here: FromHere,
     headers: HeaderMap,
-    FormOrJson(wish): FormOrJson<Register>,
+    FormOrJson(body): FormOrJson<Register>,
 ) -> Result<Response, Problem> {
     let guest = service.guest_on_page(&headers).await?;
-    let name = if wish.name.is_empty() {
+    let name = if body.name.is_empty() {
         let chosen = guest.as_ref().and_then(|guest| guest.called());
-        chosen.unwrap_or_else(|| wish.username.clone())
+        chosen.unwrap_or_else(|| body.username.clone())
     } else {
-        wish.name
+        body.name
     };
-    let newcomer = SignUpRequest {
-        username: wish.username,
+    let request = SignUpRequest {
+        username: body.username,
         name,
-        password: wish.password,
+        password: body.password,
         address: origin.0,
-        invitation: wish.invitation,
+        invitation: body.invitation,
         is_here: here.0,
         guest,
     };
-    let account = service.register(newcomer).await?;
+    let account = service.register(request).await?;
     tracing::info!(account = %account.id, "somebody signed up");
     Ok((StatusCode::CREATED, Json(Account::of(account))).into_response())
 }

@@ -54,14 +54,14 @@ async fn directory(
     State(app): State<AppState>,
     Query(query): Query<DirectoryQuery>,
 ) -> Result<Json<BotList>, Problem> {
-    let world = of_bots(&viewer, &app, query.world.as_deref())?;
+    let world = bot_world(&viewer, &app, query.world.as_deref())?;
     let (limit, slug) = (limit(query.limit)?, &world.name);
     let after = query.cursor.as_deref().map(after).transpose()?;
     let now = app.options.clock.now();
     let store = &app.options.store;
     let mut bots = match query.name.as_deref() {
         Some(name) if !name.is_empty() => {
-            named(store.as_ref(), slug, now, name, after, limit + 1).await?
+            with_prefix(store.as_ref(), slug, now, name, after, limit + 1).await?
         }
         _ => store.bots(slug, now, after.as_ref(), limit + 1).await?,
     };
@@ -81,19 +81,19 @@ async fn directory(
     }))
 }
 
-/// Up to `limit` bots after `after` whose names begin with `start`. The directory is sorted by name, so the matches
+/// Up to `limit` bots after `after` whose names begin with `prefix`. The directory is sorted by name, so the matches
 /// are contiguous.
-async fn named(
+async fn with_prefix(
     store: &dyn Store,
     world: &Slug,
     now: DateTime<Utc>,
-    start: &str,
+    prefix: &str,
     after: Option<Slug>,
     limit: u32,
 ) -> Result<Vec<BotRecord>, Problem> {
-    let start = start.to_lowercase();
+    let prefix = prefix.to_lowercase();
     // No name ends with a hyphen, and among names that begin with `ab`, those with `ab-` sort first.
-    let Ok(first) = Slug::new(start.trim_end_matches('-')) else {
+    let Ok(first) = Slug::new(prefix.trim_end_matches('-')) else {
         return Ok(Vec::new());
     };
     let mut bots = Vec::new();
@@ -102,12 +102,12 @@ async fn named(
     }
     let after = after.map_or(first.clone(), |after| after.max(first));
     bots.extend(store.bots(world, now, Some(&after), limit).await?);
-    bots.retain(|bot| bot.name.as_str().starts_with(&start));
+    bots.retain(|bot| bot.name.as_str().starts_with(&prefix));
     Ok(bots)
 }
 
 /// The world that the caller names, or else the first world with bots that they may enter.
-pub(crate) fn of_bots(
+pub(crate) fn bot_world(
     viewer: &Viewer,
     app: &AppState,
     name: Option<&str>,

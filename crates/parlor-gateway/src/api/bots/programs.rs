@@ -4,7 +4,7 @@
 mod connection;
 
 use self::connection::BotConnection;
-use super::directory::of_bots;
+use super::directory::bot_world;
 use super::unanswered::{PREFETCH, UnansweredLines};
 use crate::access::Viewer;
 use crate::extract::{JsonBody, Query};
@@ -111,14 +111,14 @@ impl BotAsk {
 async fn ask(
     viewer: Viewer,
     State(app): State<AppState>,
-    JsonBody(asked): JsonBody<BotAsk>,
+    JsonBody(body): JsonBody<BotAsk>,
 ) -> Result<Json<Value>, Problem> {
-    let world = of_bots(&viewer, &app, asked.world.as_deref())?;
-    let request = asked
+    let world = bot_world(&viewer, &app, body.world.as_deref())?;
+    let request = body
         .request()
         .map_err(|error| Problem::malformed("invalid_request", error.to_string()))?;
     let reply = app.options.bots.ask(&world.name, request).await?;
-    Ok(Json(in_json(&reply)))
+    Ok(Json(to_json(&reply)))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -176,7 +176,7 @@ async fn connect(
     }))
 }
 
-fn in_json(reply: &BotReply) -> Value {
+fn to_json(reply: &BotReply) -> Value {
     serde_json::to_value(reply).unwrap_or_default()
 }
 

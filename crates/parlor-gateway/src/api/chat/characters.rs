@@ -418,7 +418,7 @@ async fn change(
 }
 
 /// Finds a character to change, and checks that the caller owns it.
-fn mine(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
+fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let (world, character) = visible(person, app, id)?;
     if Viewer::from(person.clone()).owns(&character) {
         return Ok((world, character));
@@ -447,7 +447,7 @@ async fn change_character(
     JsonBody(mut draft): JsonBody<CharacterDraft>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     draft.check()?;
-    let (world, character) = mine(&person, &app, &id)?;
+    let (world, character) = owned(&person, &app, &id)?;
     let name = draft.name.take();
     if name.is_some_and(|name| name.trim() != character.name) {
         return Err(Problem::refused(
@@ -474,7 +474,7 @@ async fn gallery_picture(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let (world, character) = visible_to_anybody(&person, &app, &id)?;
-    catalogue::shown(&app, &world, &character, &headers).await
+    catalogue::picture_response(&app, &world, &character, &headers).await
 }
 
 /// Give a character of yours a picture
@@ -498,12 +498,12 @@ async fn change_picture(
     Path(id): Path<String>,
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let found = mine(&person, &app, &id)?;
-    let most = RequestLimits {
+    let found = owned(&person, &app, &id)?;
+    let upload_limits = RequestLimits {
         body_bytes_max: PICTURE_BYTES_MAX,
         ..app.options.limits
     };
-    let picture = Picture::new(&read_body(request, most).await?)
+    let picture = Picture::new(&read_body(request, upload_limits).await?)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
     let unchanged = CharacterDraft::default();
     change(&person, &app, found, &unchanged, Some(picture)).await
@@ -524,7 +524,7 @@ async fn delete_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let (world, character) = mine(&person, &app, &id)?;
+    let (world, character) = owned(&person, &app, &id)?;
     let (world, slug) = (&world.name, &character.slug);
     let (store, owner) = (&app.options.store, Some(person.account.0));
     store.remove_character(world, slug, owner).await?;

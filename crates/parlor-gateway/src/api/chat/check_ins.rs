@@ -80,7 +80,9 @@ async fn my_check_ins(
 /// The check-ins that a person allows.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"reason": "Ask how my run went.", "time": "18:30", "zone": "Europe/Lisbon", "per_week": 3}))]
-struct CheckInWish {
+// Generated clients know it by this name.
+#[schema(as = CheckInWish)]
+struct CheckInSettings {
     /// What it should be about: 1 to 300 characters.
     reason: String,
     /// The time of day, as `18:30`.
@@ -92,7 +94,7 @@ struct CheckInWish {
     per_week: u32,
 }
 
-impl CheckInWish {
+impl CheckInSettings {
     fn checked(self) -> Result<CheckIn, Problem> {
         let wrong = |field: &str, rule: &str| {
             Problem::refused("invalid_check_in", format!("'{field}' {rule}")).with("field", field)
@@ -127,7 +129,7 @@ impl CheckInWish {
 /// The line arrives in your latest talk with them.
 #[utoipa::path(put, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
-    request_body(content = CheckInWish),
+    request_body(content = CheckInSettings),
     responses(
         (status = 200, body = CheckInShape),
         (status = 403, description = "`account_required`"),
@@ -138,10 +140,10 @@ async fn allow_check_ins(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
-    JsonBody(wish): JsonBody<CheckInWish>,
+    JsonBody(settings): JsonBody<CheckInSettings>,
 ) -> Result<Json<CheckInShape>, Problem> {
     person.require_account()?;
-    let mut allowed = wish.checked()?;
+    let mut allowed = settings.checked()?;
     let (of, store) = (present(&app, &person, &id)?, &app.options.store);
     // Check-ins already sent this week count against the new limit too.
     let all = store.check_ins(of.owner).await?;

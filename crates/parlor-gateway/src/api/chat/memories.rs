@@ -73,10 +73,10 @@ async fn read_memory(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<Json<MemoryShape>, Problem> {
-    shown(&app, &known(&app, &person, &id).await?).await
+    memory_response(&app, &known(&app, &person, &id).await?).await
 }
 
-async fn shown(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
+async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
     let (store, world) = (&app.options.store, app.options.worlds.get(&of.world));
     let memory = store.memory(of).await?;
     let mut shape = MemoryShape::of(of, &memory);
@@ -128,7 +128,7 @@ async fn correct_memory(
     }
     let of = known(&app, &person, &id).await?;
     replace(&app, &of, change.text.trim()).await?;
-    shown(&app, &of).await
+    memory_response(&app, &of).await
 }
 
 /// Have a character forget you

@@ -61,7 +61,7 @@ pub(crate) struct WorldQuery {
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-pub(crate) struct PartQuery {
+pub(crate) struct PageQuery {
     /// Slug of the world. Defaults to the first world with companions.
     world: Option<String>,
     /// The `nextCursor` of the previous page.
@@ -74,7 +74,7 @@ pub(crate) struct PartQuery {
 
 /// A world whose people have companions, and its rules.
 pub(super) struct CompanionWorld {
-    pub(super) world: Arc<World>,
+    pub(super) definition: Arc<World>,
     pub(super) rules: CompanionRules,
 }
 
@@ -84,16 +84,16 @@ impl CompanionWorld {
             Some(name) => vec![app.world(name)?],
             None => app.options.worlds.all().iter().cloned().collect(),
         };
-        let found = worlds.into_iter().find_map(|world| {
-            let rules = CompanionRules::of(&world).ok()??;
-            Some(Self { world, rules })
+        let found = worlds.into_iter().find_map(|definition| {
+            let rules = CompanionRules::of(&definition).ok()??;
+            Some(Self { definition, rules })
         });
         let detail = "people have no companions there: start a server with a world that has [mechanics.group]";
         found.ok_or_else(|| Problem::not_found("no_companions", detail))
     }
 
     pub(super) fn name(&self) -> &Slug {
-        &self.world.name
+        &self.definition.name
     }
 
     /// An unscheduled run for everybody in the world.
@@ -101,7 +101,7 @@ impl CompanionWorld {
         let random_seed = (app.options.ids)().as_u64_pair().0;
         NewCompanionRun {
             world: self.name().clone(),
-            seed: self.world.seed.unwrap_or(random_seed),
+            seed: self.definition.seed.unwrap_or(random_seed),
             at,
             due_at: None,
             percent: 100.0,
@@ -139,22 +139,22 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 ///
 /// With all their lines, newest first.
 #[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
-    params(PartQuery),
+    params(PageQuery),
     responses((status = 200, body = List<Talk>, description = "One page of the list."), CompanionErrors))]
 async fn chatroom_conversations(
     person: Person,
     State(app): State<AppState>,
-    Query(query): Query<PartQuery>,
+    Query(query): Query<PageQuery>,
 ) -> Result<Json<List<Talk>>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let (limit, after) = (limit(query.limit)?, query.cursor.as_deref());
     let after = after.map(cursor).transpose()?;
     let store = &app.options.store;
     if after.is_none() {
-        note_visit(&app, room.name(), person.account);
+        note_visit(&app, world.name(), person.account);
     }
     let page = store
-        .talks(room.name(), person.account, after, limit)
+        .talks(world.name(), person.account, after, limit)
         .await?;
     Ok(Json(List::mapped(page, Talk::of)))
 }
@@ -200,14 +200,14 @@ async fn mark_read(
     Path(id): Path<Uuid>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let store = &app.options.store;
     let now = app.options.clock.now();
-    let id_of = ConversationId(id);
-    if !store.mark_read(person.account, id_of, now).await? {
+    let conversation = ConversationId(id);
+    if !store.mark_read(person.account, conversation, now).await? {
         return Err(unknown_conversation(id));
     }
-    let unread = store.unread(room.name(), person.account).await?;
+    let unread = store.unread(world.name(), person.account).await?;
     Ok(Json(Unread { unread }))
 }
 
@@ -225,17 +225,17 @@ async fn mark_all_read(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let (store, now) = (&app.options.store, app.options.clock.now());
     let talks = store
-        .talks(room.name(), person.account, None, UNREAD_MAX)
+        .talks(world.name(), person.account, None, UNREAD_MAX)
         .await?;
     for talk in talks.items.iter().filter(|talk| talk.read_at.is_none()) {
         store
             .mark_read(person.account, talk.conversation.id, now)
             .await?;
     }
-    let unread = store.unread(room.name(), person.account).await?;
+    let unread = store.unread(world.name(), person.account).await?;
     Ok(Json(Unread { unread }))
 }
 
@@ -250,9 +250,9 @@ async fn unread(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let store = &app.options.store;
-    let unread = store.unread(room.name(), person.account).await?;
+    let unread = store.unread(world.name(), person.account).await?;
     Ok(Json(Unread { unread }))
 }
 
@@ -270,10 +270,10 @@ async fn runaways(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Runaway>>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let store = &app.options.store;
-    let gone = store.runaways(room.name(), person.account).await?;
-    let rule = room.rules.runaway.unwrap_or_default();
+    let gone = store.runaways(world.name(), person.account).await?;
+    let rule = world.rules.runaway.unwrap_or_default();
     let shown = gone.into_iter().map(|record| Runaway::of(record, &rule));
     Ok(Json(shown.collect()))
 }
@@ -306,14 +306,14 @@ async fn recover(
     Query(query): Query<WorldQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Recovered>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let given = idempotency_key(&headers)?.map(str::to_owned);
     let key = given.unwrap_or_else(|| (app.options.ids)().to_string());
     let store = &app.options.store;
-    let gone = store.runaways(room.name(), person.account).await?;
+    let gone = store.runaways(world.name(), person.account).await?;
     let record = gone.into_iter().find(|record| record.id == id);
     // A repeated request may name a companion who has since come back.
-    let attempt = attempt(&app, &room, &person, id, record.as_ref(), key);
+    let attempt = attempt(&app, &world, &person, id, record.as_ref(), key);
     match store.attempt(&attempt).await? {
         AttemptOutcome::Made(made) if made.companion != id => Err(Problem::refused(
             "idempotency_key_reused",
@@ -336,13 +336,13 @@ async fn recover(
 
 fn attempt(
     app: &AppState,
-    room: &CompanionWorld,
+    world: &CompanionWorld,
     person: &Person,
     id: Uuid,
     record: Option<&RunawayRecord>,
     key: String,
 ) -> Attempt {
-    let rule = room.rules.runaway.clone().unwrap_or_default();
+    let rule = world.rules.runaway.clone().unwrap_or_default();
     let difficulty = record.map(|record| record.difficulty).unwrap_or_default();
     let (chance, event) = (app.options.ids)().as_u64_pair();
     let mut roll = Dice::new(chance, Uuid::from_u64_pair(event, chance)).roll("recover");
@@ -350,7 +350,7 @@ fn attempt(
     let call = rule.call(name, difficulty, &mut roll);
     Attempt {
         owner: person.account,
-        world: room.name().clone(),
+        world: world.name().clone(),
         companion: id,
         attempts: record.map_or(0, |record| record.attempts),
         price: call.price,
@@ -373,18 +373,18 @@ async fn moods(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Moods>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
-    moods_of(&app, &room, person.account).await.map(Json)
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
+    moods_of(&app, &world, person.account).await.map(Json)
 }
 
 /// Somebody's companions, as they are now.
 pub(super) async fn moods_of(
     app: &AppState,
-    room: &CompanionWorld,
+    world: &CompanionWorld,
     owner: AccountId,
 ) -> Result<Moods, Problem> {
     let store = &app.options.store;
-    let household = store.household(room.name(), owner).await?;
+    let household = store.household(world.name(), owner).await?;
     let household = household.unwrap_or_else(|| Household {
         owner,
         seen_at: None,
@@ -393,10 +393,10 @@ pub(super) async fn moods_of(
         talks: Vec::new(),
     });
     let since = app.options.clock.now() - TimeDelta::days(TREND_DAYS);
-    let points = store.mood_points(room.name(), owner, since).await?;
+    let points = store.mood_points(world.name(), owner, since).await?;
     let account = store.account(owner).await?;
     let coins = account.map_or(0, |account| account.coins);
-    Ok(Moods::of(household, &room.rules, &points, coins))
+    Ok(Moods::of(household, &world.rules, &points, coins))
 }
 
 /// Send a companion to meditate
@@ -422,16 +422,16 @@ async fn meditate(
     Path(id): Path<Uuid>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Creature>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
-    let Some(rule) = &room.rules.meditation else {
-        let detail = format!("nobody meditates in world '{}'", room.name());
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
+    let Some(rule) = &world.rules.meditation else {
+        let detail = format!("nobody meditates in world '{}'", world.name());
         return Err(Problem::refused("no_meditation", detail));
     };
     let now = app.options.clock.now();
     let until = now + TimeDelta::hours(i64::from(rule.hours));
     let store = &app.options.store;
     let changed = store
-        .meditate(room.name(), person.account, id, Some(until), now)
+        .meditate(world.name(), person.account, id, Some(until), now)
         .await?;
     let changed = changed.ok_or_else(|| unknown_creature(id))?;
     Ok(Json(Creature::of(changed, Vec::new())))
@@ -441,12 +441,12 @@ async fn meditate(
 ///
 /// Runaways, who is back, and what was found; newest first.
 #[utoipa::path(get, path = "/api/notifications", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
-    params(PartQuery),
+    params(PageQuery),
     responses((status = 200, body = List<Notification>, description = "One page of the list.")))]
 async fn notifications(
     person: Person,
     State(app): State<AppState>,
-    Query(query): Query<PartQuery>,
+    Query(query): Query<PageQuery>,
 ) -> Result<Json<List<Notification>>, Problem> {
     let limit = limit(query.limit)?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
@@ -484,21 +484,21 @@ pub(crate) struct Generate {
 async fn generate(
     _: Admin,
     State(app): State<AppState>,
-    JsonBody(wish): JsonBody<Generate>,
+    JsonBody(body): JsonBody<Generate>,
 ) -> Result<(StatusCode, Json<Generated>), Problem> {
-    let room = CompanionWorld::of(&app, wish.world.as_deref())?;
-    let percent = wish.percent.unwrap_or(100.0);
-    if !(0.0..=100.0).contains(&percent) || wish.users == Some(0) {
+    let world = CompanionWorld::of(&app, body.world.as_deref())?;
+    let percent = body.percent.unwrap_or(100.0);
+    if !(0.0..=100.0).contains(&percent) || body.users == Some(0) {
         let detail = "a share is 0 to 100, and there is at least one person in a run";
         return Err(Problem::refused("invalid_share", detail));
     }
-    let schedule = room.world.schedule.as_ref();
+    let schedule = world.definition.schedule.as_ref();
     let run = NewCompanionRun {
         percent,
-        accounts_max: wish.users,
+        accounts_max: body.users,
         batch: schedule.map_or(DEFAULT_BATCH, |schedule| schedule.batch),
         unless_running: true,
-        ..room.new_run(&app, app.options.clock.now())
+        ..world.new_run(&app, app.options.clock.now())
     };
     let run = app.options.store.begin_run(&run).await?;
     let begun = Generated {

@@ -69,8 +69,8 @@ async fn candidates(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Candidate>>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
-    let all = newcomers::candidates(&room.world).map(Candidate::of);
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
+    let all = newcomers::candidates(&world.definition).map(Candidate::of);
     Ok(Json(all.collect()))
 }
 
@@ -104,19 +104,19 @@ async fn choose_first(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
-    JsonBody(wish): JsonBody<FirstCompanion>,
+    JsonBody(body): JsonBody<FirstCompanion>,
 ) -> Result<(StatusCode, Json<Moods>), Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
     person.require_account()?;
-    let name = trimmed(wish.name.as_deref());
+    let name = trimmed(body.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name) || name.chars().count() > NAME_CHARS_MAX) {
         let detail =
             format!("a name is one line of at most {NAME_CHARS_MAX} characters that can be seen");
         return Err(Problem::refused("invalid_name", detail).with("field", "name"));
     }
-    let mut candidates = newcomers::candidates(&room.world);
-    let Some(chosen) = candidates.find(|one| one.slug.as_str() == wish.character) else {
-        let cast = newcomers::candidates(&room.world).map(|one| one.slug.as_str());
+    let mut candidates = newcomers::candidates(&world.definition);
+    let Some(chosen) = candidates.find(|one| one.slug.as_str() == body.character) else {
+        let cast = newcomers::candidates(&world.definition).map(|one| one.slug.as_str());
         let cast: Vec<&str> = cast.collect();
         let detail = format!(
             "there is no such companion to choose; there are: {}",
@@ -129,19 +129,19 @@ async fn choose_first(
         let detail = "you have companions at home: you can only choose again when they are gone";
         Problem::conflict("has_companions", detail)
     };
-    let household = store.household(room.name(), person.account).await?;
+    let household = store.household(world.name(), person.account).await?;
     if household.is_some_and(|household| household.companions.len() >= TALKERS_MIN) {
         return Err(has_companions());
     }
-    let purse = room.rules.newcomers().coins;
+    let purse = world.rules.newcomers().coins;
     if purse > 0 {
         // Paid once per account, however often they choose.
-        let key = format!("welcome {}", room.name());
+        let key = format!("welcome {}", world.name());
         let coins = i64::from(purse);
         store.pay(person.account, coins, &key, now).await?;
     }
     let dice = Dice::new((app.options.ids)().as_u64_pair().0, person.account.0);
-    let mut newcomers = newcomers::around(chosen, &room.world, &room.rules, dice);
+    let mut newcomers = newcomers::around(chosen, &world.definition, &world.rules, dice);
     if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
         name.clone_into(&mut first.name);
         for namesake in others
@@ -152,28 +152,28 @@ async fn choose_first(
         }
     }
     store
-        .welcome_companions(room.name(), person.account, &newcomers, now)
+        .welcome_companions(world.name(), person.account, &newcomers, now)
         .await?
         .ok_or_else(has_companions)?;
-    let_them_talk(&app, &room, person.account).await;
-    let moods = moods_of(&app, &room, person.account).await?;
+    begin_first_talk(&app, &world, person.account).await;
+    let moods = moods_of(&app, &world, person.account).await?;
     Ok((StatusCode::CREATED, Json(moods)))
 }
 
 /// Starts a run for this person alone, so they need not wait for the next general run. Skipped if their companions
 /// would then talk too often today.
-async fn let_them_talk(app: &AppState, room: &CompanionWorld, owner: AccountId) {
+async fn begin_first_talk(app: &AppState, world: &CompanionWorld, owner: AccountId) {
     let now = app.options.clock.now();
-    let schedule = room.world.schedule.as_ref();
+    let schedule = world.definition.schedule.as_ref();
     if schedule.is_some_and(|schedule| schedule.left_today(now, TALKS_A_DAY) >= TALKS_A_DAY) {
         return;
     }
     let run = NewCompanionRun {
         only: Some(owner),
-        ..room.new_run(app, now)
+        ..world.new_run(app, now)
     };
     if let Err(error) = app.options.store.begin_run(&run).await {
-        tracing::warn!(world.name = %room.name(), %error, "the first talk of new companions was not started; they will talk in the next run");
+        tracing::warn!(world.name = %world.name(), %error, "the first talk of new companions was not started; they will talk in the next run");
     }
 }
 
@@ -206,12 +206,12 @@ async fn choose_team(
     Query(query): Query<WorldQuery>,
     JsonBody(team): JsonBody<Team>,
 ) -> Result<Json<Moods>, Problem> {
-    let room = CompanionWorld::of(&app, query.world.as_deref())?;
-    if room.rules.synergy.is_none() {
-        let detail = format!("there are no teams in world '{}'", room.name());
+    let world = CompanionWorld::of(&app, query.world.as_deref())?;
+    if world.rules.synergy.is_none() {
+        let detail = format!("there are no teams in world '{}'", world.name());
         return Err(Problem::refused("no_team", detail));
     }
-    let places = usize::from(room.rules.team_places());
+    let places = usize::from(world.rules.team_places());
     let each: BTreeSet<Uuid> = team.members.iter().copied().collect();
     if team.members.len() > places || each.len() < team.members.len() {
         let detail = format!("a team has up to {places} members, each of them once");
@@ -219,11 +219,11 @@ async fn choose_team(
     }
     let store = &app.options.store;
     let chosen = store
-        .choose_team(room.name(), person.account, &team.members)
+        .choose_team(world.name(), person.account, &team.members)
         .await?;
     if chosen.is_none() {
         let detail = "one of them is not your companion, or has run away";
         return Err(Problem::not_found("unknown_creature", detail));
     }
-    moods_of(&app, &room, person.account).await.map(Json)
+    moods_of(&app, &world, person.account).await.map(Json)
 }

@@ -2,7 +2,7 @@
 
 pub(crate) mod json;
 
-use super::bots::directory::of_bots;
+use super::bots::directory::bot_world;
 use super::limit;
 use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};
@@ -234,7 +234,7 @@ async fn ask(
     world: Option<&str>,
     request: BotRequest,
 ) -> Result<BotReply, Problem> {
-    let world = of_bots(viewer, app, world)?;
+    let world = bot_world(viewer, app, world)?;
     Ok(app.options.bots.ask(&world.name, request).await?)
 }
 

@@ -33,7 +33,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 
 /// The inboxes of active conversations, in worlds with one inbox per conversation.
 async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxAddress>, Problem> {
-    let mut places = Vec::new();
+    let mut inboxes = Vec::new();
     for world in app.options.worlds.all().iter() {
         if !entered.contains(&world.name) || world.routing.inbox != InboxKind::Conversation {
             continue;
@@ -52,14 +52,14 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             .map(|one| world.inbox_between(&one.participants));
         // Sorted, so that pages follow on from each other.
         let names: BTreeSet<_> = names.collect();
-        places.extend(names.into_iter().map(|name| InboxAddress {
+        inboxes.extend(names.into_iter().map(|name| InboxAddress {
             name,
             world: world.name.clone(),
             character: None,
             kind: InboxKind::Conversation,
         }));
     }
-    Ok(places)
+    Ok(inboxes)
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -91,21 +91,21 @@ async fn inboxes(
     let entered = app.enter_or_all(&viewer, query.world.as_deref())?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
-    let wanted = |place: &InboxAddress| {
+    let wanted = |inbox: &InboxAddress| {
         let name = query.name.as_deref().unwrap_or_default();
-        place.name.contains(name) && place.is_for(&viewer, &entered)
+        inbox.name.contains(name) && inbox.is_for(&viewer, &entered)
     };
-    let mut places = app.inboxes();
-    let passing = of_conversations(&app, &entered).await?;
-    if !passing.is_empty() {
-        places = places.iter().cloned().chain(passing).collect();
+    let mut all = app.inboxes();
+    let temporary = of_conversations(&app, &entered).await?;
+    if !temporary.is_empty() {
+        all = all.iter().cloned().chain(temporary).collect();
     }
-    let page = part(&places, wanted, from, limit);
-    let names: Vec<_> = page.items.iter().map(|place| place.name.clone()).collect();
+    let page = part(&all, wanted, from, limit);
+    let names: Vec<_> = page.items.iter().map(|inbox| inbox.name.clone()).collect();
     let statuses = app.options.bus.inboxes(&names).await?;
     let traffic = traffic(&app).await?;
     let items = page.items.iter().zip(statuses);
-    let items = items.map(|(place, status)| shape(place, &status, traffic.get(&place.name)));
+    let items = items.map(|(inbox, status)| shape(inbox, &status, traffic.get(&inbox.name)));
     Ok(Json(List {
         items: items.collect(),
         next_cursor: page.next.map(|cursor| cursor.to_string()),
@@ -114,14 +114,14 @@ async fn inboxes(
 
 /// A page of the matching inboxes. The cursor is visible to the caller, so it counts only those.
 fn part(
-    places: &[InboxAddress],
+    all: &[InboxAddress],
     wanted: impl Fn(&InboxAddress) -> bool,
     from: Option<Cursor>,
     limit: u32,
 ) -> Page<InboxAddress> {
     let from = from.and_then(|cursor| usize::try_from(cursor.minor).ok());
     let (skip, limit) = (from.unwrap_or(0), limit as usize);
-    let mut rest = places.iter().filter(|place| wanted(place)).skip(skip);
+    let mut rest = all.iter().filter(|inbox| wanted(inbox)).skip(skip);
     let items = rest.by_ref().take(limit).cloned().collect();
     let next = rest.next().and_then(|_| i64::try_from(skip + limit).ok());
     Page {
@@ -144,12 +144,12 @@ async fn traffic(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Proble
     Ok(sums)
 }
 
-fn shape(place: &InboxAddress, status: &InboxStatus, traffic: Option<&InboxTraffic>) -> Inbox {
+fn shape(inbox: &InboxAddress, status: &InboxStatus, traffic: Option<&InboxTraffic>) -> Inbox {
     Inbox {
-        name: place.name.clone(),
-        world: place.world.to_string(),
-        character: place.character.as_ref().map(|who| who.slug.to_string()),
-        kind: place.kind,
+        name: inbox.name.clone(),
+        world: inbox.world.to_string(),
+        character: inbox.character.as_ref().map(|who| who.slug.to_string()),
+        kind: inbox.kind,
         ready: status.ready,
         unacked: traffic.map_or(0, |sum| sum.unacked),
         consumers: status.consumers,
@@ -174,11 +174,11 @@ mod tests {
                 kind: InboxKind::Character,
             })
         };
-        let places: Vec<_> = of("small", 3).chain(of("large", 100_000)).collect();
+        let all: Vec<_> = of("small", 3).chain(of("large", 100_000)).collect();
         let (mut seen, mut from) = (0, None);
         loop {
-            let page = part(&places, |place| place.world == slug("large"), from, 200);
-            assert!(page.items.iter().all(|place| place.world == slug("large")));
+            let page = part(&all, |inbox| inbox.world == slug("large"), from, 200);
+            assert!(page.items.iter().all(|inbox| inbox.world == slug("large")));
             seen += page.items.len();
             from = page.next;
             if from.is_none() {
@@ -187,7 +187,7 @@ mod tests {
         }
         assert_eq!(seen, 100_000);
         assert_eq!(
-            part(&places, |place| place.world == slug("small"), None, 3).next,
+            part(&all, |inbox| inbox.world == slug("small"), None, 3).next,
             None
         );
     }

@@ -83,7 +83,7 @@ async fn stop(
             "a gateway can't be stopped from here: nobody could start it again",
         ));
     }
-    want(&app, role, DesiredState::Stopped).await
+    set_desired_state(&app, role, DesiredState::Stopped).await
 }
 
 /// Start a role
@@ -104,7 +104,7 @@ async fn start(
     Id(id): Id<Uuid>,
 ) -> Result<(StatusCode, Json<Role>), Problem> {
     let role = supervised(&app, id).await?;
-    want(&app, role, DesiredState::Running).await
+    set_desired_state(&app, role, DesiredState::Running).await
 }
 
 /// The role with this id, provided that a supervisor can stop and start it.
@@ -122,7 +122,7 @@ async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
     ))
 }
 
-async fn want(
+async fn set_desired_state(
     app: &AppState,
     role: RoleRecord,
     wanted: DesiredState,

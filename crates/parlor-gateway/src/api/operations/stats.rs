@@ -48,12 +48,12 @@ async fn stats(
     if let Some(stats) = app.figures.fresh(&key) {
         return Ok(Json(stats));
     }
-    let stats = measured(&app, &worlds).await?;
+    let stats = measure(&app, &worlds).await?;
     app.figures.keep(key, stats.clone());
     Ok(Json(stats))
 }
 
-async fn measured(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
+async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     let store = &app.options.store;
     let tally = store.tally(worlds).await?;
     let outbox_depth = store.outbox_depth(worlds).await?;

@@ -77,7 +77,7 @@ impl RoomShape {
     }
 
     /// The view for a former member, without anything that has happened since they left.
-    pub(crate) fn without_news(self) -> Self {
+    pub(crate) fn for_former_member(self) -> Self {
         Self {
             members: Vec::new(),
             has_invitation: false,

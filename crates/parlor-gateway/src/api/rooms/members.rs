@@ -1,7 +1,7 @@
 //! Room membership: invitations, adding characters, coming and going.
 
 use super::json::RoomShape;
-use super::seating::Seating;
+use super::planner::RoomPlanner;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, RoomErrors};
@@ -125,14 +125,14 @@ async fn bring_character(
     JsonBody(RoomNewcomer { character }): JsonBody<RoomNewcomer>,
 ) -> Result<Json<RoomShape>, Problem> {
     let (account, world) = (person.account, app.room(&person, id).await?.world);
-    let seating = Seating {
+    let planner = RoomPlanner {
         app: &app,
         account,
         viewer: person.into(),
     };
     let unknown = ChatError::UnknownCharacter(excerpt(&character));
     let world = app.world(world.as_str())?;
-    let mut found = seating.characters(&world, &[character]).await?;
+    let mut found = planner.characters(&world, &[character]).await?;
     let (character, name) = found.pop().ok_or(unknown)?;
     let bring = RoomCommand::Bring(character, name);
     let room = app.rooms()?.command(account.0, id, bring).await?;
@@ -160,9 +160,9 @@ async fn set_member_present(
     person: Person,
     State(app): State<AppState>,
     Path((id, seat)): Path<(String, String)>,
-    JsonBody(wanted): JsonBody<RoomPresence>,
+    JsonBody(presence): JsonBody<RoomPresence>,
 ) -> Result<Json<RoomShape>, Problem> {
-    let command = RoomCommand::SetPresent(Some(seat), wanted.present);
+    let command = RoomCommand::SetPresent(Some(seat), presence.present);
     let (rooms, id) = (app.rooms()?, parse_id(&id)?);
     let room = rooms.command(person.account.0, id, command).await?;
     Ok(Json(RoomShape::of(&room, person.account.0)))

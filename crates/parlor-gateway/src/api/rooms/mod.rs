@@ -5,7 +5,7 @@ pub(crate) mod connection;
 pub(crate) mod json;
 mod lines;
 mod members;
-mod seating;
+mod planner;
 
 use super::limit;
 use crate::api::chat::json::LastWords;
@@ -23,7 +23,7 @@ use parlor_model::room::Room;
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::ROOMS_LISTED_MAX;
-use seating::{RoomRequest, Seating};
+use planner::{RoomPlanner, RoomRequest};
 use serde::Deserialize;
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
@@ -62,13 +62,13 @@ async fn make_room(
     JsonBody(request): JsonBody<RoomRequest>,
 ) -> Result<(StatusCode, Json<RoomShape>), Problem> {
     let visitor = app.visitor(&person).await?;
-    let seating = Seating {
+    let planner = RoomPlanner {
         app: &app,
         account: person.account,
         viewer: person.into(),
     };
     let rooms = app.rooms()?;
-    let (room, code) = rooms.create(&visitor, seating.room(request).await?).await?;
+    let (room, code) = rooms.create(&visitor, planner.plan(request).await?).await?;
     let shape = RoomShape::of(&room, visitor.account).with_invitation(code);
     Ok((StatusCode::CREATED, Json(shape)))
 }

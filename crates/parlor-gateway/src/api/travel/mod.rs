@@ -58,7 +58,7 @@ async fn states(
     State(app): State<AppState>,
     Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
-    let world = travelling(&viewer, &app, query.world.as_deref())?;
+    let world = travel_world(&viewer, &app, query.world.as_deref())?;
     states_of(&app, &world).await.map(Json)
 }
 
@@ -121,7 +121,7 @@ async fn journey(
     Path(name): Path<String>,
     Query(query): Query<JourneyQuery>,
 ) -> Result<Json<Journey>, Problem> {
-    let world = travelling(&viewer, &app, query.world.as_deref())?;
+    let world = travel_world(&viewer, &app, query.world.as_deref())?;
     let character = viewer.find_named(&world, &name).cloned();
     let character = character.ok_or_else(|| unknown_character(&world, &name))?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
@@ -132,7 +132,7 @@ async fn journey(
         .journey(&world.name, &character.slug, runs, from, limit)
         .await?;
     let home = world.home_of(&character).map(|home| home.name.clone());
-    let place = found.as_ref().map(|found| name_of(&world, &found.place));
+    let place = found.as_ref().map(|found| place_name(&world, &found.place));
     Ok(Json(Journey {
         character: character.name.to_string(),
         home,
@@ -217,12 +217,16 @@ async fn send(
         let detail = format!("at most {BY_HAND_MAX} travel in one message");
         return Err(Problem::refused("refused", detail).with("field", "characters"));
     }
-    let wish = MoveWish {
+    let request = MoveWish {
         who: body.characters,
         to: body.to,
         key: (app.options.ids)(),
     };
-    let made = app.options.director.send_by_hand(&world.name, wish).await?;
+    let made = app
+        .options
+        .director
+        .send_by_hand(&world.name, request)
+        .await?;
     Ok((StatusCode::ACCEPTED, Json(made.into())))
 }
 
@@ -263,7 +267,7 @@ async fn reset(
     State(app): State<AppState>,
     Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
-    let world = travelling(&viewer, &app, query.world.as_deref())?;
+    let world = travel_world(&viewer, &app, query.world.as_deref())?;
     viewer.operate()?;
     let key = (app.options.ids)();
     app.options.director.send_home(&world.name, key).await?;
@@ -271,7 +275,11 @@ async fn reset(
 }
 
 /// The named world; otherwise, among those the caller may enter, the first with places or else the first.
-fn travelling(viewer: &Viewer, app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
+fn travel_world(
+    viewer: &Viewer,
+    app: &AppState,
+    name: Option<&str>,
+) -> Result<Arc<World>, Problem> {
     if let Some(name) = name {
         return app.enter(viewer, name);
     }
@@ -303,7 +311,7 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
             let found = here
                 .iter()
                 .filter(|found| state.is_none_or(|s| s == found.state));
-            found.map(|found| named(world, found)).collect()
+            found.map(|found| character_name(world, found)).collect()
         };
         let serves = |role: &RoleReport| role.serves(&world.name, &place.slug);
         places.push(PlaceState {
@@ -323,13 +331,13 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
     Ok(States { world, places })
 }
 
-fn named(world: &World, found: &Whereabouts) -> String {
+fn character_name(world: &World, found: &Whereabouts) -> String {
     let name = |character: &Arc<Character>| character.name.to_string();
     let character = world.character(&found.character);
     character.map_or_else(|| found.character.to_string(), name)
 }
 
-fn name_of(world: &World, place: &Slug) -> String {
+fn place_name(world: &World, place: &Slug) -> String {
     let found = world.place(place);
     found.map_or_else(|| place.to_string(), |place| place.name.clone())
 }

@@ -18,14 +18,14 @@ impl FromRequestParts<OpenAiState> for Caller {
 
     /// Clients of this API always send some key. One that isn't ours is ignored; one that looks like ours must be
     /// valid, even in open worlds.
-    async fn from_request_parts(parts: &mut Parts, talks: &OpenAiState) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, state: &OpenAiState) -> Result<Self, Problem> {
         match bearer(&parts.headers) {
             Some(text) if text.starts_with(KEY_SIGN) => {
-                let key = talks.app.auth.key(text).await?;
+                let key = state.app.auth.key(text).await?;
                 Ok(Self(Viewer::from(Some(key))))
             }
             Some(text) if text.split('.').count() == 3 => {
-                Ok(Self(Viewer::with_token(text, &talks.app.auth).await))
+                Ok(Self(Viewer::with_token(text, &state.app.auth).await))
             }
             _ => Ok(Self(Viewer::from(None))),
         }

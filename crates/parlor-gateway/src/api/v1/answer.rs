@@ -19,19 +19,19 @@ use parlor_ports::completion::CompletionRequest;
 use parlor_ports::usage::count_crisis_help;
 use tokio::time::Instant;
 
-/// Answers a talk in the format that `wording` provides.
+/// Answers a talk in the format that `format` provides.
 ///
 /// # Errors
 /// Fails if there is no such character, or it can't produce an answer.
-pub(super) async fn answer<W: AnswerFormat>(
-    talks: &OpenAiState,
+pub(super) async fn answer<F: AnswerFormat>(
+    state: &OpenAiState,
     viewer: &Viewer,
     mut talk: TalkRequest,
-    wording: impl FnOnce(AnswerHeader) -> W,
+    format: impl FnOnce(AnswerHeader) -> F,
 ) -> Result<Response, Problem> {
     let deadline = Instant::now() + CHAT_TIME_MAX;
-    let (world, character) = models::find(talks, viewer, &talk.model)?;
-    let options = &talks.app.options;
+    let (world, character) = models::find(state, viewer, &talk.model)?;
+    let options = &state.app.options;
     if let Some(account) = viewer.account() {
         if let Some(chat) = &options.chat {
             chat.count_line(account).await?;
@@ -48,14 +48,14 @@ pub(super) async fn answer<W: AnswerFormat>(
             tracing::warn!(%error, world.name = %world.name, "shown help was not counted");
         }
     }
-    let heading = AnswerHeader {
+    let header = AnswerHeader {
         id: (options.ids)(),
         created: options.clock.now().timestamp(),
         model: talk.model,
     };
-    let cutter = StopFilter::new(talk.stops, talk.tokens_max);
-    let asked = CompletionRequest {
-        id: heading.id,
+    let filter = StopFilter::new(talk.stops, talk.tokens_max);
+    let request = CompletionRequest {
+        id: header.id,
         world: world.name.clone(),
         character: character.slug.clone(),
         person: talk.person,
@@ -64,36 +64,36 @@ pub(super) async fn answer<W: AnswerFormat>(
         seed: talk.seed,
         payer: viewer.account(),
     };
-    let wording = wording(heading);
+    let format = format(header);
     if !talk.stream {
-        return whole(talks, asked, wording, cutter, &help).await;
+        return whole(state, request, format, filter, &help).await;
     }
     let completion = options.completion.clone();
-    let stream = AnswerStream::begin(completion, asked, wording, cutter, help, deadline).await?;
+    let stream = AnswerStream::begin(completion, request, format, filter, help, deadline).await?;
     let shutdown = options.shutdown.clone().cancelled_owned();
     let body = stream.body().take_until(shutdown);
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
 }
 
-async fn whole<W: AnswerFormat>(
-    talks: &OpenAiState,
-    asked: CompletionRequest,
-    wording: W,
-    mut cutter: StopFilter,
+async fn whole<F: AnswerFormat>(
+    state: &OpenAiState,
+    request: CompletionRequest,
+    format: F,
+    mut filter: StopFilter,
     help: &Help,
 ) -> Result<Response, Problem> {
-    let (completion, id) = (&talks.app.options.completion, asked.id);
-    let answer = completion.answer(asked, None).await;
+    let (completion, id) = (&state.app.options.completion, request.id);
+    let answer = completion.answer(request, None).await;
     let answer = answer.or_else(|error| help.answer_for(&error, id).ok_or(error));
     let answer = answer.map_err(failed)?;
-    cutter.take(&answer.text);
-    cutter.finish();
-    let shown = format!("{}{}", cutter.shown(), help.paragraph().unwrap_or_default());
+    filter.take(&answer.text);
+    filter.finish();
+    let shown = format!("{}{}", filter.shown(), help.paragraph().unwrap_or_default());
     let end = FinalAnswer {
         text: &shown,
-        finish: cutter.ended().unwrap_or(FinishReason::Stop),
+        finish: filter.ended().unwrap_or(FinishReason::Stop),
         tokens_in: answer.tokens_in,
         fallback: answer.fallback,
     };
-    Ok(Json(wording.whole(&end)).into_response())
+    Ok(Json(format.whole(&end)).into_response())
 }

@@ -11,16 +11,13 @@ use axum::extract::{Request, State};
 use axum::response::Response;
 
 pub(super) async fn complete(
-    State(talks): State<OpenAiState>,
+    State(state): State<OpenAiState>,
     Caller(viewer): Caller,
     request: Request,
 ) -> Result<Response, Problem> {
-    let body = read_body(request, talks.app.options.limits).await?;
+    let body = read_body(request, state.app.options.limits).await?;
     let talk = TalkRequest::of_chat(&body)?;
     let with_usage = talk.usage_in_stream;
-    let chunks = |heading| Chunks {
-        heading,
-        with_usage,
-    };
-    answer(&talks, &viewer, talk, chunks).await
+    let chunks = |header| Chunks { header, with_usage };
+    answer(&state, &viewer, talk, chunks).await
 }

@@ -52,7 +52,7 @@ impl StopFilter {
                 self.ended = Some(FinishReason::Stop);
                 end
             }
-            None => self.held.len() - self.begun(),
+            None => self.held.len() - self.partial_stop_len(),
         };
         let rest = self.held.split_off(end);
         let passed = std::mem::replace(&mut self.held, rest);
@@ -80,7 +80,7 @@ impl StopFilter {
     }
 
     /// The number of trailing bytes that could be the start of a stop sequence.
-    fn begun(&self) -> usize {
+    fn partial_stop_len(&self) -> usize {
         let longest = self.stops.iter().map(String::len).max().unwrap_or(0);
         let from = self.held.len().saturating_sub(longest);
         let ends = (from..self.held.len()).filter(|at| self.held.is_char_boundary(*at));
@@ -114,11 +114,11 @@ mod tests {
 
     fn cut(stops: &[&str], tokens_max: Option<usize>, pieces: &[&str]) -> (String, FinishReason) {
         let stops = stops.iter().map(|stop| (*stop).to_owned()).collect();
-        let mut cutter = StopFilter::new(stops, tokens_max);
-        let mut shown: String = pieces.iter().map(|piece| cutter.take(piece)).collect();
-        shown.push_str(&cutter.finish());
-        assert_eq!(shown, cutter.shown());
-        (shown, cutter.ended().unwrap())
+        let mut filter = StopFilter::new(stops, tokens_max);
+        let mut shown: String = pieces.iter().map(|piece| filter.take(piece)).collect();
+        shown.push_str(&filter.finish());
+        assert_eq!(shown, filter.shown());
+        (shown, filter.ended().unwrap())
     }
 
     #[test]

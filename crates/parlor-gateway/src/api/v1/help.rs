@@ -7,7 +7,7 @@ use parlor_ports::completion::{CharacterAnswer, CompletionError, HistoryLine, Hi
 use uuid::Uuid;
 
 /// The separator between the character's words and the paragraph.
-const BETWEEN: &str = "\n\n";
+const SEPARATOR: &str = "\n\n";
 
 /// The crisis help that accompanies the answer to one request.
 #[derive(Debug, Clone, Default)]
@@ -37,7 +37,7 @@ impl Help {
         let crisis = help.look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
         let is_due = shown_before.is_none_or(|back| back >= SHOWN_AGAIN_AFTER as usize);
         let paragraph = match &crisis {
-            Crisis::Spoken(language) if is_due => Some(format!("{BETWEEN}{}", language.help)),
+            Crisis::Spoken(language) if is_due => Some(format!("{SEPARATOR}{}", language.help)),
             _ => None,
         };
         Self { crisis, paragraph }

@@ -31,19 +31,19 @@ use serde_json::json;
 use std::time::Duration;
 
 /// The path prefix of these routes.
-const BENEATH: &str = "/v1/";
+const PATH_PREFIX: &str = "/v1/";
 /// The deadline for answering a chat or finishing its stream. A language model may be called more than once.
 const CHAT_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// The routes, which have their own deadlines.
 pub(crate) fn router(app: AppState) -> Router {
-    let begun = app.options.clock.now().timestamp();
+    let started_at = app.options.clock.now().timestamp();
     Router::new()
         .route("/v1/models", get(models::list))
         .route("/v1/models/{*id}", get(models::one))
         .route("/v1/chat/completions", post(chat::complete))
         .route("/v1/responses", post(responses::create))
-        .with_state(OpenAiState { app, begun })
+        .with_state(OpenAiState { app, started_at })
 }
 
 pub(crate) fn limits(limits: RequestLimits) -> RequestLimits {
@@ -57,27 +57,27 @@ pub(crate) fn limits(limits: RequestLimits) -> RequestLimits {
 pub(crate) struct OpenAiState {
     app: AppState,
     /// When the gateway started, in seconds since 1970. Stands in for characters' creation time.
-    begun: i64,
+    started_at: i64,
 }
 
 /// Converts every problem under `/v1/` to that API's error format, including problems from the surrounding
 /// middleware.
 pub(crate) async fn openai_errors(request: Request, next: Next) -> Response {
-    let is_theirs = request.uri().path().starts_with(BENEATH);
+    let is_openai = request.uri().path().starts_with(PATH_PREFIX);
     let mut response = next.run(request).await;
-    if !is_theirs {
+    if !is_openai {
         return response;
     }
     let Some(problem) = response.extensions_mut().remove::<Problem>() else {
         return response;
     };
-    let mut theirs = (problem.status(), Json(error(&problem))).into_response();
+    let mut converted = (problem.status(), Json(error(&problem))).into_response();
     for (name, value) in response.headers() {
         if *name != header::CONTENT_TYPE && *name != header::CONTENT_LENGTH {
-            theirs.headers_mut().append(name, value.clone());
+            converted.headers_mut().append(name, value.clone());
         }
     }
-    theirs
+    converted
 }
 
 /// An error in the API's documented format.

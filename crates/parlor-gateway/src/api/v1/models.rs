@@ -29,11 +29,11 @@ pub(super) struct ModelObject {
 }
 
 impl ModelObject {
-    fn of(world: &World, character: &Character, begun: i64) -> Self {
+    fn of(world: &World, character: &Character, started_at: i64) -> Self {
         Self {
             id: format!("{}/{}", world.name, character.address()),
             object: "model",
-            created: begun,
+            created: started_at,
             owned_by: world.name.to_string(),
         }
     }
@@ -41,14 +41,14 @@ impl ModelObject {
 
 /// The characters of all worlds that the caller may enter.
 pub(super) async fn list(
-    State(talks): State<OpenAiState>,
+    State(state): State<OpenAiState>,
     Caller(viewer): Caller,
 ) -> Json<ModelList> {
-    let worlds = talks.app.options.worlds.all();
+    let worlds = state.app.options.worlds.all();
     let entered = worlds.iter().filter(|world| viewer.may_talk_in(world));
     let models = entered.flat_map(|world| {
         let cast = viewer.cast(world);
-        cast.map(|character| ModelObject::of(world, character, talks.begun))
+        cast.map(|character| ModelObject::of(world, character, state.started_at))
     });
     Json(ModelList {
         object: "list",
@@ -57,22 +57,22 @@ pub(super) async fn list(
 }
 
 pub(super) async fn one(
-    State(talks): State<OpenAiState>,
+    State(state): State<OpenAiState>,
     Caller(viewer): Caller,
     Path(id): Path<String>,
 ) -> Result<Json<ModelObject>, Problem> {
-    let (world, character) = find(&talks, &viewer, &id)?;
-    Ok(Json(ModelObject::of(&world, &character, talks.begun)))
+    let (world, character) = find(&state, &viewer, &id)?;
+    Ok(Json(ModelObject::of(&world, &character, state.started_at)))
 }
 
 /// The character that a model's id names, if the caller may talk to it.
 pub(super) fn find(
-    talks: &OpenAiState,
+    state: &OpenAiState,
     viewer: &Viewer,
     id: &str,
 ) -> Result<(Arc<World>, Arc<Character>), Problem> {
     let (world, character) = id.split_once('/').ok_or_else(|| unknown(id))?;
-    let world = talks.app.world(world).map_err(|_| unknown(id))?;
+    let world = state.app.world(world).map_err(|_| unknown(id))?;
     if !viewer.may_talk_in(&world) {
         return Err(match viewer.bad_token() {
             Some(problem) => problem.clone(),

@@ -13,7 +13,7 @@ const FINGERPRINT: &str = concat!("parlor-", env!("CARGO_PKG_VERSION"));
 /// Formats the chunks of one answer, with the fields they all share.
 #[derive(Debug, Clone)]
 pub(super) struct Chunks {
-    pub(super) heading: AnswerHeader,
+    pub(super) header: AnswerHeader,
     /// Every chunk has a `usage` field, which is null until the usage is known.
     pub(super) with_usage: bool,
 }
@@ -21,10 +21,10 @@ pub(super) struct Chunks {
 impl Chunks {
     fn object(&self, object: &str, choices: Value) -> Value {
         json!({
-            "id": format!("chatcmpl-{}", self.heading.id.simple()),
+            "id": format!("chatcmpl-{}", self.header.id.simple()),
             "object": object,
-            "created": self.heading.created,
-            "model": self.heading.model,
+            "created": self.header.created,
+            "model": self.header.model,
             "system_fingerprint": FINGERPRINT,
             "choices": choices,
         })

@@ -21,7 +21,7 @@ const HASH_CHARS_MIN: usize = 10;
 /// How often letters and digits must alternate for a word to look like a hash.
 const HASH_TURNS_MIN: usize = 4;
 /// Common prefixes of user ids.
-const OWNERS: [&str; 12] = [
+const ID_PREFIXES: [&str; 12] = [
     "user", "usr", "uid", "id", "account", "acct", "customer", "client", "session", "anon",
     "auth0", "guest",
 ];
@@ -240,7 +240,7 @@ fn is_id(name: &str) -> bool {
     let kinds: Vec<bool> = kinds.map(|c| c.is_ascii_digit()).collect();
     let turns = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
     let owner = name.split(is_sign).next().unwrap_or_default();
-    let is_owned = name.len() > owner.len() && OWNERS.contains(&&*owner.to_ascii_lowercase());
+    let is_owned = name.len() > owner.len() && ID_PREFIXES.contains(&&*owner.to_ascii_lowercase());
     digits > 0
         && (letters == 0
             || is_owned

@@ -31,28 +31,28 @@ enum AnswerEvent {
 }
 
 /// The state of an answer that is being streamed.
-pub(super) struct AnswerStream<W> {
-    wording: W,
-    cutter: StopFilter,
+pub(super) struct AnswerStream<F> {
+    format: F,
+    filter: StopFilter,
     /// The pieces as received, before any cutting.
     raw: String,
     pieces: mpsc::Receiver<String>,
     /// The number of input tokens, which is known before the first piece.
     tokens_in: oneshot::Receiver<usize>,
-    finding: Option<PendingAnswer>,
+    pending: Option<PendingAnswer>,
     /// Text appended after the line, even if the line fails; may be empty.
     after: String,
     frames: VecDeque<Bytes>,
     deadline: Instant,
 }
 
-impl<W: AnswerFormat> AnswerStream<W> {
+impl<F: AnswerFormat> AnswerStream<F> {
     /// Asks for the answer and waits for its first words, so that an earlier failure gets its own HTTP status.
     pub(super) async fn begin(
         completion: Arc<dyn CharacterCompletion>,
-        asked: CompletionRequest,
-        mut wording: W,
-        cutter: StopFilter,
+        request: CompletionRequest,
+        mut format: F,
+        filter: StopFilter,
         help: Help,
         deadline: Instant,
     ) -> Result<Self, Problem> {
@@ -62,23 +62,23 @@ impl<W: AnswerFormat> AnswerStream<W> {
             pieces: Some(sender),
             tokens_in: Some(tokens),
         };
-        let (id, after) = (asked.id, help.paragraph().unwrap_or_default().to_owned());
-        let finding = async move {
-            let answer = completion.answer_to(asked, listener).await;
+        let (id, after) = (request.id, help.paragraph().unwrap_or_default().to_owned());
+        let pending = async move {
+            let answer = completion.answer_to(request, listener).await;
             answer.or_else(|error| help.answer_for(&error, id).ok_or(error))
         };
         let mut answer = Self {
-            frames: wording.first().into(),
-            wording,
-            cutter,
+            frames: format.first().into(),
+            format,
+            filter,
             raw: String::new(),
             pieces,
             tokens_in,
-            finding: Some(finding.boxed()),
+            pending: Some(pending.boxed()),
             after,
             deadline,
         };
-        answer.go_on().await?;
+        answer.advance().await?;
         Ok(answer)
     }
 
@@ -88,8 +88,8 @@ impl<W: AnswerFormat> AnswerStream<W> {
                 if let Some(frame) = answer.frames.pop_front() {
                     return Some((Ok(frame), answer));
                 }
-                answer.finding.as_ref()?;
-                if let Err(problem) = answer.go_on().await {
+                answer.pending.as_ref()?;
+                if let Err(problem) = answer.advance().await {
                     answer.fail(&problem);
                 }
             }
@@ -97,13 +97,13 @@ impl<W: AnswerFormat> AnswerStream<W> {
     }
 
     /// Waits for the next event and turns it into frames.
-    async fn go_on(&mut self) -> Result<(), Problem> {
+    async fn advance(&mut self) -> Result<(), Problem> {
         match self.next_event().await? {
             AnswerEvent::Piece(piece) => {
                 self.raw.push_str(&piece);
                 self.show(&piece);
                 // The rest of the line is not needed, so cancel the call.
-                if self.cutter.ended().is_some() {
+                if self.filter.ended().is_some() {
                     let tokens_in = self.tokens_in.try_recv().unwrap_or_default();
                     self.end(tokens_in, false);
                 }
@@ -111,7 +111,7 @@ impl<W: AnswerFormat> AnswerStream<W> {
             AnswerEvent::Answer(answer) => {
                 let rest = rest(&self.raw, &answer.text);
                 self.show(&rest);
-                let held = self.cutter.finish();
+                let held = self.filter.finish();
                 self.push(&held);
                 self.end(answer.tokens_in, answer.fallback);
             }
@@ -120,14 +120,14 @@ impl<W: AnswerFormat> AnswerStream<W> {
     }
 
     async fn next_event(&mut self) -> Result<AnswerEvent, Problem> {
-        let finding = self.finding.as_mut().ok_or_else(Problem::internal)?;
+        let pending = self.pending.as_mut().ok_or_else(Problem::internal)?;
         // The layer that catches handlers' panics doesn't cover one in the middle of a stream.
-        let finding = AssertUnwindSafe(finding).catch_unwind();
+        let pending = AssertUnwindSafe(pending).catch_unwind();
         let next = async {
             tokio::select! {
                 biased;
                 Some(piece) = self.pieces.recv() => Ok(AnswerEvent::Piece(piece)),
-                answer = finding => match answer {
+                answer = pending => match answer {
                     Ok(answer) => answer.map(AnswerEvent::Answer).map_err(failed),
                     Err(_) => Err(Problem::internal()),
                 },
@@ -138,13 +138,13 @@ impl<W: AnswerFormat> AnswerStream<W> {
     }
 
     fn show(&mut self, piece: &str) {
-        let shown = self.cutter.take(piece);
+        let shown = self.filter.take(piece);
         self.push(&shown);
     }
 
     fn push(&mut self, text: &str) {
         if !text.is_empty() {
-            self.frames.push_back(self.wording.words(text));
+            self.frames.push_back(self.format.words(text));
         }
     }
 
@@ -152,25 +152,25 @@ impl<W: AnswerFormat> AnswerStream<W> {
     fn push_after(&mut self) -> String {
         let after = std::mem::take(&mut self.after);
         self.push(&after);
-        format!("{}{after}", self.cutter.shown())
+        format!("{}{after}", self.filter.shown())
     }
 
     fn end(&mut self, tokens_in: usize, fallback: bool) {
-        self.finding = None;
+        self.pending = None;
         let shown = self.push_after();
         let end = FinalAnswer {
             text: &shown,
-            finish: self.cutter.ended().unwrap_or(FinishReason::Stop),
+            finish: self.filter.ended().unwrap_or(FinishReason::Stop),
             tokens_in,
             fallback,
         };
-        self.frames.extend(self.wording.last(&end));
+        self.frames.extend(self.format.last(&end));
     }
 
     fn fail(&mut self, problem: &Problem) {
-        self.finding = None;
+        self.pending = None;
         let shown = self.push_after();
-        self.frames.extend(self.wording.failed(&shown, problem));
+        self.frames.extend(self.format.failed(&shown, problem));
     }
 }
 

@@ -25,7 +25,7 @@ use utoipa_axum::routes;
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(me, change, delete))
-        .routes(routes!(whole))
+        .routes(routes!(export_account))
         .merge(sign_ins::router())
 }
 
@@ -61,9 +61,9 @@ struct AccountChange {
 async fn change(
     person: Person,
     State(app): State<AppState>,
-    JsonBody(wanted): JsonBody<AccountChange>,
+    JsonBody(body): JsonBody<AccountChange>,
 ) -> Result<Json<Account>, Problem> {
-    if let Some(name) = wanted.name {
+    if let Some(name) = body.name {
         let name = match name.trim() {
             "" => person.username.as_str(),
             name if is_person_name(name) => name,
@@ -78,7 +78,7 @@ async fn change(
 #[utoipa::path(get, path = "/me/export", tag = "people", operation_id = "export",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = PersonExport, description = "It holds no secrets: no password, no token.")))]
-async fn whole(person: Person, State(app): State<AppState>) -> Result<Response, Problem> {
+async fn export_account(person: Person, State(app): State<AppState>) -> Result<Response, Problem> {
     app.auth.is_still(&person).await?;
     let account = own(&app, &person).await?;
     let body = export::body(app.options.store.clone(), account).await?;

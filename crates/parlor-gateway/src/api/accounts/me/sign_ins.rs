@@ -40,11 +40,11 @@ pub(super) fn router() -> OpenApiRouter<AppState> {
 
 /// `GET /me/watch`: a WebSocket that carries no messages and closes when the person is signed out.
 pub(crate) fn watch_router(app: AppState) -> Router {
-    let places = Arc::new(Semaphore::new(WATCHES_MAX));
+    let permits = Arc::new(Semaphore::new(WATCHES_MAX));
     Router::new()
         .route("/me/watch", get(watch))
         .with_state(app)
-        .layer(Extension(places))
+        .layer(Extension(permits))
 }
 
 /// Where somebody is signed in.
@@ -111,14 +111,14 @@ async fn end(app: &AppState, person: &Person, which: GrantFilter) -> Result<u64,
 async fn watch(
     person: Result<Person, Problem>,
     State(app): State<AppState>,
-    Extension(places): Extension<Arc<Semaphore>>,
+    Extension(permits): Extension<Arc<Semaphore>>,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, Problem> {
     let Ok(upgrade) = upgrade else {
         person?;
         return Err(Problem::websocket_required());
     };
-    let place = places.try_acquire_owned().map_err(|_| {
+    let permit = permits.try_acquire_owned().map_err(|_| {
         Problem::unavailable(
             "too many pages are watching for a sign-out: poll GET /session instead",
         )
@@ -132,19 +132,19 @@ async fn watch(
     let (limits, shutdown) = (app.options.limits.chat, app.options.shutdown.clone());
     Ok(upgrade.on_upgrade(move |mut socket| async move {
         let end = match &signed_in {
-            Ok(signed_in) => stay(&mut socket, signed_in, limits, &shutdown).await,
+            Ok(signed_in) => wait_for_end(&mut socket, signed_in, limits, &shutdown).await,
             // Browser scripts can only detect a refusal through the close code.
             Err(problem) => Some(CloseReason::refusing(problem)),
         };
         if let Some(end) = end {
             close(socket, end, limits.send_time_max).await;
         }
-        drop(place);
+        drop(permit);
     }))
 }
 
 /// Waits for a reason to close the connection. Returns `None` if the client is gone.
-async fn stay(
+async fn wait_for_end(
     socket: &mut WebSocket,
     signed_in: &SignInWatch,
     limits: ChatLimits,

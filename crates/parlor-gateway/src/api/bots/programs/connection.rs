@@ -1,6 +1,6 @@
 //! A bot's WebSocket, from the first frame to the last.
 
-use super::in_json;
+use super::to_json;
 use crate::api::bots::unanswered::{BotTurn, PREFETCH, UnansweredLines};
 use crate::state::AppState;
 use axum::extract::ws::{Message, WebSocket};
@@ -66,7 +66,7 @@ impl BotConnection {
                 deliveries = subscription.next(PREFETCH.into()) => {
                     let Ok(deliveries) = deliveries else { return Ok(()) };
                     for delivery in deliveries {
-                        self.hand_over(delivery).await?;
+                        self.deliver(delivery).await?;
                     }
                 }
                 frame = frames.next() => match frame {
@@ -95,7 +95,7 @@ impl BotConnection {
     }
 
     /// Sends the bot what was said to it.
-    async fn hand_over(&mut self, delivery: Delivery) -> Result<(), Disconnect> {
+    async fn deliver(&mut self, delivery: Delivery) -> Result<(), Disconnect> {
         let event = match &delivery.content {
             Ok(envelope) => envelope.event(),
             Err(foreign) => {
@@ -130,8 +130,8 @@ impl BotConnection {
     }
 
     async fn answer(&mut self, text: &str) -> Result<(), Disconnect> {
-        let asked: Result<BotRequest, _> = serde_json::from_str(text);
-        let answers = match &asked {
+        let parsed: Result<BotRequest, _> = serde_json::from_str(text);
+        let answers = match &parsed {
             Ok(BotRequest::Say {
                 conversation,
                 message,
@@ -139,7 +139,7 @@ impl BotConnection {
             }) => Some((*conversation, *message)),
             _ => None,
         };
-        let reply = match asked {
+        let reply = match parsed {
             Ok(request) => {
                 let request = request.with_key(&self.key);
                 self.app.options.bots.ask(&self.holder.world, request).await
@@ -156,7 +156,7 @@ impl BotConnection {
             self.settle(answered, Verdict::Ack).await;
         }
         let frame = match &reply {
-            Ok(reply) => in_json(reply),
+            Ok(reply) => to_json(reply),
             Err(error) => error_frame(error),
         };
         self.send(&frame).await?;

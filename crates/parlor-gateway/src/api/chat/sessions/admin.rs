@@ -1,7 +1,7 @@
 //! Lets an administrator read somebody's chats with characters. Every access is logged with both account ids, but
 //! never with the content.
 
-use super::{LineList, LinesQuery, ListQuery, SessionList, listed, said};
+use super::{LineList, LinesQuery, ListQuery, SessionList, lines_page, sessions_page};
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
 use crate::openapi::errors::{AdminErrors, IdErrors};
@@ -44,7 +44,7 @@ async fn sessions_of(
     let (account, _) = found.ok_or_else(|| {
         Problem::not_found("unknown_account", "there is no account with this username")
     })?;
-    let list = listed(&app, account.id.0, &query).await?;
+    let list = sessions_page(&app, account.id.0, &query).await?;
     tracing::warn!(admin = %admin.account, account = %account.id,
         "an administrator looked at somebody's list of sessions");
     Ok(Json(list))
@@ -71,7 +71,7 @@ async fn messages_of(
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;
-    let lines = said(&app, &session, &query).await?;
+    let lines = lines_page(&app, &session, &query).await?;
     tracing::warn!(admin = %admin.account, account = %session.owner, session = %id,
         "an administrator looked at what was said in somebody's session");
     Ok(Json(lines))

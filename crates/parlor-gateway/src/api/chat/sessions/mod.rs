@@ -49,7 +49,7 @@ async fn my_sessions(
     State(app): State<AppState>,
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
-    let mut list = listed(&app, person.account.0, &query).await?;
+    let mut list = sessions_page(&app, person.account.0, &query).await?;
     let latest = |one: &SessionShape| {
         let after = one.lines.saturating_sub(LastWords::AMONG);
         (ConversationId(one.id), after)
@@ -67,7 +67,11 @@ async fn my_sessions(
 }
 
 /// Lists an account's sessions.
-async fn listed(app: &AppState, owner: Uuid, query: &ListQuery) -> Result<SessionList, Problem> {
+async fn sessions_page(
+    app: &AppState,
+    owner: Uuid,
+    query: &ListQuery,
+) -> Result<SessionList, Problem> {
     let worlds = app.options.worlds.all();
     let with = query.character_id.map(|id| {
         worlds.iter().find_map(|world| {
@@ -115,11 +119,15 @@ async fn session_messages(
     Query(query): Query<LinesQuery>,
 ) -> Result<Json<LineList>, Problem> {
     let session = owned(&app, &person, id).await?;
-    said(&app, &session, &query).await.map(Json)
+    lines_page(&app, &session, &query).await.map(Json)
 }
 
 /// Reads a page of a session's lines.
-async fn said(app: &AppState, session: &Session, query: &LinesQuery) -> Result<LineList, Problem> {
+async fn lines_page(
+    app: &AppState,
+    session: &Session,
+    query: &LinesQuery,
+) -> Result<LineList, Problem> {
     let limit = limit(query.limit)?;
     let before = query.before.map(|before| before.min(session.lines + 1));
     // `order` has no gaps, so the start of the page can be computed.

@@ -1,7 +1,7 @@
 //! An answer as the body of a response.
 
 use super::awaited::AwaitedAnswer;
-use super::seat::Seat;
+use super::connection::HubConnection;
 use super::stream;
 use crate::api::chat::json::{LineShape, with_help};
 use crate::ws::frame::state_in_words;
@@ -36,18 +36,18 @@ pub(super) struct AnsweredLine {
 
 /// Waits for the answer, or streams it as it is written.
 pub(super) async fn respond(
-    mut seat: Seat,
+    mut connection: HubConnection,
     mut awaited: AwaitedAnswer,
     is_streamed: bool,
 ) -> Response {
     if is_streamed {
-        return stream::respond(seat, Some(awaited));
+        return stream::respond(connection, Some(awaited));
     }
     let waiting = async {
         while !awaited.is_over
-            && let Some(update) = seat.next().await
+            && let Some(update) = connection.next().await
         {
-            awaited.hear(&update);
+            awaited.observe(&update);
         }
     };
     // On timeout, the answer is reported as still pending.
@@ -56,7 +56,8 @@ pub(super) async fn respond(
         state if awaited.is_over => (StatusCode::OK, state),
         state => (StatusCode::ACCEPTED, state.or(Some(AnswerState::Writing))),
     };
-    let mut line = with_help(&seat.chat.worlds, &seat.joined.session, vec![awaited.line]);
+    let session = &connection.joined.session;
+    let mut line = with_help(&connection.chat.worlds, session, vec![awaited.line]);
     let exchange = AnsweredLine {
         line: line.remove(0),
         answer: awaited.answer.map(LineShape::from),

@@ -1,6 +1,6 @@
 //! Picks out the answer that a request is waiting for among a session's updates.
 
-use super::seat::Seat;
+use super::connection::HubConnection;
 use parlor_model::{AnswerState, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::chat::{SessionNotice, SessionUpdate};
@@ -35,8 +35,11 @@ impl AwaitedAnswer {
     }
 
     /// Waits for the answer to one of the person's lines, which may already have been sent and answered.
-    pub(super) async fn answer_to(line: SessionLine, seat: &Seat) -> PortResult<Self> {
-        let (session, store) = (&seat.joined.session, &seat.chat.auth.store);
+    pub(super) async fn answer_to(
+        line: SessionLine,
+        connection: &HubConnection,
+    ) -> PortResult<Self> {
+        let (session, store) = (&connection.joined.session, &connection.chat.auth.store);
         let near = store
             .session_lines(session.id, line.order.saturating_sub(AROUND), 2 * AROUND)
             .await?;
@@ -45,14 +48,14 @@ impl AwaitedAnswer {
             others: before.map(|near| SessionLine::answer_id(near.id)).collect(),
             ..Self::change_of(line)
         };
-        // Later lines arrive through the seat.
+        // Later lines arrive through the connection.
         for known in near.into_iter().filter(|near| near.order <= session.lines) {
-            awaited.hear(&SessionUpdate::Line(known));
+            awaited.observe(&SessionUpdate::Line(known));
         }
         Ok(awaited)
     }
 
-    pub(super) fn hear(&mut self, update: &SessionUpdate) {
+    pub(super) fn observe(&mut self, update: &SessionUpdate) {
         let answer = match (update, self.line.role) {
             _ if self.is_over => return,
             (SessionUpdate::Line(line), SpeakerRole::User) if self.is_answered_by(line) => line,

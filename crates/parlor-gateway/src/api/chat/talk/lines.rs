@@ -2,7 +2,7 @@
 
 use super::answer::{self, AnsweredLine};
 use super::awaited::AwaitedAnswer;
-use super::seat::Seat;
+use super::connection::HubConnection;
 use super::stream;
 use crate::api::chat::json::{LineShape, SessionShape, with_help};
 use crate::auth::Person;
@@ -131,7 +131,9 @@ async fn delete_line(
 /// How to deliver the answer.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"stream": false}))]
-struct AnswerWish {
+// Generated clients know it by this name.
+#[schema(as = AnswerWish)]
+struct AnswerOptions {
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
 }
@@ -142,7 +144,7 @@ struct AnswerWish {
 /// is regenerated, or written if it has none.
 #[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/regenerate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
-    request_body(content = AnswerWish, description = "May be empty."),
+    request_body(content = AnswerOptions, description = "May be empty."),
     responses(
         (status = 200, content((AnsweredLine = "application/json"), (String = "text/event-stream")),
             description = "The answer is there, or none will come."),
@@ -157,9 +159,9 @@ async fn regenerate_line(
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
     headers: HeaderMap,
-    JsonBody(wish): JsonBody<AnswerWish>,
+    JsonBody(body): JsonBody<AnswerOptions>,
 ) -> Result<Response, Problem> {
-    let is_streamed = stream::is_wanted(wish.stream, &headers);
+    let is_streamed = stream::is_wanted(body.stream, &headers);
     let command = SessionCommand::Regenerate(line);
     ask(&chat, &person, session, command, is_streamed).await
 }
@@ -167,7 +169,7 @@ async fn regenerate_line(
 /// Have the character continue a line
 #[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/continue", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
-    request_body(content = AnswerWish, description = "May be empty."),
+    request_body(content = AnswerOptions, description = "May be empty."),
     responses(
         (status = 200, content((AnsweredLine = "application/json"), (String = "text/event-stream")),
             description = "The answer is there, or none will come."),
@@ -183,9 +185,9 @@ async fn continue_line(
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
     headers: HeaderMap,
-    JsonBody(wish): JsonBody<AnswerWish>,
+    JsonBody(body): JsonBody<AnswerOptions>,
 ) -> Result<Response, Problem> {
-    let is_streamed = stream::is_wanted(wish.stream, &headers);
+    let is_streamed = stream::is_wanted(body.stream, &headers);
     let command = SessionCommand::Continue(line);
     ask(&chat, &person, session, command, is_streamed).await
 }
@@ -198,15 +200,15 @@ async fn ask(
     command: SessionCommand,
     is_streamed: bool,
 ) -> Result<Response, Problem> {
-    let seat = Seat::take(chat, person, session, None, is_streamed).await?;
+    let connection = HubConnection::open(chat, person, session, None, is_streamed).await?;
     let id = (chat.ids)();
-    let done = chat.chat.command(&seat.visitor, session, id, command);
+    let done = chat.chat.command(&connection.visitor, session, id, command);
     let awaited = match done.await? {
-        CommandResult::Answering(line) => AwaitedAnswer::answer_to(line, &seat).await?,
+        CommandResult::Answering(line) => AwaitedAnswer::answer_to(line, &connection).await?,
         CommandResult::Rewriting(line) => AwaitedAnswer::change_of(line),
         _ => return Err(Problem::internal()),
     };
-    Ok(answer::respond(seat, awaited, is_streamed).await)
+    Ok(answer::respond(connection, awaited, is_streamed).await)
 }
 
 /// Begin another talk from this line

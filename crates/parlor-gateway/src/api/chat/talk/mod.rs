@@ -2,8 +2,8 @@
 
 mod answer;
 mod awaited;
+mod connection;
 pub(crate) mod lines;
-mod seat;
 mod stream;
 
 use super::json::SessionShape;
@@ -24,9 +24,9 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::{MethodFilter, on};
 use axum::{Json, Router};
+use connection::HubConnection;
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::chat::{ChatError, SessionCommand};
-use seat::Seat;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
@@ -103,18 +103,19 @@ struct NewSession {
 async fn begin_session(
     person: Person,
     State(chat): State<ChatEndpoint>,
-    JsonBody(wanted): JsonBody<NewSession>,
+    JsonBody(body): JsonBody<NewSession>,
 ) -> Result<(StatusCode, Json<SessionShape>), Problem> {
     let viewer = Viewer::from(person.clone());
     let found = chat
-        .partner(&viewer, wanted.world.as_deref(), &wanted.character)
+        .partner(&viewer, body.world.as_deref(), &body.character)
         .await;
-    let unknown = || ChatError::UnknownCharacter(excerpt(&wanted.character));
+    let unknown = || ChatError::UnknownCharacter(excerpt(&body.character));
     let (world, character) = found.ok_or_else(unknown)?;
     chat.chat.count_line(person.account.0).await?;
-    let seat = Seat::in_new_session(&chat, &person, &world.name, &character.slug).await?;
-    let mut session = SessionShape::of(seat.joined.session.clone(), &chat.worlds);
-    session.greeting = first_words(&character, &seat.visitor);
+    let connection =
+        HubConnection::in_new_session(&chat, &person, &world.name, &character.slug).await?;
+    let mut session = SessionShape::of(connection.joined.session.clone(), &chat.worlds);
+    session.greeting = first_words(&character, &connection.visitor);
     Ok((StatusCode::CREATED, Json(session)))
 }
 
@@ -152,18 +153,18 @@ async fn say(
     State(chat): State<ChatEndpoint>,
     Id(session): Id<ConversationId>,
     headers: HeaderMap,
-    JsonBody(said): JsonBody<SaidLine>,
+    JsonBody(body): JsonBody<SaidLine>,
 ) -> Result<Response, Problem> {
-    let content = checked(said.content, chat.text_bytes_max)?;
-    let is_streamed = stream::is_wanted(said.stream, &headers);
-    let seat = Seat::take(&chat, &person, session, None, is_streamed).await?;
-    let id = MessageId(said.id.unwrap_or_else(|| (chat.ids)()));
+    let content = checked(body.content, chat.text_bytes_max)?;
+    let is_streamed = stream::is_wanted(body.stream, &headers);
+    let connection = HubConnection::open(&chat, &person, session, None, is_streamed).await?;
+    let id = MessageId(body.id.unwrap_or_else(|| (chat.ids)()));
     let line = chat
         .chat
-        .say(seat.joined.slot, &seat.visitor, id, content)
+        .say(connection.joined.slot, &connection.visitor, id, content)
         .await?;
-    let awaited = AwaitedAnswer::answer_to(line, &seat).await?;
-    Ok(answer::respond(seat, awaited, is_streamed).await)
+    let awaited = AwaitedAnswer::answer_to(line, &connection).await?;
+    Ok(answer::respond(connection, awaited, is_streamed).await)
 }
 
 /// Stop the answer that is being written
@@ -210,6 +211,6 @@ async fn session_events(
         .get("last-event-id")
         .and_then(|id| id.to_str().ok()?.parse().ok());
     let after = last.or(query.after).map(MessageId);
-    let seat = Seat::take(&chat, &person, session, after, true).await?;
-    Ok(stream::respond(seat, None))
+    let connection = HubConnection::open(&chat, &person, session, after, true).await?;
+    Ok(stream::respond(connection, None))
 }

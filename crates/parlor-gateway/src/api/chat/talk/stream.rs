@@ -1,7 +1,7 @@
 //! The frames of a session as server-sent events.
 
 use super::awaited::AwaitedAnswer;
-use super::seat::Seat;
+use super::connection::HubConnection;
 use crate::api::events::{EVENT_STREAM, EVENT_STREAM_HEADERS};
 use crate::ws::encoder::FrameEncoder;
 use axum::body::Body;
@@ -27,20 +27,20 @@ pub(super) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
 }
 
 struct SessionStream {
-    seat: Seat,
+    connection: HubConnection,
     encoder: FrameEncoder,
     /// The stream ends once this answer is complete.
     awaited: Option<AwaitedAnswer>,
     heard_at: Instant,
 }
 
-/// Streams the lines that the seat missed, then its live updates.
-pub(super) fn respond(mut seat: Seat, awaited: Option<AwaitedAnswer>) -> Response {
-    let session = &seat.joined.session;
-    let world = seat.chat.worlds.get(&session.world);
+/// Streams the lines that the caller missed, then its live updates.
+pub(super) fn respond(mut connection: HubConnection, awaited: Option<AwaitedAnswer>) -> Response {
+    let session = &connection.joined.session;
+    let world = connection.chat.worlds.get(&session.world);
     let crisis = world.and_then(|world| world.crisis.clone());
     let mut encoder = FrameEncoder::new(session.id, crisis, true);
-    let mut known = std::mem::take(&mut seat.joined.missed);
+    let mut known = std::mem::take(&mut connection.joined.missed);
     if let Some(awaited) = &awaited
         && awaited.line.role == SpeakerRole::User
         && awaited.line.order <= session.lines
@@ -53,7 +53,7 @@ pub(super) fn respond(mut seat: Seat, awaited: Option<AwaitedAnswer>) -> Respons
         .map(|line| events(&mut encoder, &SessionUpdate::Line(line)));
     let first = format!("{COMMENT}{}", known.collect::<String>());
     let live = SessionStream {
-        seat,
+        connection,
         encoder,
         awaited,
         heard_at: Instant::now(),
@@ -67,17 +67,17 @@ pub(super) fn respond(mut seat: Seat, awaited: Option<AwaitedAnswer>) -> Respons
 
 impl SessionStream {
     async fn next(&mut self) -> Option<String> {
-        let is_idle = self.heard_at.elapsed() > self.seat.chat.limits.idle_max;
+        let is_idle = self.heard_at.elapsed() > self.connection.chat.limits.idle_max;
         if is_idle || self.awaited.as_ref().is_some_and(|awaited| awaited.is_over) {
             return None;
         }
-        let Ok(update) = timeout(KEEP_ALIVE, self.seat.next()).await else {
+        let Ok(update) = timeout(KEEP_ALIVE, self.connection.next()).await else {
             return Some(COMMENT.to_owned());
         };
         let update = update?;
         self.heard_at = Instant::now();
         if let Some(awaited) = &mut self.awaited {
-            awaited.hear(&update);
+            awaited.observe(&update);
         }
         Some(events(&mut self.encoder, &update))
     }

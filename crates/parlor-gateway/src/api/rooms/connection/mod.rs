@@ -63,7 +63,7 @@ async fn enter(
     handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
         match (person, id.parse(), app.options.rooms.clone()) {
             (Ok(person), Ok(id), Some(rooms)) => {
-                welcome(app, rooms, socket, person, (id, query)).await
+                serve(app, rooms, socket, person, (id, query)).await
             }
             (person, ..) => {
                 let reason = person.err().unwrap_or(CloseReason::NO_ROOM);
@@ -73,7 +73,7 @@ async fn enter(
     })
 }
 
-async fn welcome(
+async fn serve(
     app: AppState,
     rooms: Arc<dyn RoomApi>,
     socket: WebSocket,
@@ -95,21 +95,21 @@ async fn welcome(
         Ok(connection) => connection,
         Err(error) => return close(socket, refusal(error), limits.send_time_max).await,
     };
-    let mut wire = RoomWire {
+    let mut client = RoomClient {
         socket: TimedSocket::new(socket, limits),
         slot: connection.slot,
         visitor,
         world: connection.room.world.clone(),
-        has_pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
+        is_streamed: matches!(query.stream.as_deref(), Some("1" | "true")),
         help_shown: HelpThrottle::default(),
         last: connection.room.state.lines,
         app,
         rooms,
     };
     let (resumed, signed_out) = (query.after.is_some(), signed_in.ended());
-    let ended = wire.talk(connection, &person, resumed, signed_out).await;
-    wire.rooms.disconnect(wire.slot).await;
-    wire.socket.end(ended).await;
+    let ended = client.talk(connection, &person, resumed, signed_out).await;
+    client.rooms.disconnect(client.slot).await;
+    client.socket.end(ended).await;
 }
 
 /// Parses `after` as an id or an order. Anything else matches no line of the room.
@@ -132,20 +132,20 @@ fn refusal(error: RoomError) -> CloseReason {
 }
 
 /// A socket, and a record of what has been sent on it.
-struct RoomWire {
+struct RoomClient {
     app: AppState,
     rooms: Arc<dyn RoomApi>,
     socket: TimedSocket,
     slot: RoomSlot,
     visitor: Visitor,
     world: Slug,
-    has_pieces: bool,
+    is_streamed: bool,
     help_shown: HelpThrottle,
     /// The order of the latest line that was sent or skipped.
     last: u32,
 }
 
-impl RoomWire {
+impl RoomClient {
     /// Runs until there is a reason to close the connection.
     async fn talk(
         &mut self,
@@ -188,7 +188,7 @@ impl RoomWire {
                         while let Ok(update) = updates.try_recv() {
                             self.send_update(update).await?;
                         }
-                        Box::pin(self.take(&text)).await?;
+                        Box::pin(self.handle_frame(&text)).await?;
                     }
                     Incoming::PingDue => self.socket.ping().await?,
                 },
@@ -196,7 +196,7 @@ impl RoomWire {
         }
     }
 
-    async fn take(&mut self, text: &str) -> Result<(), Ending> {
+    async fn handle_frame(&mut self, text: &str) -> Result<(), Ending> {
         let (options, slot) = (&self.app.options, self.slot);
         let frame = match read(text, options.limits.text_bytes_max, &*options.ids) {
             Ok(frame) => frame,
@@ -249,7 +249,7 @@ impl RoomWire {
                 return self.send_line(Arc::unwrap_or_clone(line), changed).await;
             }
             RoomUpdate::Gone => return Err(Some(CloseReason::ROOM_GONE)),
-            RoomUpdate::Piece { .. } | RoomUpdate::RewritePiece(..) if !self.has_pieces => {
+            RoomUpdate::Piece { .. } | RoomUpdate::RewritePiece(..) if !self.is_streamed => {
                 return Ok(());
             }
             RoomUpdate::Rewriting(line) => ServerFrame::Rewriting {

@@ -19,15 +19,15 @@ pub(super) struct RequestEcho {
 /// Formats a response, and counts the events sent for it.
 #[derive(Debug)]
 pub(super) struct ResponseEvents {
-    heading: AnswerHeader,
+    header: AnswerHeader,
     echo: RequestEcho,
     sent: usize,
 }
 
 impl ResponseEvents {
-    pub(super) fn new(heading: AnswerHeader, echo: RequestEcho) -> Self {
+    pub(super) fn new(header: AnswerHeader, echo: RequestEcho) -> Self {
         Self {
-            heading,
+            header,
             echo,
             sent: 0,
         }
@@ -35,16 +35,16 @@ impl ResponseEvents {
 
     fn response(&self, status: &str, output: Value) -> Value {
         json!({
-            "id": format!("resp_{}", self.heading.id.simple()),
+            "id": format!("resp_{}", self.header.id.simple()),
             "object": "response",
-            "created_at": self.heading.created,
+            "created_at": self.header.created,
             "status": status,
             "error": null,
             "incomplete_details": null,
             "instructions": self.echo.instructions,
             "max_output_tokens": self.echo.tokens_max,
             "metadata": self.echo.metadata,
-            "model": self.heading.model,
+            "model": self.header.model,
             "output": output,
             "parallel_tool_calls": true,
             "previous_response_id": null,
@@ -61,7 +61,7 @@ impl ResponseEvents {
     }
 
     fn message_id(&self) -> String {
-        format!("msg_{}", self.heading.id.simple())
+        format!("msg_{}", self.header.id.simple())
     }
 
     /// The message, which is the only item in the response's output.

@@ -14,12 +14,12 @@ use axum::response::Response;
 use events::ResponseEvents;
 
 pub(super) async fn create(
-    State(talks): State<OpenAiState>,
+    State(state): State<OpenAiState>,
     Caller(viewer): Caller,
     request: Request,
 ) -> Result<Response, Problem> {
-    let body = read_body(request, talks.app.options.limits).await?;
+    let body = read_body(request, state.app.options.limits).await?;
     let (talk, echo) = request::read(&body)?;
-    let events = |heading| ResponseEvents::new(heading, echo);
-    answer(&talks, &viewer, talk, events).await
+    let events = |header| ResponseEvents::new(header, echo);
+    answer(&state, &viewer, talk, events).await
 }

@@ -256,13 +256,13 @@ impl ExportedCharacter {
             slug: owned.address.to_string(),
             name: owned.name,
             picture: owned.picture.then(|| characters::picture_of(id)),
-            picture_data: picture.map(data_address),
+            picture_data: picture.map(data_url),
             card: serde_json::from_str(&owned.card).unwrap_or(Value::String(owned.card)),
         }
     }
 }
 
-fn data_address(picture: &[u8]) -> String {
+fn data_url(picture: &[u8]) -> String {
     let media = Media::of(picture).map_or("application/octet-stream", Media::as_str);
     let mut address = format!("data:{media};base64,");
     STANDARD.encode_string(picture, &mut address);

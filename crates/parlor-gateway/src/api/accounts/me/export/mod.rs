@@ -35,9 +35,9 @@ pub(crate) use json::PersonExport;
 const READ_AT_ONCE: u32 = 200;
 const TALKS_AT_ONCE: u32 = 50;
 /// Buffered output is sent once it reaches this size.
-const PIECE_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 /// Maximum number of chunks queued for a slow client.
-const PIECES_MAX: usize = 4;
+const CHUNKS_MAX: usize = 4;
 
 /// The export as a response body. An error midway aborts the body, so a partial export never looks complete.
 ///
@@ -46,42 +46,40 @@ const PIECES_MAX: usize = 4;
 pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResult<Body> {
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
-    let (pieces, mut waiting) = mpsc::channel(PIECES_MAX);
+    let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
     tokio::spawn(async move {
         let writer = ExportWriter {
             store,
-            pieces: pieces.clone(),
+            chunks: chunks.clone(),
             text: String::new(),
             is_first: true,
         };
         let grants = grants.into_iter().map(Grant::of).collect();
-        if let Err(ExportError::Away(error)) = writer.write(account, grants, homes).await {
+        if let Err(ExportError::Store(error)) = writer.write(account, grants, homes).await {
             tracing::warn!(%error, "an export was aborted");
             // The client may have disconnected too.
-            let _ = pieces.send(Err(io::Error::other("broken off"))).await;
+            let _ = chunks.send(Err(io::Error::other("broken off"))).await;
         }
     });
-    let stream = futures::stream::poll_fn(move |context| waiting.poll_recv(context));
+    let stream = futures::stream::poll_fn(move |context| receiver.poll_recv(context));
     Ok(Body::from_stream(stream))
 }
 
 /// Why an export ends early.
 enum ExportError {
-    /// The store is unavailable.
-    Away(PortError),
-    /// The client disconnected.
-    Unread,
+    Store(PortError),
+    Disconnected,
 }
 
 impl From<PortError> for ExportError {
     fn from(error: PortError) -> Self {
-        Self::Away(error)
+        Self::Store(error)
     }
 }
 
 struct ExportWriter {
     store: Arc<dyn Store>,
-    pieces: mpsc::Sender<io::Result<Bytes>>,
+    chunks: mpsc::Sender<io::Result<Bytes>>,
     /// Output that has not been sent yet.
     text: String,
     /// The list being written is still empty.
@@ -124,7 +122,7 @@ impl ExportWriter {
                 None
             };
             self.item(&ExportedCharacter::of(owned, picture.as_deref()));
-            self.send().await?;
+            self.flush_if_full().await?;
         }
         self.begin("memories");
         for (of, memory) in store.memories(owner.0, None).await? {
@@ -173,7 +171,7 @@ impl ExportWriter {
         friendships.iter().for_each(|one| self.item(one));
         self.begin("runaways");
         runaways.iter().for_each(|one| self.item(one));
-        self.send().await
+        self.flush_if_full().await
     }
 
     /// Writes the person's rooms, including those in which they no longer have a seat.
@@ -181,7 +179,7 @@ impl ExportWriter {
         for room in self.store.rooms_of(account, u32::MAX).await? {
             let mut shape = RoomShape::of(&room, account);
             if room.seat_of(account).is_none() {
-                shape = shape.without_news();
+                shape = shape.for_former_member();
             }
             self.open_last_list(&ExportedRoom {
                 room: shape,
@@ -204,7 +202,7 @@ impl ExportWriter {
                     for line in lines {
                         self.item(&RoomLineShape::from(room.named(line)));
                     }
-                    self.send().await?;
+                    self.flush_if_full().await?;
                 }
             }
             self.close_last_list();
@@ -252,7 +250,7 @@ impl ExportWriter {
             for line in lines {
                 self.item(&ExportedLine::from(line));
             }
-            self.send().await?;
+            self.flush_if_full().await?;
         }
     }
 
@@ -272,7 +270,7 @@ impl ExportWriter {
             for item in page.items {
                 self.item(&show(item));
             }
-            self.send().await?;
+            self.flush_if_full().await?;
             after = page.next;
             if after.is_none() {
                 return Ok(());
@@ -293,18 +291,17 @@ impl ExportWriter {
         self.text.push_str(&json(value));
     }
 
-    /// Sends the buffered output once it is large enough.
-    async fn send(&mut self) -> Result<(), ExportError> {
-        if self.text.len() < PIECE_BYTES {
+    async fn flush_if_full(&mut self) -> Result<(), ExportError> {
+        if self.text.len() < CHUNK_BYTES {
             return Ok(());
         }
         self.flush().await
     }
 
     async fn flush(&mut self) -> Result<(), ExportError> {
-        let piece = Bytes::from(std::mem::take(&mut self.text));
-        let sent = self.pieces.send(Ok(piece)).await;
-        sent.map_err(|_| ExportError::Unread)
+        let chunk = Bytes::from(std::mem::take(&mut self.text));
+        let sent = self.chunks.send(Ok(chunk)).await;
+        sent.map_err(|_| ExportError::Disconnected)
     }
 }
 

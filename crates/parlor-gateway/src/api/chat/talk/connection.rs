@@ -1,4 +1,4 @@
-//! A seat in a session for the duration of one request.
+//! A connection to a session's hub that lasts for one request.
 
 use crate::auth::{Person, SignInWatch};
 use crate::problem::Problem;
@@ -8,15 +8,15 @@ use parlor_ports::chat::{
     ChatError, JoinRequest, JoinResult, SessionChoice, SessionUpdate, Visitor,
 };
 
-/// The seat is released on drop, however the request ends.
-pub(super) struct Seat {
+/// Leaves the session on drop, however the request ends.
+pub(super) struct HubConnection {
     pub(super) chat: ChatEndpoint,
     pub(super) visitor: Visitor,
     pub(super) joined: JoinResult,
     signed_in: SignInWatch,
 }
 
-impl Seat {
+impl HubConnection {
     pub(super) async fn in_new_session(
         chat: &ChatEndpoint,
         person: &Person,
@@ -28,8 +28,8 @@ impl Seat {
         Self::join(chat, person, partner, choice, false).await
     }
 
-    /// Takes a seat in one of the person's own sessions. They already have the lines up to `after`.
-    pub(super) async fn take(
+    /// Connects to one of the person's own sessions. They already have the lines up to `after`.
+    pub(super) async fn open(
         chat: &ChatEndpoint,
         person: &Person,
         session: ConversationId,
@@ -63,7 +63,7 @@ impl Seat {
             pieces,
         };
         let (chat, signed_in) = (chat.clone(), chat.auth.ended.watch(person.sign_in));
-        // Join in a separate task, so that a request cancelled halfway doesn't leak a seat.
+        // Join in a separate task, so that a request cancelled halfway doesn't leak a connection.
         let joining = tokio::spawn(async move {
             let joined = chat.chat.join(request).await?;
             Ok(Self {
@@ -86,9 +86,9 @@ impl Seat {
     }
 }
 
-impl Drop for Seat {
+impl Drop for HubConnection {
     fn drop(&mut self) {
-        let (chat, seat) = (self.chat.chat.clone(), self.joined.slot);
-        tokio::spawn(async move { chat.step_out(seat).await });
+        let (chat, slot) = (self.chat.chat.clone(), self.joined.slot);
+        tokio::spawn(async move { chat.step_out(slot).await });
     }
 }

@@ -46,19 +46,19 @@ pub(super) struct RoomRequest {
 }
 
 /// Finds the characters that a person may share a room with.
-pub(super) struct Seating<'a> {
+pub(super) struct RoomPlanner<'a> {
     pub(super) app: &'a AppState,
     pub(super) viewer: Viewer,
     pub(super) account: AccountId,
 }
 
-impl Seating<'_> {
-    pub(super) async fn room(&self, request: RoomRequest) -> Result<NewRoom, Problem> {
+impl RoomPlanner<'_> {
+    pub(super) async fn plan(&self, request: RoomRequest) -> Result<NewRoom, Problem> {
         let title = title(request.title.as_deref())?;
         let worlds = self.worlds(request.world.as_deref())?;
         let mut room = match (request.characters, request.conversation, request.place) {
             (Some(wanted), None, None) if !wanted.is_empty() => {
-                self.chosen(&worlds, &wanted).await?
+                self.with_characters(&worlds, &wanted).await?
             }
             (None, Some(id), None) => self.at_conversation(ConversationId(id)).await?,
             (None, None, Some(place)) => self.at_place(&worlds, &place).await?,
@@ -91,8 +91,12 @@ impl Seating<'_> {
     }
 
     /// Plans a room in the first of these worlds that has all the wanted characters.
-    async fn chosen(&self, worlds: &[Arc<World>], wanted: &[String]) -> Result<NewRoom, Problem> {
-        let mut most = 0;
+    async fn with_characters(
+        &self,
+        worlds: &[Arc<World>],
+        wanted: &[String],
+    ) -> Result<NewRoom, Problem> {
+        let mut found_max = 0;
         for world in worlds {
             let mut characters = self.characters(world, wanted).await?;
             if characters.len() == wanted.len() {
@@ -105,9 +109,9 @@ impl Seating<'_> {
                     joined: None,
                 });
             }
-            most = most.max(characters.len());
+            found_max = found_max.max(characters.len());
         }
-        Err(ChatError::UnknownCharacter(excerpt(&wanted[most])).into())
+        Err(ChatError::UnknownCharacter(excerpt(&wanted[found_max])).into())
     }
 
     /// Resolves the wanted characters, stopping at the first that isn't found.
@@ -128,8 +132,8 @@ impl Seating<'_> {
                     .or_else(by_name)
                     .or_else(|| companions.iter().find(|one| one.character.as_str() == text))
             };
-            let kind = |text: &String| self.viewer.find_named(world, text).map(|me| of_cast(me));
-            let either = |text| find(text).map(of_companion).or_else(|| kind(text));
+            let in_cast = |text: &String| self.viewer.find_named(world, text).map(|me| of_cast(me));
+            let either = |text| find(text).map(of_companion).or_else(|| in_cast(text));
             return Ok(wanted.iter().map_while(either).collect());
         }
         let find = |world: &World| {
