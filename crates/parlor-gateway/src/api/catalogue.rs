@@ -124,7 +124,7 @@ async fn import(
     };
     let mut warnings = card.left_out(world.llm.context_tokens_max);
     if imported.was_owned {
-        let why = "the character was somebody's own, who has no account here: now everybody can meet them";
+        let why = "the character belonged to somebody who has no account here: now everybody can meet them";
         warnings.push(why.to_owned());
     }
     let imported = Imported {
@@ -250,7 +250,7 @@ fn require_changeable_cast(app: &AppState) -> Result<(), Problem> {
     }
     Err(Problem::conflict(
         "cast_recorded",
-        "this server records a run, which has the cast of the world's file: start it without --record",
+        "the cast can't change while this server records a run: start it without --record",
     ))
 }
 

@@ -85,7 +85,7 @@ impl Aliases {
             for alias in &world.trigger.aliases {
                 if let Some(other) = by_path.get(alias) {
                     tracing::warn!(alias, world = %world.name, has = %other.name,
-                        "two worlds name the same alias; the first one has it");
+                        "two worlds declare the same alias; the first one keeps it");
                 } else {
                     by_path.insert(alias.clone(), world.clone());
                 }

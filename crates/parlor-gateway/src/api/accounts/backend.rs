@@ -89,7 +89,7 @@ async fn create_tokens(
     FormOrJson(body): FormOrJson<BackendUser>,
 ) -> Result<Response, Problem> {
     if !(1..=USER_BYTES_MAX).contains(&body.user.len()) {
-        let detail = format!("'user' is the id of your user, of 1 to {USER_BYTES_MAX} bytes");
+        let detail = format!("'user' must be your user's id, 1 to {USER_BYTES_MAX} bytes long");
         return Err(Problem::refused("invalid_user", detail));
     }
     let name = trimmed(body.name.as_deref());

@@ -188,7 +188,7 @@ async fn login(
         }
         Some(_) => Err(Problem::malformed(
             "unsupported_grant_type",
-            "grant_type is 'password' or 'refresh_token'",
+            "grant_type must be 'password' or 'refresh_token'",
         )
         .with("error", "unsupported_grant_type")),
     }

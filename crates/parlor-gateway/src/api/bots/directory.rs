@@ -119,7 +119,7 @@ pub(crate) fn bot_world(
     };
     let world = app.enter(viewer, name)?;
     if !world.has_bots() {
-        let detail = format!("no bots come to '{name}': its file has no [mechanics.bots]");
+        let detail = format!("the world '{name}' has no bots: its file has no [mechanics.bots]");
         return Err(no_bots(&detail));
     }
     Ok(world)

@@ -308,11 +308,11 @@ fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
 fn taken(visibility: Visibility) -> Problem {
     let why = match visibility {
         Visibility::Public => {
-            "somebody of this world has this name: keep the character private or unlisted, or make one of \
+            "somebody in this world has this name: keep the character private or unlisted, or make one with \
              another name"
         }
         Visibility::Unlisted | Visibility::Private => {
-            "you have a character of this name: give this one another"
+            "you already have a character of this name: choose another name"
         }
     };
     Problem::conflict("name_taken", why)
@@ -413,7 +413,7 @@ async fn change(
         }
     }
     Err(Problem::unavailable(
-        "the character is being changed all the time: try again in a moment",
+        "other requests keep changing the character: try again in a moment",
     ))
 }
 

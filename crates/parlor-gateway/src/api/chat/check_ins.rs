@@ -101,18 +101,18 @@ impl CheckInSettings {
         };
         let reason = self.reason.trim().to_owned();
         if !(1..=REASON_CHARS_MAX).contains(&reason.chars().count()) || reason.contains('\0') {
-            let rule = format!("has 1 to {REASON_CHARS_MAX} characters");
+            let rule = format!("must have 1 to {REASON_CHARS_MAX} characters");
             return Err(wrong("reason", &rule));
         }
         let time = self.time.trim().parse::<NaiveTime>();
-        let time = time.map_err(|_| wrong("time", "is a time of day: write 18:30"))?;
+        let time = time.map_err(|_| wrong("time", "must be a time of day: write 18:30"))?;
         let zone = self.zone.unwrap_or_else(|| "UTC".to_owned());
         if !is_zone(&zone) {
-            let rule = "is the IANA name of a time zone: write Europe/Lisbon";
+            let rule = "must be the IANA name of a time zone: write Europe/Lisbon";
             return Err(wrong("zone", rule));
         }
         if !(1..=PER_WEEK_MAX).contains(&self.per_week) {
-            return Err(wrong("per_week", &format!("is 1 to {PER_WEEK_MAX}")));
+            return Err(wrong("per_week", &format!("must be 1 to {PER_WEEK_MAX}")));
         }
         Ok(CheckIn {
             reason,

@@ -121,9 +121,8 @@ async fn correct_memory(
     JsonBody(change): JsonBody<MemoryChange>,
 ) -> Result<Json<MemoryShape>, Problem> {
     if change.text.chars().count() > TEXT_CHARS_MAX || change.text.contains('\0') {
-        let detail = format!(
-            "'text' has at most {TEXT_CHARS_MAX} characters that can be written: shorten it"
-        );
+        let detail =
+            format!("'text' must have at most {TEXT_CHARS_MAX} characters and no NUL: shorten it");
         return Err(Problem::refused("invalid_text", detail).with("field", "text"));
     }
     let of = known(&app, &person, &id).await?;

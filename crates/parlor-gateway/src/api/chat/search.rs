@@ -93,7 +93,7 @@ async fn search_own_talks(
         .map(str::to_owned)
         .collect();
     if words.is_empty() || query.q.chars().count() > QUERY_CHARS_MAX {
-        let detail = format!("q has 1 to {QUERY_CHARS_MAX} characters: say what to look for");
+        let detail = format!("q must have 1 to {QUERY_CHARS_MAX} characters: say what to look for");
         return Err(invalid_query("q", detail));
     }
     let (store, owner) = (&app.options.store, person.account.0);

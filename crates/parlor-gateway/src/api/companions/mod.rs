@@ -489,7 +489,7 @@ async fn generate(
     let world = CompanionWorld::of(&app, body.world.as_deref())?;
     let percent = body.percent.unwrap_or(100.0);
     if !(0.0..=100.0).contains(&percent) || body.users == Some(0) {
-        let detail = "a share is 0 to 100, and there is at least one person in a run";
+        let detail = "'percent' must be 0 to 100, and 'users' at least 1";
         return Err(Problem::refused("invalid_share", detail));
     }
     let schedule = world.definition.schedule.as_ref();

@@ -111,7 +111,7 @@ async fn choose_first(
     let name = trimmed(body.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name) || name.chars().count() > NAME_CHARS_MAX) {
         let detail =
-            format!("a name is one line of at most {NAME_CHARS_MAX} characters that can be seen");
+            format!("a name must be one line of at most {NAME_CHARS_MAX} visible characters");
         return Err(Problem::refused("invalid_name", detail).with("field", "name"));
     }
     let mut candidates = newcomers::candidates(&world.definition);
@@ -214,7 +214,7 @@ async fn choose_team(
     let places = usize::from(world.rules.team_places());
     let each: BTreeSet<Uuid> = team.members.iter().copied().collect();
     if team.members.len() > places || each.len() < team.members.len() {
-        let detail = format!("a team has up to {places} members, each of them once");
+        let detail = format!("a team can have up to {places} members, all different");
         return Err(Problem::refused("invalid_team", detail).with("places", places));
     }
     let store = &app.options.store;

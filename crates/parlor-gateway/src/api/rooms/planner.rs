@@ -276,7 +276,7 @@ fn title(title: Option<&str>) -> Result<Option<String>, Problem> {
     let is_wrong = |t: &str| t.chars().count() > TITLE_CHARS_MAX || t.contains(char::is_control);
     if title.is_some_and(is_wrong) {
         let detail =
-            format!("'title' is one line of at most {TITLE_CHARS_MAX} characters: shorten it");
+            format!("'title' must be one line of at most {TITLE_CHARS_MAX} characters: shorten it");
         return Err(Problem::refused("invalid_title", detail).with("field", "title"));
     }
     Ok(title.map(str::to_owned))

@@ -117,7 +117,10 @@ pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
 /// Validates the temperature, which is accepted but has no effect.
 pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem> {
     if temperature.is_some_and(|t| !(0.0..=2.0).contains(&t)) {
-        return Err(invalid("temperature", "'temperature' goes from 0 to 2"));
+        return Err(invalid(
+            "temperature",
+            "'temperature' must be between 0 and 2",
+        ));
     }
     Ok(())
 }
@@ -181,7 +184,7 @@ fn text(content: Option<Value>, place: &str) -> Result<Option<String>, Problem> 
             .collect::<Result<Vec<_>, _>>()?
             .join("\n"),
         Some(_) => {
-            let detail = format!("'{param}' is a text or a list of parts");
+            let detail = format!("'{param}' must be a string or a list of parts");
             return Err(invalid(&param, detail));
         }
     };
@@ -262,10 +265,15 @@ fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
         None | Some(Value::Null) => return Ok(Vec::new()),
         Some(Value::String(one)) => vec![Value::String(one)],
         Some(Value::Array(several)) => several,
-        Some(_) => return Err(invalid("stop", "'stop' is a text or a list of texts")),
+        Some(_) => {
+            return Err(invalid(
+                "stop",
+                "'stop' must be a string or a list of strings",
+            ));
+        }
     };
     if all.len() > STOPS_MAX {
-        let detail = format!("'stop' has at most {STOPS_MAX} texts");
+        let detail = format!("'stop' can have at most {STOPS_MAX} strings");
         return Err(invalid("stop", detail));
     }
     let mut stops = Vec::with_capacity(all.len());
@@ -274,7 +282,8 @@ fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
             Value::String(text) if text.is_empty() => {}
             Value::String(text) if text.len() <= STOP_BYTES_MAX => stops.push(text),
             _ => {
-                let detail = format!("each of 'stop' is a text of at most {STOP_BYTES_MAX} bytes");
+                let detail =
+                    format!("each 'stop' must be a string of at most {STOP_BYTES_MAX} bytes");
                 return Err(invalid("stop", detail));
             }
         }

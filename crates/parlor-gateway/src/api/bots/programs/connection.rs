@@ -72,7 +72,7 @@ impl BotConnection {
                 frame = frames.next() => match frame {
                     Some(Ok(Message::Text(text))) => self.answer(text.as_str()).await?,
                     Some(Ok(Message::Binary(_))) => {
-                        let error = BotError::refused("invalid_request", "frames are text");
+                        let error = BotError::refused("invalid_request", "frames must be text");
                         self.send(&error_frame(&error)).await?;
                     }
                     Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}

@@ -175,7 +175,7 @@ async fn rename_session(
     if length == 0 || length > TITLE_CHARS_MAX || title.chars().any(char::is_control) {
         return Err(Problem::refused(
             "invalid_title",
-            format!("a title has 1 to {TITLE_CHARS_MAX} characters that can be seen"),
+            format!("a title must have 1 to {TITLE_CHARS_MAX} visible characters"),
         ));
     }
     let store = &app.options.store;

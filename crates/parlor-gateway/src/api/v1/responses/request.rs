@@ -75,7 +75,7 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
             None => "conversation",
         };
         let detail = format!(
-            "nothing of a talk is stored, so '{field}' leads nowhere: send what was said in 'input', \
+            "talks are not stored, so '{field}' can't be used: send what was said in 'input', \
              earlier output included"
         );
         return Err(invalid(field, detail));
@@ -85,13 +85,14 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
         return Err(invalid("prompt", detail));
     }
     if sent.background == Some(true) {
-        let detail = "an answer is given at once: leave 'background' out, or stream it";
+        let detail =
+            "answers can't be made in the background: leave 'background' out, or stream it";
         return Err(invalid("background", detail));
     }
     let text = sent.text.as_ref();
     let format = text.and_then(|text| text.pointer("/format/type"));
     if format.is_some_and(|format| format != "text") {
-        let detail = "a character speaks plain words: leave 'text.format' out";
+        let detail = "characters answer in plain text only: leave 'text.format' out";
         return Err(invalid("text.format", detail));
     }
     Ok(())
@@ -105,7 +106,12 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
         }
         Some(Value::String(text)) => vec![json!({ "role": "user", "content": text })],
         Some(Value::Array(items)) => items,
-        Some(_) => return Err(invalid("input", "'input' is a text or a list of messages")),
+        Some(_) => {
+            return Err(invalid(
+                "input",
+                "'input' must be a string or a list of messages",
+            ));
+        }
     };
     let mut messages = Vec::with_capacity(items.len());
     for (n, item) in items.into_iter().enumerate() {
@@ -119,7 +125,7 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
             // Another model's reasoning is not passed on to the character.
             Some("reasoning") => {}
             Some("item_reference") => {
-                let detail = "nothing of a talk is stored: send the item itself";
+                let detail = "talks are not stored: send the item itself";
                 return Err(invalid(&param, detail));
             }
             Some(other) => {
