@@ -24,7 +24,9 @@ use context::CheckContext;
 use document::Document;
 use findings::Findings;
 pub use form::{LocatedFile, schema_of};
+pub use schema::schema;
 use shape::Extent;
+use std::cell::RefCell;
 use std::fmt;
 
 /// What the file format borrows from elsewhere: the mechanics of the engine, the kinds of
@@ -132,55 +134,40 @@ pub fn load(
     vocabulary: &Vocabulary,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> Result<World, FileProblems> {
+    let problems = |findings: Findings| FileProblems(findings.into_problems(source, file));
+    // Syntax, then shape, then meaning: each stage continues with what the previous one left intact.
     let mut findings = Findings::default();
-    let world = examine(source, vocabulary, read, &mut findings);
-    match world {
-        Some(world) if findings.is_empty() => Ok(world),
-        _ => Err(FileProblems(findings.into_problems(source, file))),
-    }
-}
-
-/// Checks syntax, then shape, then meaning; each stage continues with what the previous one left intact. There is no
-/// world exactly when there are findings.
-fn examine(
-    source: &str,
-    vocabulary: &Vocabulary,
-    read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
-    findings: &mut Findings,
-) -> Option<World> {
-    let document = Document::parse(source, findings)?;
-    let syntax_errors = findings.len();
-    let mut json = document.to_json(findings);
-    let dialects = dialects::names(&json);
-    let extent = if syntax_errors == 0 {
-        Extent::Whole
-    } else {
-        Extent::Fragment
+    let Some(document) = Document::parse(source, &mut findings) else {
+        return Err(problems(findings));
     };
+    let syntax_errors = findings.len();
+    let mut json = document.to_json(&mut findings);
+    let dialects = dialects::names(&json);
+    let extent = Extent::after(syntax_errors);
     let schema = schema::for_file(vocabulary, &json);
-    shape::check(&document, &mut json, &schema, extent, findings);
+    shape::check(&document, &mut json, &schema, extent, &mut findings);
     if extent == Extent::Fragment {
         // What a name refers to may be in the part that could not be read.
         findings.drop_echoes(source, syntax_errors);
-        return None;
+        return Err(problems(findings));
     }
-    match serde_json::from_value::<WorldFile>(json) {
-        Ok(file) => CheckContext {
-            document: &document,
-            vocabulary,
-            read,
-            dialects,
-        }
-        .world(file, findings),
+    let context = CheckContext {
+        document: &document,
+        vocabulary,
+        read,
+        dialects,
+        findings: RefCell::new(findings),
+    };
+    let world = match serde_json::from_value::<WorldFile>(json) {
+        Ok(tables) => context.world(tables),
         Err(error) => {
-            findings.add(0, || format!("the file can't be read: {error}"));
+            context.report("", format!("the file can't be read: {error}"));
             None
         }
+    };
+    let findings = context.findings.into_inner();
+    match world {
+        Some(world) if findings.is_empty() => Ok(world),
+        _ => Err(problems(findings)),
     }
-}
-
-/// The JSON Schema (draft 2020-12) of a world file.
-#[must_use]
-pub fn schema(vocabulary: &Vocabulary) -> serde_json::Value {
-    schema::build(vocabulary)
 }

@@ -1,10 +1,8 @@
 //! Reads the cards that characters of a world file name.
 
-use super::context::{CheckContext, check_inside};
-use super::findings::Findings;
+use super::context::CheckContext;
 use crate::card::{Card, CardError, Lorebook};
 use crate::spelling::shorten;
-use std::sync::Arc;
 
 /// Maximum total size of a world's cards, in bytes.
 const CARDS_BYTES_MAX: usize = 256 << 20;
@@ -39,63 +37,29 @@ impl<'a> Cards<'a> {
         }
     }
 
-    /// Reads the card at `path`, named by the character at `index` in the file's list.
-    pub(super) fn read(
-        &mut self,
-        index: usize,
-        path: &str,
-        findings: &mut Findings,
-    ) -> Option<Arc<Card>> {
-        let at = self.context.at(&format!("/characters/{index}/card"));
-        let card = self.file(at, path, findings, self.context.vocabulary.cards.card);
-        card.map(Arc::new)
-    }
-
-    /// Reads this character's `nth` lorebook from `path`.
-    pub(super) fn read_lorebook(
-        &mut self,
-        index: usize,
-        nth: usize,
-        path: &str,
-        findings: &mut Findings,
-    ) -> Option<Lorebook> {
-        let at = format!("/characters/{index}/lorebooks/{nth}");
-        let at = self.context.at(&at);
-        self.file(at, path, findings, self.context.vocabulary.cards.lorebook)
-    }
-
     /// Reads the file at `path` with `parse`; a failure is reported at `at`.
-    fn file<T>(
+    pub(super) fn read<T>(
         &mut self,
-        at: usize,
+        at: &str,
         path: &str,
-        findings: &mut Findings,
-        parse: impl FnOnce(&[u8]) -> Result<T, CardError>,
+        parse: fn(&[u8]) -> Result<T, CardError>,
     ) -> Option<T> {
-        if !check_inside(path, at, findings) || findings.is_full() {
+        let context = self.context;
+        if !context.check_inside(path, at) || context.is_full() {
             return None;
         }
-        let read = (self.context.read)(path)
+        (context.read)(path)
             .and_then(|bytes| self.within_limit(bytes))
-            .and_then(|bytes| parse(&bytes).map_err(|error| error.to_string()));
-        read.map_err(|reason| {
-            findings.add(at, || {
-                format!("'{}' can't be read: {reason}", shorten(path))
-            });
-        })
-        .ok()
+            .and_then(|bytes| parse(&bytes).map_err(|error| error.to_string()))
+            .map_err(|why| context.report(at, format!("'{}' can't be read: {why}", shorten(path))))
+            .ok()
     }
 
     fn within_limit(&mut self, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
-        match self.bytes_left.checked_sub(bytes.len()) {
-            Some(left) => {
-                self.bytes_left = left;
-                Ok(bytes)
-            }
-            None => Err(format!(
-                "the cards of a world have at most {} MiB together",
-                CARDS_BYTES_MAX >> 20
-            )),
-        }
+        self.bytes_left = self.bytes_left.checked_sub(bytes.len()).ok_or_else(|| {
+            let mib = CARDS_BYTES_MAX >> 20;
+            format!("the cards of a world have at most {mib} MiB together")
+        })?;
+        Ok(bytes)
     }
 }

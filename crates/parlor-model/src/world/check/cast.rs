@@ -2,7 +2,7 @@
 
 use super::cards::Cards;
 use super::context::CheckContext;
-use super::findings::{Diagnosis, Findings};
+use super::findings::Diagnosis;
 use super::slugs;
 use crate::card::Card;
 use crate::name::{NAME_CHARS_MAX, Slug};
@@ -26,19 +26,13 @@ impl CheckedCast {
     }
 
     /// In the file's order.
-    pub(super) fn slugs(&self) -> impl Iterator<Item = &str> {
-        self.characters
-            .iter()
-            .map(|character| character.slug.as_str())
+    pub(super) fn slugs(&self) -> impl Iterator<Item = &str> + Clone {
+        self.characters.iter().map(|who| who.slug.as_str())
     }
 }
 
 /// Checks the cast. A faulty character is left out if the later checks could not work with it.
-pub(super) fn check(
-    context: &CheckContext<'_>,
-    tables: &[CharacterTable],
-    findings: &mut Findings,
-) -> CheckedCast {
+pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> CheckedCast {
     let mut names = HashSet::with_capacity(tables.len());
     let mut cast = CheckedCast {
         characters: Vec::with_capacity(tables.len()),
@@ -58,56 +52,57 @@ pub(super) fn check(
         };
         let written = (table.name.as_str(), table.slug.as_deref());
         let at = |key: &str| one.at(key);
-        let Some(slug) = checked_slug("a character", written, made, at, findings) else {
+        let Some(slug) = checked_slug(context, "a character", written, made, at) else {
             cast.complete = false;
             continue;
         };
         if !names.insert(&table.name) {
             let message = format!("there are two characters '{}'", shorten(&table.name));
-            findings.add_with_help(at("name"), message, "give one of them another name");
+            context.report_with_help(&at("name"), message, "give one of them another name");
             continue;
         }
         if let Some(taken) = cast.slugs.get(&slug) {
             let other = tables.get(*taken).map_or("", |table| &table.name);
             let is_free = |slug: &Slug| !cast.slugs.contains_key(slug);
-            findings.add(at("slug"), || one.same_slug(&slug, other, is_free));
+            context.report_lazily(&at("slug"), || one.same_slug(&slug, other, is_free));
             continue;
         }
         cast.slugs.insert(slug.clone(), index);
-        let dialect = one.dialect(findings);
-        let pointer = format!("/characters/{index}/model");
-        context.model(table.model.as_deref(), &pointer, findings);
-        let card = table
-            .card
-            .as_deref()
-            .and_then(|path| cards.read(index, path, findings));
-        let card = one.with_lorebooks(one.with_greeting(card), &mut cards, findings);
+        let dialect = one.dialect();
+        context.model(table.model.as_deref(), &at("model"));
+        let card = one.with_greeting(one.card(&mut cards));
+        let card = one.with_lorebooks(card, &mut cards);
         cast.characters.push(one.character(slug, dialect, card));
     }
     cast
 }
 
 /// Checks the name of a character or place (`what`) and returns its slug: the written one, or else `derived`. `at`
-/// gives the offset of a key of its table.
+/// gives the pointer to a key of its table.
 pub(super) fn checked_slug(
+    context: &CheckContext<'_>,
     what: &str,
     (name, slug): (&str, Option<&str>),
     derived: Option<Slug>,
-    at: impl Fn(&str) -> usize,
-    findings: &mut Findings,
+    at: impl Fn(&str) -> String,
 ) -> Option<Slug> {
     if name.is_empty() {
         return None; // the schema has reported it
     }
     if let Some(wrong) = wrong_name(name) {
-        findings.add(at("name"), || format!("{what}'s name {wrong}"));
+        context.report(&at("name"), format!("{what}'s name {wrong}"));
         return None;
     }
     let Some(slug) = slug else {
         return derived;
     };
-    Slug::new(slug)
-        .map_err(|invalid| findings.add(at("slug"), || (invalid.to_string(), example(slug))))
+    valid_slug(context, slug, &at("slug"))
+}
+
+/// A slug as it is written in the file; an invalid one is reported.
+pub(super) fn valid_slug(context: &CheckContext<'_>, text: &str, at: &str) -> Option<Slug> {
+    Slug::new(text)
+        .map_err(|invalid| context.report_lazily(at, || (invalid.to_string(), example(text))))
         .ok()
 }
 
@@ -127,7 +122,7 @@ pub(super) fn wrong_name(name: &str) -> Option<String> {
 }
 
 /// Suggests a slug to replace an invalid one.
-pub(super) fn example(text: &str) -> Option<String> {
+fn example(text: &str) -> Option<String> {
     Slug::of_name(text)?;
     let slug = Slug::candidates(text).next()?;
     Some(format!("for example '{slug}'"))
@@ -149,21 +144,22 @@ struct CastEntry<'a> {
 }
 
 impl CastEntry<'_> {
-    fn at(&self, key: &str) -> usize {
-        self.context
-            .at(&format!("/characters/{}/{key}", self.index))
+    fn at(&self, key: &str) -> String {
+        format!("/characters/{}/{key}", self.index)
+    }
+
+    fn card(&self, cards: &mut Cards<'_>) -> Option<Arc<Card>> {
+        let path = self.table.card.as_deref()?;
+        let parse = self.context.vocabulary.cards.card;
+        cards.read(&self.at("card"), path, parse).map(Arc::new)
     }
 
     /// The card with the character's lorebooks added; without a card, one is built from the file.
-    fn with_lorebooks(
-        &self,
-        card: Option<Arc<Card>>,
-        cards: &mut Cards<'_>,
-        findings: &mut Findings,
-    ) -> Option<Arc<Card>> {
+    fn with_lorebooks(&self, card: Option<Arc<Card>>, cards: &mut Cards<'_>) -> Option<Arc<Card>> {
+        let parse = self.context.vocabulary.cards.lorebook;
         let mut books = Vec::new();
         for (nth, path) in self.table.lorebooks.iter().enumerate() {
-            books.extend(cards.read_lorebook(self.index, nth, path, findings));
+            books.extend(cards.read(&self.at(&format!("lorebooks/{nth}")), path, parse));
         }
         if books.is_empty() {
             return card;
@@ -172,7 +168,9 @@ impl CastEntry<'_> {
         for book in books {
             match joined.with_lorebook(&book) {
                 Ok(card) => joined = Arc::new(card),
-                Err(error) => findings.add(self.at("lorebooks"), || error.to_string()),
+                Err(error) => self
+                    .context
+                    .report(&self.at("lorebooks"), error.to_string()),
             }
         }
         Some(joined)
@@ -185,13 +183,13 @@ impl CastEntry<'_> {
     }
 
     /// The dialect that the character names, or the world's only one.
-    fn dialect(&self, findings: &mut Findings) -> String {
+    fn dialect(&self) -> String {
         let dialects = &self.context.dialects;
         let names = || dialects.iter().map(String::as_str);
         match (&self.table.dialect, dialects.as_slice()) {
             (Some(name), _) if dialects.binary_search(name).is_ok() => name.clone(),
             (Some(name), _) => {
-                findings.add(self.at("dialect"), || {
+                self.context.report_lazily(&self.at("dialect"), || {
                     let help = suggest(name, "the dialects", names()).unwrap_or_else(|| {
                         format!("add [dialects.{}], or leave 'dialect' out", shorten(name))
                     });
@@ -202,13 +200,14 @@ impl CastEntry<'_> {
             (None, []) => DEFAULT_DIALECT.to_owned(),
             (None, [only]) => only.clone(),
             (None, _) => {
-                let at = self.context.at(&format!("/characters/{}", self.index));
+                let at = &format!("/characters/{}", self.index);
                 let message = format!(
                     "'{}' needs a dialect, as the world has several: {}",
                     shorten(&self.table.name),
                     list(names())
                 );
-                findings.add_with_help(at, message, "add the line dialect = \"..\"");
+                self.context
+                    .report_with_help(at, message, "add the line dialect = \"..\"");
                 DEFAULT_DIALECT.to_owned()
             }
         }

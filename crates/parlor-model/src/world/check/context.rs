@@ -1,10 +1,12 @@
-//! What all checks of a world file share.
+//! What all checks of a world file share. They say where a problem is (`at`) by a JSON pointer: to its value, or to a
+//! missing one, which stands for the innermost table around it.
 
 use super::Vocabulary;
 use super::document::Document;
-use super::findings::Findings;
+use super::findings::{Diagnosis, Findings};
 use crate::spelling::shorten;
 use crate::world::{DialectKind, DialectSpec};
+use std::cell::RefCell;
 
 pub(super) struct CheckContext<'a> {
     pub(super) document: &'a Document<'a>,
@@ -12,18 +14,34 @@ pub(super) struct CheckContext<'a> {
     pub(super) read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// Names under `[dialects]`, including those of invalid dialects.
     pub(super) dialects: Vec<String>,
+    pub(super) findings: RefCell<Findings>,
 }
 
 impl CheckContext<'_> {
-    pub(super) fn at(&self, pointer: &str) -> usize {
-        self.document.value_at(pointer)
+    pub(super) fn report(&self, at: &str, message: impl Into<String>) {
+        self.report_lazily(at, || Diagnosis::new(message, None));
+    }
+
+    pub(super) fn report_with_help(&self, at: &str, message: impl Into<String>, help: &str) {
+        self.report_lazily(at, || Diagnosis::new(message, help.to_owned()));
+    }
+
+    /// For a problem whose remedy needs a search; see [`Findings::add`].
+    pub(super) fn report_lazily<D: Into<Diagnosis>>(&self, at: &str, diagnose: impl FnOnce() -> D) {
+        let offset = self.document.value_at(at);
+        self.findings.borrow_mut().add(offset, diagnose);
+    }
+
+    /// True if further problems would only be counted.
+    pub(super) fn is_full(&self) -> bool {
+        self.findings.borrow().is_full()
     }
 
     /// Validates a model name, using the check of the `llm` dialect kind.
-    pub(super) fn model(&self, model: Option<&str>, pointer: &str, findings: &mut Findings) {
+    pub(super) fn model(&self, model: Option<&str>, at: &str) {
         let kinds = &self.vocabulary.dialects;
-        let asks = kinds.iter().find(|entry| entry.kind == DialectKind::Llm);
-        let (Some(model), Some(entry)) = (model, asks) else {
+        let llm = kinds.iter().find(|entry| entry.kind == DialectKind::Llm);
+        let (Some(model), Some(entry)) = (model, llm) else {
             return;
         };
         let spec = DialectSpec {
@@ -31,24 +49,22 @@ impl CheckContext<'_> {
             ..DialectSpec::new(DialectKind::Llm)
         };
         for sentence in (entry.check)(&spec) {
-            findings.add(self.at(pointer), || sentence.clone());
+            self.report(at, sentence);
         }
     }
-}
 
-/// True for a relative path that stays below the directory it starts from, on every system. Any other is a
-/// finding at `at`.
-pub(super) fn check_inside(path: &str, at: usize, findings: &mut Findings) -> bool {
-    let is_inside = !path.contains(['\\', ':'])
-        && !path.chars().any(char::is_control)
-        && path.split('/').all(|part| !part.is_empty() && part != "..");
-    if !is_inside {
-        let message = format!(
-            "'{}' is not inside the directory of this file",
-            shorten(path)
-        );
-        let help = "write a relative path without '..', with / between its parts";
-        findings.add_with_help(at, message, help);
+    /// True for a relative path that stays below the directory it starts from, on every system. Any other is
+    /// reported.
+    pub(super) fn check_inside(&self, path: &str, at: &str) -> bool {
+        let is_inside = !path.contains(['\\', ':'])
+            && !path.chars().any(char::is_control)
+            && path.split('/').all(|part| !part.is_empty() && part != "..");
+        if !is_inside {
+            let path = shorten(path);
+            let message = format!("'{path}' is not inside the directory of this file");
+            let help = "write a relative path without '..', with / between its parts";
+            self.report_with_help(at, message, help);
+        }
+        is_inside
     }
-    is_inside
 }

@@ -1,7 +1,6 @@
 //! Reads the files of `[crisis]`.
 
-use super::context::{CheckContext, check_inside};
-use super::findings::Findings;
+use super::context::CheckContext;
 use crate::crisis::CrisisHelp;
 use crate::spelling::shorten;
 use crate::world::file::CrisisTable;
@@ -11,22 +10,18 @@ use std::sync::Arc;
 const BYTES_MAX: usize = 1 << 20;
 
 /// The world's crisis help; `None` if it is turned off.
-pub(super) fn check(
-    context: &CheckContext<'_>,
-    table: &CrisisTable,
-    findings: &mut Findings,
-) -> Option<Arc<CrisisHelp>> {
+pub(super) fn check(context: &CheckContext<'_>, table: &CrisisTable) -> Option<Arc<CrisisHelp>> {
     let mut help = CrisisHelp::default();
     for (index, path) in table.files.iter().enumerate() {
-        let at = context.at(&format!("/crisis/files/{index}"));
-        if !check_inside(path, at, findings) {
+        let at = &format!("/crisis/files/{index}");
+        if !context.check_inside(path, at) {
             continue;
         }
-        if findings.is_full() {
+        if context.is_full() {
             break;
         }
         for sentence in read(context, path, &mut help).err().unwrap_or_default() {
-            findings.add(at, || format!("'{}': {sentence}", shorten(path)));
+            context.report(at, format!("'{}': {sentence}", shorten(path)));
         }
     }
     table.help.then(|| Arc::new(help))

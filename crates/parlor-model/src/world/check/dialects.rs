@@ -1,8 +1,7 @@
 //! Checks the dialects and reads their files.
 
 use super::cast::wrong_name;
-use super::context::{CheckContext, check_inside};
-use super::findings::Findings;
+use super::context::CheckContext;
 use crate::json_schema::escape;
 use crate::spelling::{list, shorten, suggest};
 use crate::world::file::{DEFAULT_DIALECT, DIALECT_BYTES_MAX, DialectTable};
@@ -26,7 +25,6 @@ pub(super) fn names(json: &Value) -> Vec<String> {
 pub(super) fn check(
     context: &CheckContext<'_>,
     tables: &BTreeMap<String, DialectTable>,
-    findings: &mut Findings,
 ) -> BTreeMap<String, DialectSpec> {
     if context.dialects.is_empty() {
         let built_in = DialectSpec::new(DialectKind::Gibberish);
@@ -41,7 +39,7 @@ pub(super) fn check(
             name,
             table,
         };
-        if let Some(spec) = one.check(&mut bytes_left, findings) {
+        if let Some(spec) = one.check(&mut bytes_left) {
             specs.insert(name.clone(), spec);
         }
     }
@@ -57,18 +55,20 @@ struct DialectCheck<'a> {
 }
 
 impl DialectCheck<'_> {
-    /// The offset of a key's value, or of the table itself if it has no such key.
-    fn at(&self, key: &str) -> usize {
-        self.context
-            .at(&format!("/dialects/{}/{key}", escape(self.name)))
+    fn at(&self, key: &str) -> String {
+        format!("/dialects/{}/{key}", escape(self.name))
     }
 
-    fn check(&self, bytes_left: &mut usize, findings: &mut Findings) -> Option<DialectSpec> {
+    fn report(&self, key: &str, message: String) {
+        self.context.report(&self.at(key), message);
+    }
+
+    fn check(&self, bytes_left: &mut usize) -> Option<DialectSpec> {
         if let Some(wrong) = wrong_name(self.name) {
-            findings.add(self.at(""), || format!("a dialect's name {wrong}"));
+            self.report("", format!("a dialect's name {wrong}"));
         }
-        self.fallback(findings);
-        let source = self.source(bytes_left, findings);
+        self.fallback();
+        let source = self.source(bytes_left);
         let spec = DialectSpec {
             kind: self.table.kind?,
             source,
@@ -78,26 +78,24 @@ impl DialectCheck<'_> {
             who: self.table.who.clone(),
         };
         let is_readable = self.table.file.is_none() || spec.source.is_some();
-        self.kind(&spec, is_readable, findings);
+        self.kind(&spec, is_readable);
         Some(spec)
     }
 
     /// Checks that the kind exists and that the rules are valid for it.
-    fn kind(&self, spec: &DialectSpec, is_readable: bool, findings: &mut Findings) {
+    fn kind(&self, spec: &DialectSpec, is_readable: bool) {
         let entries = &self.context.vocabulary.dialects;
         let Some(entry) = entries.iter().find(|entry| entry.kind == spec.kind) else {
-            findings.add(self.at("kind"), || {
+            self.context.report_lazily(&self.at("kind"), || {
                 let kinds = list(entries.iter().map(|entry| kind_name(entry.kind)));
                 let kind = kind_name(spec.kind);
                 let message = format!("this program has no dialects of kind '{kind}'");
-                (
-                    message,
-                    (!kinds.is_empty()).then(|| format!("it has {kinds}")),
-                )
+                let help = (!kinds.is_empty()).then(|| format!("it has {kinds}"));
+                (message, help)
             });
             return;
         };
-        if !is_readable || findings.is_full() {
+        if !is_readable || self.context.is_full() {
             return;
         }
         let key = if self.table.file.is_some() {
@@ -108,13 +106,11 @@ impl DialectCheck<'_> {
             "model"
         };
         for sentence in (entry.check)(spec) {
-            findings.add(self.at(key), || {
-                format!("dialect '{}': {sentence}", shorten(self.name))
-            });
+            self.report(key, format!("dialect '{}': {sentence}", shorten(self.name)));
         }
     }
 
-    fn fallback(&self, findings: &mut Findings) {
+    fn fallback(&self) {
         let Some(fallback) = &self.table.fallback else {
             if self.table.kind == Some(DialectKind::Llm) {
                 let message = format!(
@@ -122,7 +118,8 @@ impl DialectCheck<'_> {
                     shorten(self.name)
                 );
                 let help = "add fallback = \"..\" with the name of a dialect that can't fail";
-                findings.add_with_help(self.at("kind"), message, help);
+                self.context
+                    .report_with_help(&self.at("kind"), message, help);
             }
             return;
         };
@@ -136,51 +133,41 @@ impl DialectCheck<'_> {
         } else {
             return;
         };
-        findings.add(self.at("fallback"), || {
+        self.context.report_lazily(&self.at("fallback"), || {
             let scripted = self.tables.iter().filter(|(_, table)| !is_model(table));
             let names = scripted.map(|(name, _)| name.as_str());
             let others = names.filter(|name| *name != self.name);
             let message = format!("the fallback '{}' {wrong}", shorten(fallback));
-            (
-                message,
-                suggest(fallback, "dialects that can be one", others),
-            )
+            let help = suggest(fallback, "dialects that can be one", others);
+            (message, help)
         });
     }
 
     /// The contents of the dialect's file.
-    fn source(&self, bytes_left: &mut usize, findings: &mut Findings) -> Option<Arc<[u8]>> {
+    fn source(&self, bytes_left: &mut usize) -> Option<Arc<[u8]>> {
         let path = self.table.file.as_deref()?;
         if self.table.rules.is_some() {
             let message = format!("dialect '{}' has both a file and rules", shorten(self.name));
-            findings.add_with_help(self.at("rules"), message, "keep one of them");
+            self.context
+                .report_with_help(&self.at("rules"), message, "keep one of them");
         }
-        if !check_inside(path, self.at("file"), findings) || findings.is_full() {
+        if !self.context.check_inside(path, &self.at("file")) || self.context.is_full() {
             return None;
         }
-        match (self.context.read)(path) {
-            Ok(bytes) if bytes.len() > DIALECT_BYTES_MAX.min(*bytes_left) => {
-                findings.add(self.at("file"), || {
-                    format!(
-                        "'{}' is too large: a dialect's file has at most {} MiB, and all of them {} MiB",
-                        shorten(path),
-                        DIALECT_BYTES_MAX >> 20,
-                        FILES_BYTES_MAX >> 20
-                    )
-                });
-                None
-            }
-            Ok(bytes) => {
+        let problem = match (self.context.read)(path) {
+            Ok(bytes) if bytes.len() <= DIALECT_BYTES_MAX.min(*bytes_left) => {
                 *bytes_left -= bytes.len();
-                Some(bytes.into())
+                return Some(bytes.into());
             }
-            Err(reason) => {
-                findings.add(self.at("file"), || {
-                    format!("'{}' can't be read: {reason}", shorten(path))
-                });
-                None
-            }
-        }
+            Ok(_) => format!(
+                "is too large: a dialect's file has at most {} MiB, and all of them {} MiB",
+                DIALECT_BYTES_MAX >> 20,
+                FILES_BYTES_MAX >> 20
+            ),
+            Err(reason) => format!("can't be read: {reason}"),
+        };
+        self.report("file", format!("'{}' {problem}", shorten(path)));
+        None
     }
 }
 

@@ -1,7 +1,6 @@
 //! Finds the pictures of the cast in the directory that `[world] faces` names.
 
-use super::context::{CheckContext, check_inside};
-use super::findings::Findings;
+use super::context::CheckContext;
 use crate::name::Slug;
 use crate::spelling::shorten;
 use crate::world::{Character, Face};
@@ -15,14 +14,13 @@ pub(super) fn find(
     context: &CheckContext<'_>,
     directory: Option<&str>,
     cast: &mut [Character],
-    findings: &mut Findings,
 ) -> BTreeMap<Slug, Face> {
     let mut faces = BTreeMap::new();
     let Some(directory) = directory.map(|name| name.trim_end_matches('/')) else {
         return faces;
     };
-    let at = context.at("/world/faces");
-    if !check_inside(directory, at, findings) {
+    let at = "/world/faces";
+    if !context.check_inside(directory, at) {
         return faces;
     }
     let mut total_bytes = 0;
@@ -37,9 +35,7 @@ pub(super) fn find(
         total_bytes += bytes.len();
         if total_bytes > FACES_BYTES_MAX {
             let most = FACES_BYTES_MAX >> 20;
-            findings.add(at, || {
-                format!("the faces have more than {most} MiB together")
-            });
+            context.report(at, format!("the faces have more than {most} MiB together"));
             break;
         }
         match Face::new(bytes) {
@@ -47,7 +43,7 @@ pub(super) fn find(
                 character.picture = true;
                 faces.insert(character.slug.clone(), face);
             }
-            Err(reason) => findings.add(at, || format!("'{}' {reason}", shorten(&path))),
+            Err(reason) => context.report(at, format!("'{}' {reason}", shorten(&path))),
         }
     }
     faces

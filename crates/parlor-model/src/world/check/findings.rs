@@ -43,10 +43,10 @@ impl Findings {
     /// Adds a problem at a byte offset. `say` is called only if the problem is listed, so that a file full of the
     /// same mistake does not search for a suggestion every time.
     pub(super) fn add<S: Into<Diagnosis>>(&mut self, at: usize, say: impl FnOnce() -> S) {
-        if self.list.len() < LISTED_MAX {
-            self.list.push((at, say().into()));
-        } else {
+        if self.is_full() {
             self.unlisted += 1;
+        } else {
+            self.list.push((at, say().into()));
         }
     }
 

@@ -27,11 +27,7 @@ impl<'s> LocatedFile<'s> {
         if let Some(document) = &document {
             json = document.to_json(&mut findings);
             let syntax_errors = findings.len();
-            let extent = if syntax_errors == 0 {
-                Extent::Whole
-            } else {
-                Extent::Fragment
-            };
+            let extent = Extent::after(syntax_errors);
             shape::check(document, &mut json, schema, extent, &mut findings);
             findings.drop_echoes(source, syntax_errors);
         }

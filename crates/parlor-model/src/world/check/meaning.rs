@@ -2,12 +2,12 @@
 
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
-use super::findings::{Diagnosis, Findings};
+use super::findings::Diagnosis;
 use super::{crisis, dialects, faces, places, routes};
 use crate::injected_fault::{FaultTable, InjectedFault};
 use crate::json_schema::escape;
 use crate::name::Slug;
-use crate::spelling::{list, nearest, shorten};
+use crate::spelling::{shorten, suggest};
 use crate::world::file::{LlmTable, ScheduleTable, WorldFile};
 use crate::world::{
     Access, DialectSpec, InvalidPace, Llm, Pace, Schedule, Topic, Trigger, TriggerStart, Visiting,
@@ -21,39 +21,32 @@ use std::sync::Arc;
 impl CheckContext<'_> {
     /// Checks everything and builds the world; `None` if a part without a default is missing (the findings say
     /// which).
-    pub(super) fn world(&self, file: WorldFile, findings: &mut Findings) -> Option<World> {
-        let name = self.name(&file.world.name, findings);
-        let pace = self.pace(file.world.pace.as_deref(), findings);
-        let dialects = dialects::check(self, &file.dialects, findings);
-        let mut cast = cast::check(self, &file.characters, findings);
+    pub(super) fn world(&self, file: WorldFile) -> Option<World> {
+        let name = self.name(&file.world.name);
+        let pace = self.pace(file.world.pace.as_deref());
+        let dialects = dialects::check(self, &file.dialects);
+        let mut cast = cast::check(self, &file.characters);
         if file.characters.len() == 1 && file.routing.answers.is_none() {
             let alone = "there is only 1 [[characters]], but at least 2 are needed";
-            findings.add(self.at("/characters"), || alone.to_owned());
+            self.report("/characters", alone);
         }
-        let places = places::check(self, &file.places, &dialects, findings);
-        places::settle(self, &file, &places, &mut cast, findings);
+        let places = places::check(self, &file.places, &dialects);
+        places::settle(self, &file, &places, &mut cast);
         let has_bots = file.mechanics.contains_key("bots");
-        let routing = routes::routing(
-            self,
-            &file.routing,
-            has_bots,
-            name.as_ref(),
-            &cast,
-            findings,
-        );
+        let routing = routes::routing(self, &file.routing, has_bots, name.as_ref(), &cast);
         if let (Some(routing), Some(name)) = (&routing, &name) {
-            routes::of_places(self, routing, name, &places.list, findings);
+            routes::of_places(self, routing, name, &places.list);
         }
-        routes::aliases(self, &file.trigger.aliases, findings);
-        self.mechanics(&file.mechanics, &dialects, &cast, findings);
-        self.sessions(&file.mechanics, file.world.access, findings);
-        let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start, findings);
-        let faults = self.faults(&file.faults, findings);
-        let topics = self.topics(&file.topics, findings);
-        self.model(file.llm.model.as_deref(), "/llm/model", findings);
-        let crisis = crisis::check(self, &file.crisis, findings);
+        routes::aliases(self, &file.trigger.aliases);
+        self.mechanics(&file.mechanics, &dialects, &cast);
+        self.sessions(&file.mechanics, file.world.access);
+        let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start);
+        let faults = self.faults(&file.faults);
+        let topics = self.topics(&file.topics);
+        self.model(file.llm.model.as_deref(), "/llm/model");
+        let crisis = crisis::check(self, &file.crisis);
         let faces = file.world.faces.as_deref();
-        let faces = faces::find(self, faces, &mut cast.characters, findings);
+        let faces = faces::find(self, faces, &mut cast.characters);
         let name = name?;
         Some(World::new(WorldParts {
             title: file.world.title.unwrap_or_else(|| name.to_string()),
@@ -87,25 +80,16 @@ impl CheckContext<'_> {
         }))
     }
 
-    fn name(&self, name: &str, findings: &mut Findings) -> Option<Slug> {
+    fn name(&self, name: &str) -> Option<Slug> {
         if name.is_empty() {
             return None;
         }
-        Slug::new(name)
-            .map_err(|invalid| {
-                let at = self.at("/world/name");
-                findings.add(at, || (invalid.to_string(), cast::example(name)));
-            })
-            .ok()
+        cast::valid_slug(self, name, "/world/name")
     }
 
-    fn pace(&self, pace: Option<&str>, findings: &mut Findings) -> Option<Pace> {
-        pace?
-            .parse()
-            .map_err(|invalid: InvalidPace| {
-                findings.add(self.at("/world/pace"), || invalid.to_string());
-            })
-            .ok()
+    fn pace(&self, pace: Option<&str>) -> Option<Pace> {
+        let report = |invalid: InvalidPace| self.report("/world/pace", invalid.to_string());
+        pace?.parse().map_err(report).ok()
     }
 
     fn mechanics(
@@ -113,7 +97,6 @@ impl CheckContext<'_> {
         mechanics: &BTreeMap<String, Value>,
         kinds: &BTreeMap<String, DialectSpec>,
         cast: &CheckedCast,
-        findings: &mut Findings,
     ) {
         for (name, settings) in mechanics {
             let mut entries = self.vocabulary.mechanics.iter();
@@ -123,26 +106,21 @@ impl CheckContext<'_> {
             let at = |key: &str| {
                 let path = key.split('.').map(|part| format!("/{}", escape(part)));
                 let path: String = path.collect();
-                self.at(&format!("/mechanics/{}{path}", escape(name)))
+                format!("/mechanics/{}{path}", escape(name))
             };
             for (key, dialect, needs) in (entry.dialects)(settings) {
-                places::dialect(self, kinds, &dialect, needs, at(key), findings);
+                places::dialect(self, kinds, &dialect, needs, &at(key));
             }
             for (key, slug) in (entry.characters)(settings) {
                 if cast.complete && !cast.has(&slug) {
-                    findings.add(at(key), || unknown_character(name, key, &slug, cast));
+                    self.report_lazily(&at(key), || unknown_character(name, key, &slug, cast));
                 }
             }
         }
     }
 
     /// Mechanics that create personal data must not be used in a world that is open to everybody.
-    fn sessions(
-        &self,
-        mechanics: &BTreeMap<String, Value>,
-        access: Access,
-        findings: &mut Findings,
-    ) {
+    fn sessions(&self, mechanics: &BTreeMap<String, Value>, access: Access) {
         let mut entries = self.vocabulary.mechanics.iter();
         let personal =
             entries.find(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
@@ -154,10 +132,10 @@ impl CheckContext<'_> {
             "[mechanics.{name}] creates personal data, but this world is open to everybody"
         );
         let help = "set access = \"session\" in [world]";
-        findings.add_with_help(self.at(&format!("/mechanics/{name}")), message, help);
+        self.report_with_help(&format!("/mechanics/{name}"), message, help);
     }
 
-    fn topics(&self, topics: &[Value], findings: &mut Findings) -> Vec<Topic> {
+    fn topics(&self, topics: &[Value]) -> Vec<Topic> {
         let mut checked = Vec::with_capacity(topics.len());
         for (index, topic) in topics.iter().enumerate() {
             let Ok(topic) = serde_json::from_value::<Topic>(topic.clone()) else {
@@ -165,47 +143,39 @@ impl CheckContext<'_> {
                 continue;
             };
             if topic.text.trim().is_empty() {
-                findings.add(self.at(&format!("/topics/{index}/text")), || {
-                    "'text' is empty".to_owned()
-                });
+                self.report(&format!("/topics/{index}/text"), "'text' is empty");
             }
             if let Some(until) = topic.until.as_deref()
                 && NaiveDate::parse_from_str(until, "%Y-%m-%d").is_err()
             {
-                let at = self.at(&format!("/topics/{index}/until"));
+                let at = &format!("/topics/{index}/until");
                 let message = format!("'until' is '{}', which is not a date", shorten(until));
-                findings.add_with_help(at, message, "write year-month-day: 2026-12-31");
+                self.report_with_help(at, message, "write year-month-day: 2026-12-31");
             }
             checked.push(topic);
         }
         checked
     }
 
-    fn faults(&self, tables: &[FaultTable], findings: &mut Findings) -> Vec<InjectedFault> {
+    fn faults(&self, tables: &[FaultTable]) -> Vec<InjectedFault> {
         let mut faults = Vec::new();
         for (index, table) in tables.iter().enumerate() {
             match table.checked() {
                 Ok(fault) => faults.push(fault),
-                Err(wrong) => findings
-                    .add(self.at(&format!("/faults/{index}/{}", wrong.key)), || {
-                        wrong.to_string()
-                    }),
+                Err(wrong) => {
+                    self.report(&format!("/faults/{index}/{}", wrong.key), wrong.to_string());
+                }
             }
         }
         faults
     }
 
-    fn schedule(
-        &self,
-        schedule: Option<&ScheduleTable>,
-        start: TriggerStart,
-        findings: &mut Findings,
-    ) -> Option<Schedule> {
+    fn schedule(&self, schedule: Option<&ScheduleTable>, start: TriggerStart) -> Option<Schedule> {
         let Some(schedule) = schedule else {
             if start == TriggerStart::Cron {
                 let message = "start = \"cron\" needs times, but there is no [schedule]";
                 let help = "add [schedule] and below it cron = [\"0 6 * * *\"]";
-                findings.add_with_help(self.at("/trigger/start"), message, help);
+                self.report_with_help("/trigger/start", message, help);
             }
             return None;
         };
@@ -213,13 +183,13 @@ impl CheckContext<'_> {
         for (index, time) in times.filter(|(_, time)| !Schedule::is_time(time)) {
             let message = format!("'{}' is not a valid cron time", shorten(time));
             let help = "write minute, hour, day of month, month, day of week: 0 6 * * *";
-            findings.add_with_help(self.at(&format!("/schedule/cron/{index}")), message, help);
+            self.report_with_help(&format!("/schedule/cron/{index}"), message, help);
         }
         match Schedule::new(&schedule.cron, &schedule.zone, schedule.batch) {
             Err(None) => {
                 let message = format!("'{}' is not a time zone", shorten(&schedule.zone));
                 let help = "write a name such as \"UTC\" or \"Europe/Berlin\"";
-                findings.add_with_help(self.at("/schedule/zone"), message, help);
+                self.report_with_help("/schedule/zone", message, help);
                 None
             }
             other => other.ok(),
@@ -247,8 +217,5 @@ fn unknown_character(mechanic: &str, key: &str, slug: &str, cast: &CheckedCast) 
         "[mechanics.{mechanic}] {key} names '{}', who is not in the cast",
         shorten(slug)
     );
-    let help = nearest(slug, cast.slugs())
-        .map(|near| format!("did you mean '{near}'?"))
-        .unwrap_or_else(|| format!("the cast: {}", list(cast.slugs())));
-    (message, help).into()
+    (message, suggest(slug, "the cast", cast.slugs())).into()
 }

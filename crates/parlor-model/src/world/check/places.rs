@@ -3,7 +3,6 @@
 use super::Needs;
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
-use super::findings::Findings;
 use super::slugs;
 use crate::name::{Name, Slug};
 use crate::spelling::{list, shorten, suggest};
@@ -36,7 +35,6 @@ pub(super) fn check(
     context: &CheckContext<'_>,
     tables: &[PlaceTable],
     kinds: &BTreeMap<String, DialectSpec>,
-    findings: &mut Findings,
 ) -> Places {
     let mut places = Places {
         list: Vec::with_capacity(tables.len()),
@@ -51,18 +49,18 @@ pub(super) fn check(
     let made = slugs::of(named);
     for ((index, table), made) in tables.iter().enumerate().zip(made) {
         let written = (table.name.as_str(), table.slug.as_deref());
-        let at = |key: &str| context.at(&format!("/places/{index}/{key}"));
-        let Some(slug) = cast::checked_slug("a place", written, made, at, findings) else {
+        let at = |key: &str| format!("/places/{index}/{key}");
+        let Some(slug) = cast::checked_slug(context, "a place", written, made, at) else {
             places.complete = false;
             continue;
         };
         if places.by_word.contains_key(&table.name) {
             let message = format!("there are two places '{}'", shorten(&table.name));
-            findings.add_with_help(at("name"), message, "give one of them another name");
+            context.report_with_help(&at("name"), message, "give one of them another name");
             continue;
         }
         if places.by_word.contains_key(slug.as_str()) {
-            findings.add(at("slug"), || {
+            context.report_lazily(&at("slug"), || {
                 let is_free = |slug: &Slug| !places.by_word.contains_key(slug.as_str());
                 let message = format!("there are two places with the slug '{slug}'");
                 (message, cast::another_slug(&table.name, is_free))
@@ -71,10 +69,10 @@ pub(super) fn check(
         }
         if let Some(other) = table.port.and_then(|port| ports.insert(port, &table.name)) {
             let message = format!("'{}' already listens on this port", shorten(other));
-            findings.add_with_help(at("port"), message, "give one of them another port");
+            context.report_with_help(&at("port"), message, "give one of them another port");
         }
         if let Some(name) = table.dialect.as_deref() {
-            dialect(context, kinds, name, Needs::Script, at("dialect"), findings);
+            dialect(context, kinds, name, Needs::Script, &at("dialect"));
         }
         if let Some(via) = &table.via {
             vias.push((places.list.len(), via.as_str(), at("via")));
@@ -92,14 +90,14 @@ pub(super) fn check(
         });
     }
     for (number, via, at) in vias {
-        lead_by(&mut places, number, via, at, findings);
+        route_via(context, &mut places, number, via, &at);
     }
     places
 }
 
 /// Routes the way to place `number` through the place `via`, and reports cycles.
-fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &mut Findings) {
-    let Some(slug) = place(via, places, at, findings) else {
+fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via: &str, at: &str) {
+    let Some(slug) = place(context, via, places, at) else {
         return;
     };
     let own = places.list[number].slug.clone();
@@ -107,7 +105,7 @@ fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &
     while let Some(passed) = before {
         if *passed == own {
             let message = format!("the way to '{own}' passes through '{own}' itself");
-            findings.add_with_help(at, message, "leave one via out: a way must begin somewhere");
+            context.report_with_help(at, message, "leave one via out: a way must begin somewhere");
             return;
         }
         let passed = places.by_word.get(passed.as_str());
@@ -125,12 +123,11 @@ pub(super) fn dialect(
     kinds: &BTreeMap<String, DialectSpec>,
     name: &str,
     needs: Needs,
-    at: usize,
-    findings: &mut Findings,
+    at: &str,
 ) {
     if !context.dialects.iter().any(|known| known == name) {
         let names = || context.dialects.iter().map(String::as_str);
-        findings.add(at, || {
+        context.report_lazily(at, || {
             let help = suggest(name, "the dialects", names())
                 .unwrap_or_else(|| format!("add [dialects.{}], or leave it out", shorten(name)));
             (format!("there is no dialect '{}'", shorten(name)), help)
@@ -148,7 +145,7 @@ pub(super) fn dialect(
         }
         _ => return,
     };
-    findings.add_with_help(at, format!("'{}' {wrong}", shorten(name)), help);
+    context.report_with_help(at, format!("'{}' {wrong}", shorten(name)), help);
 }
 
 /// Assigns each character its home, haunts and friends. If a mechanic needs places, every character must have a
@@ -158,23 +155,22 @@ pub(super) fn settle(
     file: &WorldFile,
     places: &Places,
     cast: &mut CheckedCast,
-    findings: &mut Findings,
 ) {
     let needed = mechanic_in_need(context, file);
     if let Some(mechanic) = needed
         && places.list.is_empty()
         && places.complete
     {
-        let at = context.at(&format!("/mechanics/{mechanic}"));
+        let at = &format!("/mechanics/{mechanic}");
         let message = format!("[mechanics.{mechanic}] needs places, but there are none");
         let help = "add [[places]], each with a name, and to each character place = \"..\"";
-        findings.add_with_help(at, message, help);
+        context.report_with_help(at, message, help);
         return;
     }
     if file.routing.inbox == InboxKind::Place && places.list.is_empty() && places.complete {
         let message = "the inboxes belong to places, but there are none";
         let help = "add [[places]], or use \"character\"";
-        findings.add_with_help(context.at("/routing/inbox"), message, help);
+        context.report_with_help("/routing/inbox", message, help);
     }
     let friends: Vec<Vec<Slug>> = {
         let known: HashMap<&str, &Slug> = cast
@@ -184,32 +180,28 @@ pub(super) fn settle(
             .collect();
         let tables = file.characters.iter().enumerate();
         tables
-            .map(|(index, table)| friends(context, index, table, cast, &known, findings))
+            .map(|(index, table)| friends(context, index, table, cast, &known))
             .collect()
     };
-    let mut by_name: HashMap<Name, usize> = HashMap::with_capacity(cast.characters.len());
-    for (n, character) in cast.characters.iter().enumerate() {
-        by_name.insert(character.name.clone(), n);
-    }
+    let names = cast.characters.iter().map(|who| who.name.clone());
+    let by_name: HashMap<Name, usize> = names.zip(0..).collect();
     for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
-        let home = home(context, index, table, places, needed, findings);
-        let haunts = haunts(context, index, table, places, findings);
-        let character = by_name
-            .get(table.name.as_str())
-            .and_then(|n| cast.characters.get_mut(*n));
-        if let Some(character) = character {
+        let home = home(context, index, table, places, needed);
+        let haunts = haunts(context, index, table, places);
+        if let Some(n) = by_name.get(table.name.as_str()) {
+            let character = &mut cast.characters[*n];
             character.place = home;
             character.haunts = haunts;
             character.friends = friends;
         }
     }
     if needed.is_some() && places.complete {
-        enough_room(context, places, cast.characters.len(), findings);
+        enough_room(context, places, cast.characters.len());
     }
 }
 
 /// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
-fn enough_room(context: &CheckContext<'_>, places: &Places, cast: usize, findings: &mut Findings) {
+fn enough_room(context: &CheckContext<'_>, places: &Places, cast: usize) {
     let capacities = places.list.iter().map(|place| place.capacity);
     let Some(room) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
         return;
@@ -218,7 +210,7 @@ fn enough_room(context: &CheckContext<'_>, places: &Places, cast: usize, finding
         let message =
             format!("the places hold {room} characters, and there are {cast}: nobody could move");
         let help = "give the places more capacity, or leave it out for one of them";
-        findings.add_with_help(context.at("/places/0/capacity"), message, help);
+        context.report_with_help("/places/0/capacity", message, help);
     }
 }
 
@@ -238,23 +230,20 @@ fn home(
     table: &CharacterTable,
     places: &Places,
     needed: Option<&str>,
-    findings: &mut Findings,
 ) -> Option<Slug> {
     match (&table.place, needed) {
         (Some(word), _) => {
-            let at = context.at(&format!("/characters/{index}/place"));
-            place(word, places, at, findings)
+            let at = &format!("/characters/{index}/place");
+            place(context, word, places, at)
         }
         (None, Some(mechanic)) if !table.name.is_empty() => {
-            findings.add(context.at(&format!("/characters/{index}")), || {
-                (
-                    format!(
-                        "'{}' has no place, but [mechanics.{mechanic}] needs to know where \
-                         everybody is at home",
-                        shorten(&table.name)
-                    ),
-                    format!("add place = \"..\", one of: {}", list(places.slugs())),
-                )
+            let message = format!(
+                "'{}' has no place, but [mechanics.{mechanic}] needs to know where everybody is at home",
+                shorten(&table.name)
+            );
+            context.report_lazily(&format!("/characters/{index}"), || {
+                let help = format!("add place = \"..\", one of: {}", list(places.slugs()));
+                (message, help)
             });
             None
         }
@@ -267,20 +256,19 @@ fn haunts(
     index: usize,
     table: &CharacterTable,
     places: &Places,
-    findings: &mut Findings,
 ) -> Vec<Slug> {
     let haunts = table.haunts.iter().enumerate();
     let found = haunts.filter_map(|(n, word)| {
-        let at = context.at(&format!("/characters/{index}/haunts/{n}"));
-        place(word, places, at, findings)
+        let at = &format!("/characters/{index}/haunts/{n}");
+        place(context, word, places, at)
     });
     found.collect()
 }
 
-fn place(word: &str, places: &Places, at: usize, findings: &mut Findings) -> Option<Slug> {
+fn place(context: &CheckContext<'_>, word: &str, places: &Places, at: &str) -> Option<Slug> {
     let found = places.find(word).cloned();
     if found.is_none() && places.complete {
-        findings.add(at, || {
+        context.report_lazily(at, || {
             let help = suggest(word, "the places", places.slugs())
                 .unwrap_or_else(|| "add it under [[places]]".to_owned());
             (format!("there is no place '{}'", shorten(word)), help)
@@ -295,17 +283,15 @@ fn friends(
     table: &CharacterTable,
     cast: &CheckedCast,
     known: &HashMap<&str, &Slug>,
-    findings: &mut Findings,
 ) -> Vec<Slug> {
     let mut found = Vec::with_capacity(table.friends.len());
     for (n, word) in table.friends.iter().enumerate() {
         match known.get(word.as_str()) {
             Some(slug) => found.push((*slug).clone()),
             None if cast.complete => {
-                let at = context.at(&format!("/characters/{index}/friends/{n}"));
-                findings.add(at, || {
-                    let slugs: Vec<_> = cast.slugs().collect();
-                    let help = suggest(word, "the cast", slugs.iter().copied());
+                let at = &format!("/characters/{index}/friends/{n}");
+                context.report_lazily(at, || {
+                    let help = suggest(word, "the cast", cast.slugs());
                     let message = format!("'{}', a friend, is not in the cast", shorten(word));
                     (message, help)
                 });

@@ -2,7 +2,6 @@
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
-use super::findings::Findings;
 use crate::name::Slug;
 use crate::spelling::shorten;
 use crate::world::file::RoutingTable;
@@ -35,10 +34,9 @@ pub(super) fn routing(
     has_bots: bool,
     world: Option<&Slug>,
     cast: &CheckedCast,
-    findings: &mut Findings,
 ) -> Option<Routing> {
-    let exchange = exchange(context, table.exchange.name.as_deref(), findings);
-    kinds(context, table, has_bots, findings);
+    let exchange = exchange(context, table.exchange.name.as_deref());
+    kinds(context, table, has_bots);
     let (queue, key) = match table.inbox {
         InboxKind::Character => ("{world}.{slug}", "{slug}"),
         InboxKind::Conversation => ("{a}-{b}", "{a}-{b}"),
@@ -46,10 +44,10 @@ pub(super) fn routing(
         InboxKind::Shared => ("{world}.work", "work"),
     };
     let queue = table.queue.as_deref().unwrap_or(queue);
-    let queue = template(context, table.inbox, "queue", queue, findings);
+    let queue = template(context, table.inbox, "queue", queue);
     let key = table.key.as_deref().unwrap_or(key);
-    let key = template(context, table.inbox, "key", key, findings);
-    answers(context, table, findings);
+    let key = template(context, table.inbox, "key", key);
+    answers(context, table);
     let world = world?;
     let routing = Routing {
         prefix: String::new(),
@@ -61,69 +59,58 @@ pub(super) fn routing(
         answers: table.answers.clone(),
         shards: table.shards.unwrap_or(1),
     };
-    let is_own = routing.queue.uses("Name") || routing.queue.uses("slug");
-    if routing.inbox == InboxKind::Character && is_own {
-        inboxes(context, &routing, world, cast, findings);
+    if routing.inbox == InboxKind::Character && routing.has_distinct_inboxes() {
+        inboxes(context, &routing, world, cast);
     }
     Some(routing)
 }
 
 /// Reports combinations that the schema allows but that can't work.
-fn kinds(
-    context: &CheckContext<'_>,
-    table: &RoutingTable,
-    has_bots: bool,
-    findings: &mut Findings,
-) {
+fn kinds(context: &CheckContext<'_>, table: &RoutingTable, has_bots: bool) {
     if table.inbox == InboxKind::Conversation && !has_bots {
         let message = "only bots listen to the inboxes of conversations, and this world has none";
         let help = "add [mechanics.bots], or use \"character\", \"place\" or \"shared\"";
-        findings.add_with_help(context.at("/routing/inbox"), message, help);
+        context.report_with_help("/routing/inbox", message, help);
     }
     if table.inbox == InboxKind::Conversation && table.key.is_some() {
         let message = "a conversation's inbox uses its own name as the key";
-        findings.add_with_help(context.at("/routing/key"), message, "leave 'key' out");
+        context.report_with_help("/routing/key", message, "leave 'key' out");
     }
     if table.inbox != InboxKind::Shared && table.shards.is_some() {
         let message = "only a shared inbox can be split into shards";
         let help = "leave 'shards' out, or set inbox = \"shared\"";
-        findings.add_with_help(context.at("/routing/shards"), message, help);
+        context.report_with_help("/routing/shards", message, help);
     }
     let is_apart = table.inbox != InboxKind::Shared;
     if is_apart && table.exchange.kind == ExchangeKind::Fanout {
         let message = "a fanout exchange would hand every message to everybody";
         let help = "use \"direct\" or \"topic\", or inbox = \"shared\"";
-        findings.add_with_help(context.at("/routing/exchange/type"), message, help);
+        context.report_with_help("/routing/exchange/type", message, help);
     }
 }
 
-fn answers(context: &CheckContext<'_>, table: &RoutingTable, findings: &mut Findings) {
+fn answers(context: &CheckContext<'_>, table: &RoutingTable) {
     let Some(name) = &table.answers else {
         return;
     };
-    let at = context.at("/routing/answers");
+    let at = "/routing/answers";
     if let Some(wrong) = reserved(name) {
-        findings.add(at, || format!("'answers' {wrong}"));
+        context.report(at, format!("'answers' {wrong}"));
     }
     if name.chars().any(char::is_control) {
-        findings.add(at, || "'answers' has a control character".to_owned());
+        context.report(at, "'answers' has a control character");
     }
     if table.inbox != InboxKind::Shared {
         let message = "people can only write to an inbox that all characters share";
-        findings.add_with_help(at, message, "set inbox = \"shared\"");
+        context.report_with_help(at, message, "set inbox = \"shared\"");
     }
     if table.queue.as_deref() == Some(name) {
-        findings.add(at, || {
-            "answers need an inbox of their own: 'queue' has this name".to_owned()
-        });
+        let message = "answers need an inbox of their own: 'queue' has this name";
+        context.report(at, message);
     }
 }
 
-fn exchange(
-    context: &CheckContext<'_>,
-    name: Option<&str>,
-    findings: &mut Findings,
-) -> Option<String> {
+fn exchange(context: &CheckContext<'_>, name: Option<&str>) -> Option<String> {
     let name = name?;
     let wrong = if name.len() > EXCHANGE_BYTES_MAX {
         Some(format!("has more than {EXCHANGE_BYTES_MAX} bytes"))
@@ -133,9 +120,8 @@ fn exchange(
         reserved(name)
     };
     if let Some(wrong) = wrong {
-        findings.add(context.at("/routing/exchange/name"), || {
-            format!("the exchange's name {wrong}")
-        });
+        let message = format!("the exchange's name {wrong}");
+        context.report("/routing/exchange/name", message);
     }
     Some(name.to_owned())
 }
@@ -153,17 +139,16 @@ fn template(
     inbox: InboxKind,
     key: &str,
     text: &str,
-    findings: &mut Findings,
 ) -> Option<Template> {
-    let at = context.at(&format!("/routing/{key}"));
+    let at = &format!("/routing/{key}");
     let template = Template::new(text)
-        .map_err(|error| findings.add(at, || format!("'{key}': {error}")))
+        .map_err(|error| context.report(at, format!("'{key}': {error}")))
         .ok()?;
     if let Some(wrong) = reserved(text) {
-        findings.add(at, || format!("'{key}' {wrong}"));
+        context.report(at, format!("'{key}' {wrong}"));
     }
-    let mut same_for = |whom: &str, help| {
-        findings.add_with_help(at, format!("'{key}' is the same for {whom}"), help);
+    let same_for = |whom: &str, help| {
+        context.report_with_help(at, format!("'{key}' is the same for {whom}"), help);
     };
     let (owner, own): (_, &[&str]) = match inbox {
         InboxKind::Character => {
@@ -194,20 +179,14 @@ fn template(
             let message =
                 format!("'{key}' uses {{{name}}}, which the inbox of {owner} doesn't have");
             let help = format!("use {} and {{world}}", own.join(", "));
-            findings.add_with_help(at, message, &help);
+            context.report_with_help(at, message, &help);
         }
     }
     Some(template)
 }
 
 /// Checks that each character's inbox is unique and has a name that a broker accepts.
-fn inboxes(
-    context: &CheckContext<'_>,
-    routing: &Routing,
-    world: &Slug,
-    cast: &CheckedCast,
-    findings: &mut Findings,
-) {
+fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &CheckedCast) {
     let dead_letters = routing.topology(world, &[]).dead_letters;
     let mut owners: HashMap<String, &str> = HashMap::with_capacity(cast.characters.len());
     owners.insert(dead_letters, "the dead letters");
@@ -220,7 +199,7 @@ fn inboxes(
                 shorten(&character.name)
             );
             let help = "use {slug} in the templates, and only once";
-            findings.add_with_help(context.at("/routing/queue"), message, help);
+            context.report_with_help("/routing/queue", message, help);
         }
         if let Some(other) = owners.insert(inbox, &character.name) {
             let message = format!(
@@ -229,7 +208,7 @@ fn inboxes(
                 shorten(other)
             );
             let help = "put a separator like '.' between the parts of the template";
-            findings.add_with_help(context.at("/routing/queue"), message, help);
+            context.report_with_help("/routing/queue", message, help);
         }
     }
 }
@@ -240,7 +219,6 @@ pub(super) fn of_places(
     routing: &Routing,
     world: &Slug,
     places: &[Place],
-    findings: &mut Findings,
 ) {
     let dead_letters = routing.topology(world, &[]).dead_letters;
     let mut owners: HashMap<String, &str> = HashMap::with_capacity(places.len());
@@ -248,26 +226,26 @@ pub(super) fn of_places(
     for place in places {
         let (inbox, key) = routing.of_place(world, place);
         let inbox = place.queue.clone().unwrap_or(inbox);
-        let at = || context.at("/routing/queue");
+        let at = "/routing/queue";
         if inbox.len().max(key.len()) > NAME_BYTES_MAX {
             let name = shorten(&place.name);
             let message =
                 format!("the queue or key of '{name}' has more than {NAME_BYTES_MAX} bytes");
-            findings.add_with_help(at(), message, "use {place} in the templates, and only once");
+            context.report_with_help(at, message, "use {place} in the templates, and only once");
         }
         if let Some(wrong) = reserved(&inbox) {
-            findings.add(at(), || format!("the queue of a place {wrong}"));
+            context.report(at, format!("the queue of a place {wrong}"));
         }
         if let Some(other) = owners.insert(inbox, &place.name) {
             let (name, other) = (shorten(&place.name), shorten(other));
             let message = format!("'{name}' has the same queue as {other}");
-            findings.add_with_help(at(), message, "give one of them another: queue = \"..\"");
+            context.report_with_help(at, message, "give one of them another: queue = \"..\"");
         }
     }
 }
 
 /// Checks the paths that start a conversation.
-pub(super) fn aliases(context: &CheckContext<'_>, aliases: &[String], findings: &mut Findings) {
+pub(super) fn aliases(context: &CheckContext<'_>, aliases: &[String]) {
     for (index, alias) in aliases.iter().enumerate() {
         let wrong = if aliases[..index].contains(alias) {
             Some("is there twice".to_owned())
@@ -275,9 +253,9 @@ pub(super) fn aliases(context: &CheckContext<'_>, aliases: &[String], findings: 
             wrong_alias(alias)
         };
         if let Some(wrong) = wrong {
-            let at = context.at(&format!("/trigger/aliases/{index}"));
+            let at = &format!("/trigger/aliases/{index}");
             let message = format!("the alias '{}' {wrong}", shorten(alias));
-            findings.add_with_help(at, message, "write a path of your own, like /start-talking");
+            context.report_with_help(at, message, "write a path of your own, like /start-talking");
         }
     }
 }

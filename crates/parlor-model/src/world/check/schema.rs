@@ -16,8 +16,9 @@ pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
     schema
 }
 
-/// The schema for editors, which expresses the same rule with a conditional.
-pub(super) fn build(vocabulary: &Vocabulary) -> Value {
+/// The JSON Schema (draft 2020-12) of a world file, for editors. A conditional says when the cast is optional.
+#[must_use]
+pub fn schema(vocabulary: &Vocabulary) -> Value {
     let mut schema = strict(vocabulary);
     let brings: Vec<_> = bringing_casts(vocabulary).collect();
     if brings.is_empty() {
@@ -28,16 +29,9 @@ pub(super) fn build(vocabulary: &Vocabulary) -> Value {
         .iter()
         .map(|name| json!({ "required": [name] }))
         .collect();
-    if let Some(root) = schema.as_object_mut() {
-        root.insert(
-            "if".to_owned(),
-            json!({ "required": ["mechanics"], "properties": { "mechanics": { "anyOf": any_of } } }),
-        );
-        root.insert(
-            "else".to_owned(),
-            json!({ "required": ["characters"], "properties": { "characters": { "minItems": least } } }),
-        );
-    }
+    schema["if"] =
+        json!({ "required": ["mechanics"], "properties": { "mechanics": { "anyOf": any_of } } });
+    schema["else"] = json!({ "required": ["characters"], "properties": { "characters": { "minItems": least } } });
     schema
 }
 
@@ -71,13 +65,9 @@ fn strict(vocabulary: &Vocabulary) -> Value {
         .iter()
         .map(|entry| (entry.name.to_owned(), adopt(entry, &mut definitions)))
         .collect();
-    if let Some(mechanics) = schema
-        .pointer_mut("/properties/mechanics")
-        .and_then(Value::as_object_mut)
-    {
-        mechanics.insert("properties".to_owned(), Value::Object(settings));
-        mechanics.insert("additionalProperties".to_owned(), json!(false));
-    }
+    let mechanics = &mut schema["properties"]["mechanics"];
+    mechanics["properties"] = Value::Object(settings);
+    mechanics["additionalProperties"] = json!(false);
     if let Some(own) = schema.pointer_mut("/$defs").and_then(Value::as_object_mut) {
         own.extend(definitions);
     }

@@ -16,6 +16,15 @@ pub(super) enum Extent {
     Fragment,
 }
 
+impl Extent {
+    pub(super) fn after(syntax_errors: usize) -> Self {
+        match syntax_errors {
+            0 => Self::Whole,
+            _ => Self::Fragment,
+        }
+    }
+}
+
 /// Reports violations of `schema` and removes the offending values from `json`, so that the rest can be read. List
 /// indexes do not change.
 pub(super) fn check(
