@@ -1,10 +1,9 @@
 //! Accounts: the people who sign in.
 
 use crate::id::AccountId;
-use crate::name::{is_hidden, is_seen};
+use crate::name::{is_hidden, is_seen, validated_text};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::str::FromStr;
 
 /// Minimum length of a username, in characters.
@@ -13,6 +12,8 @@ pub const USERNAME_CHARS_MIN: usize = 3;
 pub const USERNAME_CHARS_MAX: usize = 64;
 /// Maximum length of a person's name, in characters.
 pub const PERSON_NAME_CHARS_MAX: usize = 100;
+/// Prefix of a guest's username; the account id follows.
+const GUEST_PREFIX: &str = "guest+";
 
 /// The name a person signs in with: 3 to 64 ASCII letters, digits and `. _ - @ +`, starting with a letter or digit.
 /// It is shown as the person typed it, but compared case-insensitively ([`Username::folded`]).
@@ -55,12 +56,7 @@ impl Username {
     pub fn folded(&self) -> String {
         self.0.to_ascii_lowercase()
     }
-}
 
-/// Prefix of a guest's username; the account id follows.
-const GUEST_PREFIX: &str = "guest+";
-
-impl Username {
     /// A guest's username, which nobody can choose for themselves.
     #[must_use]
     pub fn of_guest(id: AccountId) -> Self {
@@ -91,37 +87,7 @@ impl PartialEq for Username {
 
 impl Eq for Username {}
 
-impl fmt::Display for Username {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl fmt::Debug for Username {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl FromStr for Username {
-    type Err = InvalidUsername;
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        Self::new(text)
-    }
-}
-
-impl TryFrom<String> for Username {
-    type Error = InvalidUsername;
-    fn try_from(text: String) -> Result<Self, Self::Error> {
-        Self::new(text)
-    }
-}
-
-impl From<Username> for String {
-    fn from(username: Username) -> Self {
-        username.0
-    }
-}
+validated_text!(Username, InvalidUsername);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]

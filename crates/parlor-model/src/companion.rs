@@ -3,6 +3,7 @@
 use crate::id::AccountId;
 use crate::name::Slug;
 use chrono::{DateTime, Utc};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
@@ -41,26 +42,6 @@ impl Mood {
             _ => Self::Happy,
         }
     }
-
-    /// The mood `steps` rungs lower, but no lower than unhappy.
-    #[must_use]
-    pub fn down(self, steps: u32) -> Self {
-        match (self, steps) {
-            (mood, 0) => mood,
-            (Self::Happy, 1) => Self::Neutral,
-            _ => Self::Unhappy,
-        }
-    }
-
-    /// Its serialized name.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Happy => "happy",
-            Self::Neutral => "neutral",
-            Self::Unhappy => "unhappy",
-        }
-    }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -71,17 +52,6 @@ pub enum Activity {
     Available,
     /// Meditates: recovers its mood and takes no part in conversations.
     Meditating,
-}
-
-impl Activity {
-    /// Its serialized name.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Available => "available",
-            Self::Meditating => "meditating",
-        }
-    }
 }
 
 /// How hard it is to win a runaway back.
@@ -97,7 +67,7 @@ impl Activity {
     Hash,
     Serialize,
     Deserialize,
-    schemars::JsonSchema,
+    JsonSchema,
 )]
 #[serde(rename_all = "lowercase")]
 pub enum Difficulty {
@@ -122,30 +92,31 @@ impl Difficulty {
             Self::Normal | Self::Hard => Self::Hard,
         }
     }
-
-    /// Its serialized name.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Easy => "easy",
-            Self::Normal => "normal",
-            Self::Hard => "hard",
-        }
-    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("'{0}' is not one of the names")]
 pub struct UnknownName(String);
 
-macro_rules! read_by_name {
-    ($kind:ty, $($value:expr),+) => {
+/// Implements `as_str`, `FromStr` and `Display` for an enum, given its serialized names.
+macro_rules! names {
+    ($kind:ty: $($variant:ident = $name:literal),+) => {
+        impl $kind {
+            #[must_use]
+            pub fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $name),+
+                }
+            }
+        }
+
         impl FromStr for $kind {
             type Err = UnknownName;
             fn from_str(name: &str) -> Result<Self, Self::Err> {
-                let all = [$($value),+];
-                let found = all.into_iter().find(|value| value.as_str() == name);
-                found.ok_or_else(|| UnknownName(name.chars().take(40).collect()))
+                match name {
+                    $($name => Ok(Self::$variant),)+
+                    _ => Err(UnknownName(name.chars().take(40).collect())),
+                }
             }
         }
 
@@ -157,14 +128,9 @@ macro_rules! read_by_name {
     };
 }
 
-read_by_name!(Mood, Mood::Happy, Mood::Neutral, Mood::Unhappy);
-read_by_name!(Activity, Activity::Available, Activity::Meditating);
-read_by_name!(
-    Difficulty,
-    Difficulty::Easy,
-    Difficulty::Normal,
-    Difficulty::Hard
-);
+names!(Mood: Happy = "happy", Neutral = "neutral", Unhappy = "unhappy");
+names!(Activity: Available = "available", Meditating = "meditating");
+names!(Difficulty: Easy = "easy", Normal = "normal", Hard = "hard");
 
 /// A person's own copy of a character.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -389,9 +355,6 @@ mod tests {
         assert_eq!(Mood::Neutral.up(1), Mood::Happy);
         assert_eq!(Mood::Happy.up(1), Mood::Happy);
         assert_eq!(Mood::Unhappy.up(2), Mood::Happy);
-        assert_eq!(Mood::Happy.down(1), Mood::Neutral);
-        assert_eq!(Mood::Happy.down(2), Mood::Unhappy);
-        assert_eq!(Mood::Unhappy.down(1), Mood::Unhappy);
         assert_eq!(Mood::Happy.up(0), Mood::Happy);
     }
 

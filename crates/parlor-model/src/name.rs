@@ -5,8 +5,6 @@ use deunicode::deunicode;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::borrow::Borrow;
-use std::fmt;
-use std::str::FromStr;
 use uuid::Uuid;
 
 /// Longest name of a character, place or dialect, in characters.
@@ -71,14 +69,11 @@ impl Slug {
 
     #[must_use]
     pub fn is_valid(text: &str) -> bool {
-        let bytes = text.as_bytes();
-        !bytes.is_empty()
-            && bytes.len() <= SLUG_BYTES_MAX
-            && bytes
-                .iter()
-                .all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || *b == b'-')
-            && bytes[0] != b'-'
-            && bytes[bytes.len() - 1] != b'-'
+        let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
+        (1..=SLUG_BYTES_MAX).contains(&text.len())
+            && text.bytes().all(is_allowed)
+            && !text.starts_with('-')
+            && !text.ends_with('-')
             && !text.contains("--")
     }
 
@@ -145,17 +140,45 @@ impl Slug {
     }
 }
 
-impl fmt::Display for Slug {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
+/// Implements the conversions to and from text for a newtype around a string that its `new` validates.
+macro_rules! validated_text {
+    ($name:ident, $error:ident) => {
+        impl std::fmt::Display for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(&self.0)
+            }
+        }
 
-impl fmt::Debug for Slug {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
+        impl std::fmt::Debug for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(&self.0)
+            }
+        }
+
+        impl std::str::FromStr for $name {
+            type Err = $error;
+            fn from_str(text: &str) -> Result<Self, $error> {
+                Self::new(text)
+            }
+        }
+
+        impl TryFrom<String> for $name {
+            type Error = $error;
+            fn try_from(text: String) -> Result<Self, $error> {
+                Self::new(text)
+            }
+        }
+
+        impl From<$name> for String {
+            fn from(text: $name) -> Self {
+                text.0.into()
+            }
+        }
+    };
 }
+pub(crate) use validated_text;
+
+validated_text!(Slug, InvalidSlug);
 
 /// Equal, ordered and hashed as its text is.
 impl Borrow<str> for Slug {
@@ -170,29 +193,9 @@ impl AsRef<str> for Slug {
     }
 }
 
-impl FromStr for Slug {
-    type Err = InvalidSlug;
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        Self::new(text)
-    }
-}
-
-impl TryFrom<String> for Slug {
-    type Error = InvalidSlug;
-    fn try_from(text: String) -> Result<Self, Self::Error> {
-        Self::new(text)
-    }
-}
-
 impl From<Uuid> for Slug {
     fn from(id: Uuid) -> Self {
         Self(id.hyphenated().to_string().into())
-    }
-}
-
-impl From<Slug> for String {
-    fn from(slug: Slug) -> Self {
-        slug.0.into()
     }
 }
 
