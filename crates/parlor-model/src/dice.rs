@@ -71,7 +71,7 @@ impl Roll {
     /// Uniform in 0 (included) to 1 (excluded), on a grid of 2^-53.
     #[inline]
     pub fn unit(&mut self) -> f64 {
-        #[expect(clippy::cast_precision_loss, reason = "53 bits fit a double exactly")]
+        // 53 bits fit a double exactly.
         let whole = (self.bits() >> 11) as f64;
         whole * (1.0 / 9_007_199_254_740_992.0)
     }
@@ -87,24 +87,19 @@ impl Roll {
         if probability >= 1.0 {
             return (0..n).collect();
         }
-        let mut up = Vec::new();
+        let mut selected = Vec::new();
         if probability.is_nan() || probability <= 0.0 {
-            return up;
+            return selected;
         }
         let mut next = 0;
         loop {
-            let gap = (1.0 - self.unit()).ln() / (-probability).ln_1p();
-            #[expect(
-                clippy::cast_possible_truncation,
-                clippy::cast_sign_loss,
-                reason = "never negative, and a cast of what is too large gives the greatest number"
-            )]
-            let gap = gap as usize;
+            // Never negative, and the cast saturates.
+            let gap = ((1.0 - self.unit()).ln() / (-probability).ln_1p()) as usize;
             next = gap.saturating_add(next);
             if next >= n {
-                return up;
+                return selected;
             }
-            up.push(next);
+            selected.push(next);
             next += 1;
         }
     }
@@ -164,9 +159,9 @@ mod tests {
         let mut roll = Dice::new(7, Uuid::nil()).roll("which");
         let mut counts = [0u32; 10];
         for _ in 0..10_000 {
-            let up = roll.which(10, 0.3);
-            assert!(up.is_sorted_by(|a, b| a < b), "{up:?}");
-            up.iter().for_each(|n| counts[*n] += 1);
+            let selected = roll.which(10, 0.3);
+            assert!(selected.is_sorted_by(|a, b| a < b), "{selected:?}");
+            selected.iter().for_each(|n| counts[*n] += 1);
         }
         // 3,000 expected, standard deviation 46: five of them either way.
         assert!(

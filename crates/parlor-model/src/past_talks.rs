@@ -108,9 +108,8 @@ impl<'a> PastTalks<'a> {
 
     /// The inverse document frequency.
     fn rarity(&self, stem: &str) -> f64 {
-        let number = |count: usize| f64::from(u32::try_from(count).unwrap_or(u32::MAX));
         let with = self.counts.get(stem).copied().unwrap_or(1);
-        (1.0 + number(self.lines.len()) / number(with)).ln()
+        (1.0 + self.lines.len() as f64 / with as f64).ln()
     }
 }
 

@@ -155,9 +155,9 @@ impl Scale {
     /// A scale for the words `asked` at time `at`.
     #[must_use]
     pub fn new(asked: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
-        let lines = number(volume.lines.max(1));
+        let lines = volume.lines.max(1) as f64;
         let weight = |asked: &QueryWord| {
-            let with = number(asked.lines).min(lines);
+            let with = (asked.lines as f64).min(lines);
             (1.0 + (lines - with + 0.5) / (with + 0.5)).ln()
         };
         Self {
@@ -165,7 +165,7 @@ impl Scale {
                 .iter()
                 .map(|asked| (asked.word.clone(), weight(asked)))
                 .collect(),
-            words_mean: (number(volume.words) / lines).max(1.0),
+            words_mean: (volume.words as f64 / lines).max(1.0),
             at,
         }
     }
@@ -181,10 +181,10 @@ impl Scale {
 
     fn relevance(&self, text: &str) -> f64 {
         let words = words::words(text);
-        let length = 1.0 - B + B * number(words.len() as u64) / self.words_mean;
+        let length = 1.0 - B + B * words.len() as f64 / self.words_mean;
         let (mut found, mut perfect) = (0.0, 0.0);
         for (word, weight) in &self.weights {
-            let times = number(words.iter().filter(|w| w.text == *word).count() as u64);
+            let times = words.iter().filter(|w| w.text == *word).count() as f64;
             found += weight * times * (K1 + 1.0) / (times + K1 * length);
             perfect += weight * (K1 + 1.0);
         }
@@ -197,11 +197,6 @@ impl Scale {
 pub fn nearness(age: TimeDelta, half_life: TimeDelta) -> f64 {
     let (age, half_life) = (age.as_seconds_f64(), half_life.as_seconds_f64());
     (-(age / half_life)).exp2().clamp(0.0, 1.0)
-}
-
-#[expect(clippy::cast_precision_loss, reason = "counts are far below 2^52")]
-fn number(count: u64) -> f64 {
-    count as f64
 }
 
 #[cfg(test)]

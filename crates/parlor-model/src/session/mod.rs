@@ -161,10 +161,6 @@ pub enum AnswerState {
     OutOfBudget,
 }
 
-#[expect(
-    clippy::trivially_copy_pass_by_ref,
-    reason = "the form that serde calls"
-)]
 fn is_zero(order: &u32) -> bool {
     *order == 0
 }

@@ -44,10 +44,6 @@ pub enum Logic {
 }
 
 #[derive(Debug, Clone)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "each is a field of the format that is set by itself"
-)]
 pub struct LoreEntry {
     /// The display name: its name, or else its comment.
     pub name: String,

@@ -133,11 +133,6 @@ impl Book {
 /// Converts a number to a count; `None` if it is negative or too large.
 pub(super) fn count(number: f64) -> Option<u32> {
     let fits = (0.0..=f64::from(u32::MAX)).contains(&number);
-    #[expect(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "a count is whole, and in range"
-    )]
     fits.then_some(number as u32)
 }
 

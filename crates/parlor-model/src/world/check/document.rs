@@ -146,10 +146,6 @@ fn whole(integer: &DeInteger<'_>) -> Option<Number> {
 fn fraction(float: f64) -> Option<Number> {
     const EXACT_MAX: f64 = 9_007_199_254_740_992.0;
     if float.fract() == 0.0 && float.abs() <= EXACT_MAX {
-        #[expect(
-            clippy::cast_possible_truncation,
-            reason = "whole and at most 2^53: exact"
-        )]
         return Some(Number::from(float as i64));
     }
     Number::from_f64(float)
