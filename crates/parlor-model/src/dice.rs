@@ -4,6 +4,7 @@ use rand_pcg::Pcg64Mcg;
 use rand_pcg::rand_core::Rng;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::hash::Hasher;
+use std::ops::SubAssign;
 use uuid::Uuid;
 
 /// The dice of one event. Each kind of roll has a label and its own stream, so switching one mechanic on or off does
@@ -119,6 +120,21 @@ impl Roll {
             items.get(self.below(items.len()))
         }
     }
+}
+
+/// For a choice by weight: the index of the weight on which `point` falls when the weights are laid end to end.
+/// `None` if it is past their sum.
+pub fn weighted_index<T: PartialOrd + SubAssign>(
+    mut point: T,
+    weights: impl IntoIterator<Item = T>,
+) -> Option<usize> {
+    for (index, weight) in weights.into_iter().enumerate() {
+        if point < weight {
+            return Some(index);
+        }
+        point -= weight;
+    }
+    None
 }
 
 #[cfg(test)]

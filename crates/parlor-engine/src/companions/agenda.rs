@@ -3,73 +3,71 @@
 use super::Generator;
 use crate::settings::tastes::Taste;
 use chrono::NaiveDate;
+use parlor_model::dice::weighted_index;
 use parlor_model::world::Topic;
 use parlor_model::{Companion, Roll};
 
 /// A day's topics, by category and weight. A draw picks a category, then a topic within it.
 #[derive(Debug, Clone)]
 pub struct Agenda {
-    topics: Vec<Topic>,
     categories: Vec<Category>,
-    /// Each cast member's taste for each category.
-    tastes: Vec<Vec<Taste>>,
 }
 
 #[derive(Debug, Clone)]
 struct Category {
+    name: Option<String>,
+    /// Whether each member of the cast likes it.
+    liked: Vec<bool>,
     /// The sum of the topics' weights.
     total: f64,
-    /// Each topic's index in `topics`, and the cumulative weight up to and including it.
-    topics: Vec<(usize, f64)>,
+    /// Each topic, with the cumulative weight up to and including it. Never empty.
+    topics: Vec<(Topic, f64)>,
+}
+
+impl Category {
+    fn new(generator: &Generator, name: Option<&str>) -> Self {
+        let cast = generator.cast.iter();
+        let liked = cast.map(|member| Taste::of(&member.character, name) == Taste::Liked);
+        Self {
+            name: name.map(str::to_owned),
+            liked: liked.collect(),
+            total: 0.0,
+            topics: Vec::new(),
+        }
+    }
 }
 
 impl Agenda {
     /// Collects the topics that have not expired by `day` and, if the world uses seasons, are in season.
     #[must_use]
     pub fn new(generator: &Generator, topics: &[Topic], day: NaiveDate) -> Self {
-        let mut agenda = Self {
-            topics: Vec::new(),
-            categories: Vec::new(),
-            tastes: vec![Vec::new(); generator.cast.len()],
-        };
-        let mut names: Vec<Option<String>> = Vec::new();
+        let mut categories: Vec<Category> = Vec::new();
         for topic in topics {
             let weight = weight(generator, topic, day);
             if weight <= 0.0 {
                 continue;
             }
-            let known = names.iter().position(|name| *name == topic.category);
-            let place = known.unwrap_or_else(|| {
-                names.push(topic.category.clone());
-                agenda.add_category(generator, topic.category.as_deref())
+            let known = categories.iter().position(|one| one.name == topic.category);
+            let index = known.unwrap_or_else(|| {
+                categories.push(Category::new(generator, topic.category.as_deref()));
+                categories.len() - 1
             });
-            let category = &mut agenda.categories[place];
+            let category = &mut categories[index];
             category.total += weight;
-            category.topics.push((agenda.topics.len(), category.total));
-            agenda.topics.push(topic.clone());
+            category.topics.push((topic.clone(), category.total));
         }
-        agenda
+        Self { categories }
     }
 
-    fn add_category(&mut self, generator: &Generator, name: Option<&str>) -> usize {
-        for (member, tastes) in generator.cast.iter().zip(&mut self.tastes) {
-            tastes.push(Taste::of(&member.character, name));
-        }
-        self.categories.push(Category {
-            total: 0.0,
-            topics: Vec::new(),
-        });
-        self.categories.len() - 1
-    }
-
+    /// The number of topics.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.topics.len()
+        self.categories.iter().map(|one| one.topics.len()).sum()
     }
 
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.topics.is_empty()
+        self.categories.is_empty()
     }
 
     /// A topic for these participants, by weight.
@@ -79,31 +77,21 @@ impl Agenda {
         participants: impl Iterator<Item = &'c Companion> + Clone,
         roll: &mut Roll,
     ) -> Option<&Topic> {
-        let likes = |companion: &Companion, category: usize| {
-            let member = generator.by_slug.get(&companion.character);
-            member.is_some_and(|at| self.tastes[*at][category] == Taste::Liked)
-        };
-        let weight = |place: usize| {
-            let pull = generator.rules.tastes.as_ref().map_or(1.0, |tastes| {
-                tastes.pull(participants.clone().filter(|c| likes(c, place)).count())
-            });
-            self.categories[place].total * pull
-        };
-        let total: f64 = (0..self.categories.len()).map(weight).sum();
-        let mut at = roll.unit() * total;
-        let mut chosen = self.categories.last()?;
-        for (place, category) in self.categories.iter().enumerate() {
-            let weight = weight(place);
-            if at < weight {
-                chosen = category;
-                break;
-            }
-            at -= weight;
-        }
+        let weights = self.categories.iter().map(|category| {
+            let likes = |companion: &&Companion| {
+                let member = generator.by_slug.get(&companion.character);
+                member.is_some_and(|at| category.liked[*at])
+            };
+            let tastes = generator.rules.tastes.as_ref();
+            let pull = tastes.map(|tastes| tastes.pull(participants.clone().filter(likes).count()));
+            category.total * pull.unwrap_or(1.0)
+        });
+        let drawn = weighted_index(roll.unit() * weights.clone().sum::<f64>(), weights);
+        let chosen = drawn.map_or(self.categories.last(), |index| self.categories.get(index))?;
         let at = roll.unit() * chosen.total;
-        let place = chosen.topics.partition_point(|(_, up_to)| *up_to <= at);
-        let (topic, _) = chosen.topics.get(place).or(chosen.topics.last())?;
-        self.topics.get(*topic)
+        let index = chosen.topics.partition_point(|(_, up_to)| *up_to <= at);
+        let (topic, _) = chosen.topics.get(index).or(chosen.topics.last())?;
+        Some(topic)
     }
 }
 

@@ -7,6 +7,7 @@
 use super::MechanicSettings;
 use parlor_model::Roll;
 use parlor_model::companion::TALKERS_MIN;
+use parlor_model::dice::weighted_index;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -52,18 +53,9 @@ impl Group {
         if free < TALKERS_MIN {
             return None;
         }
-        let total: usize = self.weights.iter().map(|weight| *weight as usize).sum();
-        let mut left = roll.below(total);
-        let mut size = TALKERS_MIN;
-        for weight in &self.weights {
-            let weight = *weight as usize;
-            if left < weight {
-                break;
-            }
-            left -= weight;
-            size += 1;
-        }
-        Some(size.min(free))
+        let weights = self.weights.iter().map(|weight| *weight as usize);
+        let drawn = weighted_index(roll.below(weights.clone().sum()), weights);
+        Some((TALKERS_MIN + drawn.unwrap_or(self.weights.len())).min(free))
     }
 
     /// Draws `size` values from `0..free` uniformly, in draw order (a partial Fisher-Yates shuffle).
@@ -90,7 +82,7 @@ impl Group {
             total -= 1;
             order.push(next);
             if total > 0 {
-                next = follower(next, &left, total, roll);
+                next = next_speaker(next, &left, total, roll);
             }
         }
         order
@@ -112,20 +104,13 @@ impl Group {
 
 /// Picks the speaker after `last` from the others, weighted by their remaining lines. Someone with more lines left
 /// than all others together must be next, or they would later speak twice in a row.
-fn follower(last: usize, left: &[usize], total: usize, roll: &mut Roll) -> usize {
+fn next_speaker(last: usize, left: &[usize], total: usize, roll: &mut Roll) -> usize {
     let must = (0..left.len()).find(|who| *who != last && left[*who] * 2 > total);
     if let Some(who) = must {
         return who;
     }
-    let others = total - left[last];
-    let mut at = roll.below(others);
-    for (who, lines) in left.iter().enumerate().filter(|(who, _)| *who != last) {
-        if at < *lines {
-            return who;
-        }
-        at -= lines;
-    }
-    last
+    let weights = (0..left.len()).map(|who| if who == last { 0 } else { left[who] });
+    weighted_index(roll.below(total - left[last]), weights).unwrap_or(last)
 }
 
 #[cfg(test)]

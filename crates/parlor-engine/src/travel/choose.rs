@@ -2,7 +2,7 @@
 
 use super::{Departure, Stop, is_home};
 use crate::settings::travel::Travel;
-use parlor_model::dice::Roll;
+use parlor_model::dice::{Roll, weighted_index};
 use parlor_model::travel::Occupant;
 use parlor_model::world::Place;
 use parlor_model::{Character, World};
@@ -108,13 +108,6 @@ fn liking(world: &World, who: &Character, place: &Place) -> f64 {
 
 /// Picks an index with probability proportional to its weight.
 fn pick(roll: &mut Roll, weights: &[f64]) -> Option<usize> {
-    let total: f64 = weights.iter().sum();
-    let mut rest = roll.unit() * total;
-    for (n, weight) in weights.iter().enumerate() {
-        rest -= weight;
-        if rest < 0.0 {
-            return Some(n);
-        }
-    }
-    weights.len().checked_sub(1)
+    let point = roll.unit() * weights.iter().sum::<f64>();
+    weighted_index(point, weights.iter().copied()).or(weights.len().checked_sub(1))
 }

@@ -6,6 +6,7 @@ use super::{Book, LoreBudget, TokenRequest, share, tokens};
 use crate::card::MacroValues;
 use crate::card::limits::{PATTERN_SCAN_BYTES_MAX, RECURSION_BYTES_MAX, SCAN_BYTES_MAX};
 use crate::card::macros::{cut, searchable};
+use crate::dice::weighted_index;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The conversation so far, as the character remembers it.
@@ -203,15 +204,8 @@ impl<'b> LoreSearch<'_, 'b> {
             let label = format!("card/lore/group/{group}");
             filling.dice.roll(&label).unit()
         });
-        let mut left = unit * all;
-        members
-            .iter()
-            .find(|index| {
-                left -= weight(index);
-                left < 0.0
-            })
-            .or(members.first())
-            .copied()
+        let chosen = weighted_index(unit * all, members.iter().map(weight));
+        members.get(chosen.unwrap_or(0)).copied()
     }
 
     fn fires(&self, entry: &LoreEntry) -> bool {
