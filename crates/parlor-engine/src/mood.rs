@@ -31,7 +31,7 @@ pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Opti
     let own = lines
         .into_iter()
         .filter(|line| line.from == one || line.to.iter().any(|name| name == one));
-    course(own.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
+    feeling_from(own.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
 }
 
 /// The bond of `one` with any of `others` (display names), from the lines between them that `one` knows. `None` if
@@ -45,7 +45,7 @@ pub fn bond<'a>(
     let between = lines
         .into_iter()
         .filter(|line| others.iter().any(|other| is_between(line, one, other)));
-    course(between.collect(), LEFT_OF_BOND, BOND_HALF_LIFE)
+    feeling_from(between.collect(), LEFT_OF_BOND, BOND_HALF_LIFE)
 }
 
 /// The bond between two characters.
@@ -79,7 +79,7 @@ pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
                 with: with.to_owned(),
                 lines: u32::try_from(lines.len()).unwrap_or(u32::MAX),
                 last_at: lines.iter().map(|line| line.created_at).max()?,
-                affinity: course(lines, LEFT_OF_BOND, BOND_HALF_LIFE)?,
+                affinity: feeling_from(lines, LEFT_OF_BOND, BOND_HALF_LIFE)?,
             })
         })
         .collect();
@@ -123,7 +123,7 @@ pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
 }
 
 /// The feeling that results from lines between characters, given in any order. `None` if there are none.
-fn course(mut lines: Vec<&Message>, left: f64, half_life: TimeDelta) -> Option<f64> {
+fn feeling_from(mut lines: Vec<&Message>, left: f64, half_life: TimeDelta) -> Option<f64> {
     lines.sort_by_key(|line| (line.created_at, line.id));
     let mut before = lines.first()?.created_at;
     let lines = lines.into_iter().map(|line| {
@@ -142,14 +142,14 @@ fn after(
     lines: impl IntoIterator<Item = (f64, Option<Treatment>)>,
     warmed: impl Fn(f64) -> f64,
 ) -> Option<f64> {
-    let lines = lines.into_iter();
-    lines.fold(None, |before: Option<f64>, (left, line)| {
-        let before = before.map(|feeling| feeling * left);
-        match line {
-            None => before,
-            Some(_) => Some(next(before.unwrap_or(0.0), line, &warmed)),
+    let mut feeling: Option<f64> = None;
+    for (left, line) in lines {
+        feeling = feeling.map(|feeling| feeling * left);
+        if line.is_some() {
+            feeling = Some(next(feeling.unwrap_or(0.0), line, &warmed));
         }
-    })
+    }
+    feeling
 }
 
 fn next(feeling: f64, line: Option<Treatment>, warmed: impl Fn(f64) -> f64) -> f64 {

@@ -69,9 +69,9 @@ impl CompanionRules {
         };
         Ok(Some(Self {
             group,
-            opinion: given(world)?,
-            moods: given(world)?,
-            pool: given(world)?,
+            opinion: or_default(world)?,
+            moods: or_default(world)?,
+            pool: or_default(world)?,
             runaway: settings::of(world)?,
             newcomers: settings::of(world)?,
             nuance: settings::of(world)?,
@@ -87,7 +87,7 @@ impl CompanionRules {
 }
 
 /// Settings, or their defaults.
-fn given<S: MechanicSettings + Default>(world: &World) -> Result<S, EngineError> {
+fn or_default<S: MechanicSettings + Default>(world: &World) -> Result<S, EngineError> {
     Ok(settings::of(world)?.unwrap_or_default())
 }
 
@@ -95,12 +95,12 @@ fn given<S: MechanicSettings + Default>(world: &World) -> Result<S, EngineError>
 #[derive(Debug, Clone)]
 pub struct Generator {
     rules: CompanionRules,
-    cast: Vec<HouseholdMember>,
+    cast: Vec<CastMember>,
     by_slug: HashMap<Slug, usize>,
 }
 
 #[derive(Debug, Clone)]
-struct HouseholdMember {
+struct CastMember {
     character: Arc<Character>,
     traits: Traits,
 }
@@ -114,15 +114,15 @@ impl Generator {
         let Some(rules) = CompanionRules::of(world)? else {
             return Ok(None);
         };
-        let member = |character: &Arc<Character>| HouseholdMember {
+        let member = |character: &Arc<Character>| CastMember {
             traits: TRAITS.map(|name| character.traits.get(name).copied().unwrap_or(0.5)),
             character: Arc::clone(character),
         };
-        let places = world.cast.iter().enumerate();
+        let indexed = world.cast.iter().enumerate();
         Ok(Some(Self {
             rules,
             cast: world.cast.iter().map(member).collect(),
-            by_slug: places.map(|(at, c)| (c.slug.clone(), at)).collect(),
+            by_slug: indexed.map(|(at, c)| (c.slug.clone(), at)).collect(),
         }))
     }
 
@@ -137,7 +137,7 @@ impl Generator {
         self.member(companion).map(|member| &*member.character)
     }
 
-    fn member(&self, companion: &Companion) -> Option<&HouseholdMember> {
+    fn member(&self, companion: &Companion) -> Option<&CastMember> {
         self.cast.get(*self.by_slug.get(&companion.character)?)
     }
 

@@ -30,24 +30,14 @@ pub(super) struct TalkScript<'a> {
 impl TalkScript<'_> {
     pub(super) fn cues(&self, roll: &mut Roll) -> Vec<Cue> {
         let mut cues: Vec<Cue> = Vec::with_capacity(self.order.len());
-        let mut spoke = vec![false; self.voices.len()];
-        for (at, speaker) in self.order.iter().copied().enumerate() {
-            let reminded = cues.iter().any(|cue| cue.act == SpeechAct::Again);
-            let cue = self.cue(at, speaker, (spoke[speaker], reminded), cues.last(), roll);
-            spoke[speaker] = true;
-            cues.push(cue);
+        for speaker in self.order {
+            cues.push(self.cue(*speaker, &cues, roll));
         }
         cues
     }
 
-    fn cue(
-        &self,
-        at: usize,
-        speaker: usize,
-        (spoke, reminded): (bool, bool),
-        before: Option<&Cue>,
-        roll: &mut Roll,
-    ) -> Cue {
+    fn cue(&self, speaker: usize, earlier: &[Cue], roll: &mut Roll) -> Cue {
+        let at = earlier.len();
         let next = self.order.get(at + 1).copied();
         let cue = |to, act, tone| Cue {
             speaker,
@@ -56,7 +46,7 @@ impl TalkScript<'_> {
             tone,
         };
         let own = tone(self.voices[speaker].side);
-        let Some(before) = before else {
+        let Some(before) = earlier.last() else {
             let act = if self.missing {
                 SpeechAct::Missing
             } else {
@@ -76,10 +66,11 @@ impl TalkScript<'_> {
         if before.act == SpeechAct::Question {
             return cue(to, SpeechAct::Answer, own);
         }
+        let reminded = earlier.iter().any(|cue| cue.act == SpeechAct::Again);
         if !reminded && (self.again)(speaker, to) {
             return cue(to, SpeechAct::Again, own);
         }
-        if spoke {
+        if earlier.iter().any(|cue| cue.speaker == speaker) {
             if let Some(act) = self.of_bond(speaker, to, roll) {
                 return cue(to, act, own);
             }

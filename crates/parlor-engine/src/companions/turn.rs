@@ -32,10 +32,10 @@ pub struct HouseholdTurn {
 
 impl HouseholdTurn {
     /// Makes the companion at this household index run away, regardless of the dice.
-    pub fn send_away(&mut self, place: usize) {
-        if !self.runaways.contains(&place) {
-            self.changes.retain(|changed| changed.companion != place);
-            self.runaways.push(place);
+    pub fn send_away(&mut self, index: usize) {
+        if !self.runaways.contains(&index) {
+            self.changes.retain(|changed| changed.companion != index);
+            self.runaways.push(index);
         }
     }
 }
@@ -143,13 +143,12 @@ impl Generator {
         now: DateTime<Utc>,
     ) -> HouseholdTurn {
         let companions = &household.companions;
-        let free: Vec<usize> = (0..companions.len())
-            .filter(|place| !self.rests(&companions[*place]))
-            .collect();
+        let is_free = |index: &usize| !self.is_meditating(&companions[*index]);
+        let free: Vec<usize> = (0..companions.len()).filter(is_free).collect();
         let mut after: Vec<CompanionUpdate> = companions
             .iter()
             .enumerate()
-            .map(|(place, companion)| CompanionUpdate::of(place, companion))
+            .map(|(index, companion)| CompanionUpdate::of(index, companion))
             .collect();
         let (mut ties, mut talks) = (None, None);
         let talk = self.talk(agenda, household, &free, dice, now);
@@ -161,12 +160,12 @@ impl Generator {
             ties = self.ties_after(household, talk);
             talks = self.talks_after(household, talk, now);
         }
-        self.mend(&mut after, now);
+        self.meditate(&mut after, now);
         let runaways = self.runaways(&after, &free, dice);
         let mut changes = after;
         changes.retain(|changed| {
-            let place = changed.companion;
-            *changed != CompanionUpdate::of(place, &companions[place]) && !runaways.contains(&place)
+            let index = changed.companion;
+            *changed != CompanionUpdate::of(index, &companions[index]) && !runaways.contains(&index)
         });
         HouseholdTurn {
             talk: talk.map(|(talk, _)| talk),
@@ -178,11 +177,11 @@ impl Generator {
     }
 
     /// True if the companion is meditating and the world has that mechanic.
-    fn rests(&self, companion: &Companion) -> bool {
+    fn is_meditating(&self, companion: &Companion) -> bool {
         self.rules.meditation.is_some() && companion.activity == Activity::Meditating
     }
 
-    fn mend(&self, after: &mut [CompanionUpdate], now: DateTime<Utc>) {
+    fn meditate(&self, after: &mut [CompanionUpdate], now: DateTime<Utc>) {
         for changed in after {
             if changed.activity != Activity::Meditating {
                 continue;
@@ -203,8 +202,8 @@ impl Generator {
             return Vec::new();
         };
         let mut roll = dice.roll("runaway");
-        let runs = |place: &usize| {
-            let changed = &after[*place];
+        let runs = |index: &usize| {
+            let changed = &after[*index];
             runaway.runs(changed.mood, changed.unhappy_count, &mut roll)
         };
         free.iter().copied().filter(runs).collect()
@@ -228,8 +227,8 @@ impl Generator {
             });
         };
         let drawn = Group::draw(free.len(), size, &mut roll);
-        let places: Vec<usize> = drawn.into_iter().map(|at| free[at]).collect();
-        let taking_part: Vec<&Companion> = places.iter().map(|at| &companions[*at]).collect();
+        let indexes: Vec<usize> = drawn.into_iter().map(|at| free[at]).collect();
+        let taking_part: Vec<&Companion> = indexes.iter().map(|at| &companions[*at]).collect();
         let subject = self.subject(agenda, household, &taking_part, dice, now)?;
         let traits: Vec<Traits> = taking_part.iter().map(|c| self.traits(c)).collect();
         let opinions = self.opinions(household, &taking_part, &traits, &subject, dice);
@@ -271,7 +270,7 @@ impl Generator {
         }
         .cues(&mut roll);
         let participants = (0..size).map(|at| Participant {
-            companion: places[at],
+            companion: indexes[at],
             opinion: opinions[at],
             side: sides[at],
             before: taking_part[at].mood,

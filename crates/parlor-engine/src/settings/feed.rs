@@ -151,7 +151,7 @@ impl Feed {
         weights.recency * recency
             + weights.interest * post.interest.clamp(-1.0, 1.0)
             + weights.popularity * (1.0 + taken_up).log10()
-            + weights.closeness * f64::from(u8::from(post.followed))
+            + weights.closeness * f64::from(post.followed)
     }
 
     /// The order in which a reader sees these posts, as indexes into `posts`: newest first by time, or highest
@@ -162,13 +162,13 @@ impl Feed {
         let mut ranked: Vec<(usize, f64)> = posts
             .iter()
             .enumerate()
-            .map(|(place, post)| match by {
-                By::Time => (place, -post.age_seconds),
-                By::Interest => (place, self.score(post)),
+            .map(|(index, post)| match by {
+                By::Time => (index, -post.age_seconds),
+                By::Interest => (index, self.score(post)),
             })
             .collect();
         ranked.sort_by(|one, other| other.1.total_cmp(&one.1));
-        ranked.into_iter().map(|(place, _)| place).collect()
+        ranked.into_iter().map(|(index, _)| index).collect()
     }
 
     /// How a reader reacts to a post, given their `interest` (-1 to 1). A single roll of the dice (see

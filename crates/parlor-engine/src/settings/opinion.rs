@@ -24,18 +24,10 @@
 //! topics belongs to which interest is ours.
 
 use super::MechanicSettings;
+pub use parlor_model::card::TRAITS;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-/// The Big Five, as named in the world file.
-pub const TRAITS: [&str; 5] = [
-    "openness",
-    "conscientiousness",
-    "extraversion",
-    "agreeableness",
-    "neuroticism",
-];
 
 /// Openness and artistic interests.
 const ARTISTIC: f64 = 0.48;

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::hash::BuildHasher;
 
 /// Maximum number of lines cached per thread.
-const PLACES: usize = 16_384;
+const SLOTS: usize = 16_384;
 
 thread_local! {
     static KNOWN: RefCell<TreatmentCache> = RefCell::default();
@@ -17,7 +17,7 @@ thread_local! {
 #[derive(Default)]
 struct TreatmentCache {
     hasher: RandomState,
-    places: Vec<Option<(u64, Option<Treatment>)>>,
+    slots: Vec<Option<(u64, Option<Treatment>)>>,
 }
 
 /// Returns the cached result of `read` for a text said to `listener`. `read` must be deterministic.
@@ -28,15 +28,15 @@ pub(super) fn or_read(
 ) -> Option<Treatment> {
     KNOWN.with_borrow_mut(|known| {
         let key = known.hasher.hash_one((text, listener));
-        let at = usize::try_from(key % PLACES as u64).unwrap_or(0);
-        if known.places.is_empty() {
-            known.places.resize(PLACES, None);
+        let at = usize::try_from(key % SLOTS as u64).unwrap_or(0);
+        if known.slots.is_empty() {
+            known.slots.resize(SLOTS, None);
         }
-        match known.places[at] {
+        match known.slots[at] {
             Some((known, treatment)) if known == key => treatment,
             _ => {
                 let treatment = read();
-                known.places[at] = Some((key, treatment));
+                known.slots[at] = Some((key, treatment));
                 treatment
             }
         }

@@ -116,10 +116,10 @@ impl Languages {
         for (number, language) in languages.iter().enumerate() {
             let around = [&language.around, &language.unless];
             let around = around.into_iter().flat_map(PhraseSet::first_words);
-            for word in around.chain(language.rules(false)) {
+            for word in around.chain(language.by_first_word.keys().copied()) {
                 beginnings[word as usize] |= 1 << number;
             }
-            for word in language.rules(true) {
+            for &word in &language.endings {
                 endings[word as usize] |= 1 << number;
             }
         }
@@ -199,30 +199,20 @@ impl Language {
         })
     }
 
-    /// The first words of all rules or, with `at_the_end`, only of those that match the end of a clause.
-    fn rules(&self, at_the_end: bool) -> impl Iterator<Item = WordId> {
-        let rules = self.rules.iter();
-        let rules = rules.filter(move |rule| !at_the_end || rule.pattern.is_open_before);
-        rules.flat_map(|rule| rule.pattern.first_words())
-    }
-
     /// The rules that together cover a clause. `None` if part of it is not understood.
     pub(super) fn read_clause(&self, words: &[WordId]) -> Option<Vec<&TreatmentRule>> {
         let mut found = Vec::new();
         let mut at = 0;
         while at < words.len() {
             let rest = &words[at..];
-            let length = match self.longest(rest) {
-                Some((rule, length)) => {
-                    found.push(rule);
-                    length
-                }
-                None => match self.around(rest) {
-                    Some(length) => length,
-                    None => return self.at_the_end(words).map(|rule| vec![rule]),
-                },
-            };
-            at += length;
+            if let Some((rule, length)) = self.longest(rest) {
+                found.push(rule);
+                at += length;
+            } else if let Some(length) = self.around(rest) {
+                at += length;
+            } else {
+                return self.at_the_end(words).map(|rule| vec![rule]);
+            }
         }
         Some(found)
     }

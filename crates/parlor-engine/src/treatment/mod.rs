@@ -16,7 +16,9 @@ mod reading;
 mod tokens;
 
 use language::Languages;
+use line::TokenizedLine;
 use parlor_model::Message;
+use reading::LineReading;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Treatment {
@@ -32,7 +34,9 @@ impl Treatment {
     /// How `text` treats its addressee, named `listener`. `None` if that can't be determined.
     #[must_use]
     pub fn of(text: &str, listener: &str) -> Option<Self> {
-        Languages::built_in().treatment(text, listener)
+        let languages = Languages::built_in();
+        let line = TokenizedLine::read(text, listener, &languages.vocabulary);
+        LineReading::new(&line, languages).treatment()
     }
 
     #[must_use]

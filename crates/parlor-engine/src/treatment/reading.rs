@@ -106,10 +106,3 @@ impl LineReading {
         is_understood && (self.not_aimed | sentence.conditional) & found.language == 0
     }
 }
-
-impl Languages {
-    pub(super) fn treatment(&self, text: &str, listener: &str) -> Option<Treatment> {
-        let line = TokenizedLine::read(text, listener, &self.vocabulary);
-        LineReading::new(&line, self).treatment()
-    }
-}

@@ -26,7 +26,7 @@ pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::file::Lorebook;
 pub use macros::MacroValues;
 pub use members::Members;
-pub use own::{ParlorExtension, Style, Visibility};
+pub use own::{ParlorExtension, Style, TRAITS, Visibility};
 pub use picture::{BASE64, Media, Picture};
 pub use words::{Example, ExampleLine, Greetings};
 

@@ -9,8 +9,8 @@ use uuid::Uuid;
 const PARLOR: &str = "parlor";
 /// Maximum number of entries read from a list.
 const ENTRIES_MAX: usize = 100;
-/// Traits, by their usual names.
-const TRAITS: [&str; 5] = [
+/// The Big Five, as named in cards and world files.
+pub const TRAITS: [&str; 5] = [
     "openness",
     "conscientiousness",
     "extraversion",
