@@ -14,8 +14,8 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let conversation = &scene.conversation;
     let to = conversation.others(&scene.me.name);
     let in_group = conversation.kind == ConversationKind::Group || to.len() > 1;
-    let filling = MacroValues::new(&scene.me, &to, Some(conversation.id.0), dice);
-    let filling = filling.said_at(Some(scene.envelope.time));
+    let mut filling = MacroValues::new(&scene.me, &to, Some(conversation.id.0), dice);
+    filling.at = Some(scene.envelope.time);
     card.greeting(&filling, in_group)
 }
 

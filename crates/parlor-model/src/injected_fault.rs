@@ -194,21 +194,19 @@ fn time(
     text: Option<&str>,
     max: Duration,
 ) -> Result<Option<Duration>, InvalidFault> {
-    let read = |text: &str| {
-        let time = text
-            .parse()
-            .map(Pace::duration)
-            .ok()
-            .filter(|time| *time <= max);
-        time.ok_or_else(|| InvalidFault {
-            key,
-            problem: format!(
-                "must be a duration with a unit, such as 500ms or 20s, and at most {}m",
-                max.as_secs() / 60
-            ),
-        })
+    let Some(text) = text else {
+        return Ok(None);
     };
-    text.map(read).transpose()
+    match text.parse().map(Pace::duration) {
+        Ok(time) if time <= max => Ok(Some(time)),
+        _ => {
+            let minutes = max.as_secs() / 60;
+            let problem = format!(
+                "must be a duration with a unit, such as 500ms or 20s, and at most {minutes}m"
+            );
+            Err(InvalidFault { key, problem })
+        }
+    }
 }
 
 #[cfg(test)]

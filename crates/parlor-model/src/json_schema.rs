@@ -186,10 +186,10 @@ impl<'s> Validator<'s> {
         value: &'a Value,
         at: &ValuePath<'_>,
     ) -> Vec<ViolationDetail<'a>> {
-        let alternatives = || list(given).iter().map(|one| self.against(one, value, at));
+        let alternatives = || items(given).iter().map(|one| self.against(one, value, at));
         let holds = match (keyword, value) {
             ("required", Value::Object(members)) => {
-                let keys = list(given).iter().filter_map(Value::as_str);
+                let keys = items(given).iter().filter_map(Value::as_str);
                 let missing = keys.filter(|key| !members.contains_key(*key));
                 return missing.map(ViolationDetail::Missing).collect();
             }
@@ -233,7 +233,7 @@ fn holds(keyword: &str, given: &Value, value: &Value) -> bool {
     match (keyword, value) {
         ("type", _) => types(given).any(|name| is_of_type(name, value)),
         ("const", _) => value == given,
-        ("enum", _) => list(given).contains(value),
+        ("enum", _) => items(given).contains(value),
         ("minimum", Value::Number(number)) => lies(number, Ordering::is_ge),
         ("maximum", Value::Number(number)) => lies(number, Ordering::is_le),
         ("exclusiveMinimum", Value::Number(number)) => lies(number, Ordering::is_gt),
@@ -272,7 +272,8 @@ fn compare(number: &Number, limit: &Value) -> Option<Ordering> {
     }
 }
 
-fn list(given: &Value) -> &[Value] {
+/// The items of an array; none for any other value.
+pub(crate) fn items(given: &Value) -> &[Value] {
     given.as_array().map(Vec::as_slice).unwrap_or_default()
 }
 

@@ -6,7 +6,7 @@
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
-use crate::session::{LineChanges, LineEdit, SessionLine};
+use crate::session::{LineChanges, LineEdit};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -169,30 +169,13 @@ pub struct RoomLine {
 }
 
 impl RoomLine {
-    /// The line after an edit, applied as in [`SessionLine::edited`].
+    /// The line after an edit, applied as in [`crate::SessionLine::edited`].
     #[must_use]
     pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
-        let words = SessionLine {
-            id: self.id,
-            order: self.order,
-            role: self.role,
-            text: self.text.clone(),
-            fallback: self.fallback,
-            at: self.at,
-            changes: self.changes.clone(),
-        };
-        let SessionLine {
-            text,
-            fallback,
-            changes,
-            ..
-        } = words.edited(edit)?;
-        Some(Self {
-            text,
-            fallback,
-            changes,
-            ..self.clone()
-        })
+        let mut line = self.clone();
+        line.changes
+            .apply(edit, &mut line.text, &mut line.fallback)?;
+        Some(line)
     }
 }
 

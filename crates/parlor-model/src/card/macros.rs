@@ -215,13 +215,10 @@ impl<'a> Filler<'a> {
             ("<bot>", &self.filling.me),
             ("<char>", &self.filling.me),
         ];
-        names
-            .into_iter()
-            .find(|(tag, _)| {
-                rest.get(..tag.len())
-                    .is_some_and(|start| start.eq_ignore_ascii_case(tag))
-            })
-            .map(|(tag, name)| (tag.len(), name.as_str()))
+        names.into_iter().find_map(|(tag, name)| {
+            let is_there = rest.get(..tag.len())?.eq_ignore_ascii_case(tag);
+            is_there.then_some((tag.len(), name.as_str()))
+        })
     }
 
     /// Expands the macro between `start` and `end` (without its braces). Returns false if the name is unknown or the

@@ -15,16 +15,16 @@ pub struct Members(IndexMap<String, Box<RawValue>>);
 
 impl PartialEq for Members {
     fn eq(&self, other: &Self) -> bool {
-        self.0.len() == other.0.len()
-            && self
-                .0
-                .iter()
-                .zip(&other.0)
-                .all(|((a, x), (b, y))| a == b && x.get() == y.get())
+        self.written().eq(other.written())
     }
 }
 
 impl Members {
+    /// Each key, with its value as it is written.
+    fn written(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.iter().map(|(key, raw)| (key.as_str(), raw.get()))
+    }
+
     /// The outer object of a card, without its `data` yet.
     pub(super) fn envelope(spec: &str, version: &str) -> Self {
         let mut outer = Self::default();
@@ -121,8 +121,8 @@ impl Members {
     /// The names of all members that say something.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         let says = |raw: &str| !matches!(raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0");
-        let said = self.0.iter().filter(move |(_, raw)| says(raw.get()));
-        said.map(|(name, _)| name.as_str())
+        let members = self.written().filter(move |(_, raw)| says(raw));
+        members.map(|(name, _)| name)
     }
 
     /// Removes and returns the object under `key`; a value of any other type is left in place.

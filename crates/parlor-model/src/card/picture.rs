@@ -95,28 +95,22 @@ impl Card {
     pub fn take_picture(&mut self, bytes: &[u8]) {
         match Picture::new(bytes) {
             Ok(picture) => self.picture = Some(Arc::new(picture)),
-            Err(reason) => self
-                .warnings
-                .push(format!("the picture {reason}; it is left out")),
+            Err(reason) => self.warn(format!("the picture {reason}; it is left out")),
         }
     }
 
     /// Uses the picture embedded in the card itself as a `data:` URI.
     pub(super) fn take_inline_picture(&mut self) {
-        let Some(encoded) = self
-            .fields
-            .icon()
-            .and_then(|icon| icon.uri.strip_prefix("data:"))
-            .and_then(|rest| rest.split_once(";base64,"))
-            .map(|(_, encoded)| encoded)
-        else {
+        let uri = self.fields.icon().map(|icon| &icon.uri);
+        let inline = uri.and_then(|uri| uri.strip_prefix("data:")?.split_once(";base64,"));
+        let Some((_, encoded)) = inline else {
             return;
         };
         match BASE64.decode(encoded.trim()) {
             Ok(bytes) => self.take_picture(&bytes),
-            Err(_) => self
-                .warnings
-                .push("the picture in the card's text is not base64; it is left out".to_owned()),
+            Err(_) => {
+                self.warn("the picture in the card's text is not base64; it is left out".to_owned())
+            }
         }
     }
 }

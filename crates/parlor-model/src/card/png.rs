@@ -32,7 +32,7 @@ pub(super) fn with_texts(bytes: &[u8], texts: &[(&str, String)]) -> Result<Vec<u
     let mut all = chunks(bytes).map_err(CardError::Png)?;
     all.retain(|chunk| !chunk.is_of_card());
     // Before the pixels: some readers look no further.
-    let place = all
+    let index = all
         .iter()
         .position(|chunk| &chunk.kind == b"IDAT")
         .unwrap_or(all.len() - 1);
@@ -40,7 +40,7 @@ pub(super) fn with_texts(bytes: &[u8], texts: &[(&str, String)]) -> Result<Vec<u
         kind: *b"tEXt",
         data,
     });
-    all.splice(place..place, added);
+    all.splice(index..index, added);
     Ok(assemble(&all))
 }
 
@@ -54,19 +54,17 @@ pub(super) fn plain(width: u32, height: u32, colour: [u8; 3]) -> Vec<u8> {
     let row: Vec<u8> = std::iter::once(0)
         .chain((0..width).flat_map(|_| colour))
         .collect();
+    let rows = row.repeat(height as usize);
     let mut pixels = Vec::new();
-    flate2::read::ZlibEncoder::new(
-        row.repeat(height as usize).as_slice(),
-        flate2::Compression::best(),
-    )
-    .read_to_end(&mut pixels)
-    .expect("reading from memory cannot fail");
-    let chunks = [(*b"IHDR", header), (*b"IDAT", pixels), (*b"IEND", vec![])];
-    assemble(
-        &chunks
-            .each_ref()
-            .map(|(kind, data)| Chunk { kind: *kind, data }),
-    )
+    flate2::read::ZlibEncoder::new(rows.as_slice(), flate2::Compression::best())
+        .read_to_end(&mut pixels)
+        .expect("reading from memory cannot fail");
+    let chunks = [
+        (*b"IHDR", &header[..]),
+        (*b"IDAT", &pixels),
+        (*b"IEND", &[]),
+    ];
+    assemble(&chunks.map(|(kind, data)| Chunk { kind, data }))
 }
 
 /// One chunk: four letters and its data.
@@ -164,10 +162,7 @@ fn chunk(rest: &[u8], at: usize) -> Result<(Chunk<'_>, &[u8]), String> {
 }
 
 fn assemble(chunks: &[Chunk<'_>]) -> Vec<u8> {
-    let size = chunks
-        .iter()
-        .map(|chunk| chunk.data.len() + 12)
-        .sum::<usize>();
+    let size: usize = chunks.iter().map(|chunk| chunk.data.len() + 12).sum();
     let mut bytes = Vec::with_capacity(SIGNATURE.len() + size);
     bytes.extend(SIGNATURE);
     for chunk in chunks {

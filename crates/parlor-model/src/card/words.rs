@@ -3,7 +3,6 @@
 use super::macros::cut;
 use super::{Card, MacroValues};
 use crate::dice::Dice;
-use chrono::{DateTime, Utc};
 
 /// Maximum number of example dialogues, and of lines in each.
 const EXAMPLES_MAX: usize = 200;
@@ -60,14 +59,6 @@ impl<'a> Greetings<'a> {
     pub fn choose(&self, lasting: Dice) -> Option<(usize, &'a str)> {
         let all: Vec<_> = self.all().collect();
         lasting.roll("card/greeting").pick(&all).copied()
-    }
-}
-
-impl MacroValues {
-    /// Sets the time at which the line is said.
-    #[must_use]
-    pub fn said_at(self, at: Option<DateTime<Utc>>) -> Self {
-        Self { at, ..self }
     }
 }
 

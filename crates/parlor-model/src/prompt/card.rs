@@ -15,7 +15,10 @@ impl MacroValues {
             _ => &prompt.to,
         };
         let conversation = prompt.conversation.map(|id| id.0);
-        Self::new(&prompt.speaker, to, conversation, prompt.dice).said_at(prompt.at)
+        Self {
+            at: prompt.at,
+            ..Self::new(&prompt.speaker, to, conversation, prompt.dice)
+        }
     }
 }
 

@@ -26,6 +26,50 @@ impl LineChanges {
     pub fn is_none(&self) -> bool {
         self.revision == 0
     }
+
+    /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
+    /// version; the caller then drops its copy of the line.
+    pub(crate) fn apply(
+        &mut self,
+        edit: &LineEdit,
+        text: &mut String,
+        fallback: &mut bool,
+    ) -> Option<()> {
+        if self.deleted {
+            return None;
+        }
+        let was_fallback = std::mem::take(fallback);
+        self.revision += 1;
+        match edit {
+            LineEdit::Replace(new) => text.clone_from(new),
+            LineEdit::Add(new) if was_fallback => text.clone_from(new),
+            LineEdit::Add(new) => {
+                if self.versions.is_empty() {
+                    self.versions.push(text.clone());
+                }
+                self.versions.push(new.clone());
+                let too_many = self.versions.len().saturating_sub(VERSIONS_MAX);
+                self.versions.drain(..too_many);
+                self.chosen = self.versions.len() - 1;
+                text.clone_from(new);
+            }
+            LineEdit::Extend(more) => *text = joined(text, more),
+            LineEdit::Choose(0) if self.versions.is_empty() => *fallback = was_fallback,
+            LineEdit::Choose(version) => {
+                text.clone_from(self.versions.get(*version)?);
+                self.chosen = *version;
+            }
+            LineEdit::Delete => {
+                text.clear();
+                self.versions.clear();
+                (self.deleted, self.chosen) = (true, 0);
+            }
+        }
+        if let Some(chosen) = self.versions.get_mut(self.chosen) {
+            chosen.clone_from(text);
+        }
+        Some(())
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -54,41 +98,9 @@ impl SessionLine {
     /// The line after `edit`; `None` if it is already deleted or has no such version.
     #[must_use]
     pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
-        if self.changes.deleted {
-            return None;
-        }
         let mut line = self.clone();
-        line.fallback = false;
-        let changes = &mut line.changes;
-        changes.revision += 1;
-        match edit {
-            LineEdit::Replace(text) => line.text.clone_from(text),
-            LineEdit::Add(text) if self.fallback => line.text.clone_from(text),
-            LineEdit::Add(text) => {
-                if changes.versions.is_empty() {
-                    changes.versions.push(self.text.clone());
-                }
-                changes.versions.push(text.clone());
-                let too_many = changes.versions.len().saturating_sub(VERSIONS_MAX);
-                changes.versions.drain(..too_many);
-                changes.chosen = changes.versions.len() - 1;
-                line.text.clone_from(text);
-            }
-            LineEdit::Extend(more) => line.text = joined(&self.text, more),
-            LineEdit::Choose(0) if changes.versions.is_empty() => line.fallback = self.fallback,
-            LineEdit::Choose(version) => {
-                line.text.clone_from(changes.versions.get(*version)?);
-                changes.chosen = *version;
-            }
-            LineEdit::Delete => {
-                line.text.clear();
-                changes.versions.clear();
-                (changes.deleted, changes.chosen) = (true, 0);
-            }
-        }
-        if let Some(chosen) = changes.versions.get_mut(changes.chosen) {
-            chosen.clone_from(&line.text);
-        }
+        line.changes
+            .apply(edit, &mut line.text, &mut line.fallback)?;
         Some(line)
     }
 }

@@ -40,9 +40,7 @@ fn digest(parts: &[&str]) -> String {
         hash.update(part.as_bytes());
         hash.update([0]);
     }
-    let bytes = hash.finalize();
-    bytes[..8]
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    let hash: [u8; 32] = hash.finalize().into();
+    let (words, _) = hash.as_chunks();
+    format!("{:016x}", u64::from_be_bytes(words[0]))
 }

@@ -31,6 +31,7 @@ use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
 use chrono::{DateTime, Utc};
 use index::CastIndex;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -179,9 +180,7 @@ pub enum Origin {
 }
 
 /// Who may enter a world.
-#[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Access {
     /// Anybody who reaches the server.
@@ -201,9 +200,7 @@ pub struct Trigger {
 }
 
 /// When a world starts conversations.
-#[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum TriggerStart {
     /// On request.
@@ -260,7 +257,7 @@ impl DialectSpec {
 }
 
 /// The kinds of text generator.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum DialectKind {
     /// Seeded nonsense.
@@ -278,7 +275,7 @@ pub enum DialectKind {
 }
 
 /// Something to talk about.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub struct Topic {
     /// The topic itself.
@@ -357,12 +354,6 @@ impl World {
             places: parts.places.into_iter().map(Arc::new).collect(),
             topics: parts.topics,
         }
-    }
-
-    /// Replaces the cast and rebuilds its index.
-    fn recast(&mut self, cast: Vec<Arc<Character>>) {
-        self.index = CastIndex::of(&cast);
-        self.cast = cast;
     }
 
     /// The public characters, which are the ones that talk with each other in public.
@@ -457,9 +448,8 @@ impl World {
         });
         topology.inboxes.extend(places);
         if self.has_bots() {
-            let directory = self.inbox_of_directory();
             topology.inboxes.push(Binding {
-                inbox: directory,
+                inbox: self.inbox_of_directory(),
                 key: format!("{}.directory", self.name),
             });
         }

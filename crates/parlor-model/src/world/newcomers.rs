@@ -1,5 +1,6 @@
 //! A world whose cast grows: characters of the catalogue join those of its file.
 
+use super::index::CastIndex;
 use super::taken::{Objection, TakenNames};
 use super::{Character, DialectKind, Origin, World};
 use crate::card::Card;
@@ -86,7 +87,8 @@ impl World {
         }
         let mut world = self.clone();
         cast.shrink_to_fit();
-        world.recast(cast);
+        world.index = CastIndex::of(&cast);
+        world.cast = cast;
         (world, refused)
     }
 }

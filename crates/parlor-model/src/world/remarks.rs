@@ -13,12 +13,9 @@ impl World {
             let Some(card) = &character.card else {
                 continue;
             };
-            let left_out = card.left_out(self.llm.context_tokens_max);
-            remarks.extend(
-                left_out
-                    .iter()
-                    .map(|note| format!("the card of {}: {note}", character.name)),
-            );
+            for note in card.left_out(self.llm.context_tokens_max) {
+                remarks.push(format!("the card of {}: {note}", character.name));
+            }
         }
         remarks
     }

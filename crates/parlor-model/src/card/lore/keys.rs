@@ -58,12 +58,10 @@ pub(super) struct NamedKey {
 
 impl NamedKey {
     pub(super) fn is_in(&self, text: &str) -> bool {
-        let folded;
         let text = if self.how.exact {
             text
         } else {
-            folded = text.to_lowercase();
-            &folded
+            &text.to_lowercase()
         };
         text.match_indices(&self.text)
             .any(|(at, found)| !self.how.whole || is_whole(text, at, at + found.len()))

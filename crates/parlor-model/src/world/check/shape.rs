@@ -3,7 +3,7 @@
 use super::document::{Document, unescape};
 use super::findings::{Diagnosis, Findings};
 use super::words::{entries_of, is_or_are, label, no_choice, plain, table, wrong_type};
-use crate::json_schema::{Validator, Violation, ViolationDetail, escape};
+use crate::json_schema::{Validator, Violation, ViolationDetail, escape, items};
 use crate::spelling::{shorten, suggest};
 use serde_json::Value;
 
@@ -42,16 +42,16 @@ pub(super) fn check(
             });
         }
     };
-    let mut spoilt = Vec::new();
+    let mut invalid = Vec::new();
     for violation in &validator.violations(json) {
         let difference = Difference {
             document,
             violation,
         };
         difference.report(extent, findings);
-        spoilt.extend(difference.spoilt());
+        invalid.extend(difference.invalid());
     }
-    for pointer in spoilt {
+    for pointer in invalid {
         take_out(json, &pointer);
     }
 }
@@ -96,7 +96,7 @@ impl Difference<'_> {
     }
 
     /// A pointer to the value that must be removed for the rest to be read.
-    fn spoilt(&self) -> Option<String> {
+    fn invalid(&self) -> Option<String> {
         match self.violation.detail {
             // Every key has a default when deserialized; see [`crate::world::file`].
             _ if self.is_about_what_is_missing() => None,
@@ -120,12 +120,7 @@ impl Difference<'_> {
             ViolationDetail::Missing(key) => findings.add(value_at(), || self.missing_key(key)),
             ViolationDetail::Alternatives(all) if !closest(all).is_empty() => {
                 for violation in closest(all) {
-                    let document = self.document;
-                    let difference = Difference {
-                        document,
-                        violation,
-                    };
-                    difference.report(extent, findings);
+                    Difference { violation, ..*self }.report(extent, findings);
                 }
             }
             _ => findings.add(value_at(), || self.odd_value()),
@@ -188,10 +183,10 @@ impl Difference<'_> {
         match self.violation.keyword {
             "type" => wrong_type(&label, self.pointer(), self.given(), value),
             "enum" => {
-                let options = self.given().as_array().into_iter().flatten();
+                let options = items(self.given()).iter();
                 no_choice(&label, value, options.filter_map(Value::as_str).collect())
             }
-            "oneOf" => no_choice(&label, value, choices(self.limit("oneOf"))),
+            "oneOf" => no_choice(&label, value, choices(self.given())),
             "minimum" | "maximum" | "exclusiveMinimum" | "exclusiveMaximum" => {
                 format!("{label} is {value}, but must be {}", self.range()).into()
             }
@@ -212,7 +207,7 @@ impl Difference<'_> {
         let label = label(self.pointer());
         let (value, limit) = (self.violation.value, self.given());
         let entries = || {
-            let count = value.as_array().map_or(0, Vec::len);
+            let count = items(value).len();
             format!("there {} {}", is_or_are(count), entries_of(self.pointer()))
         };
         let said = match self.violation.keyword {
@@ -271,19 +266,10 @@ fn closest<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
 }
 
 /// The strings that the alternatives of a documented enum allow.
-fn choices(alternatives: Option<&Value>) -> Vec<&str> {
-    alternatives
-        .and_then(Value::as_array)
-        .into_iter()
-        .flatten()
-        .flat_map(|choice| {
-            let many = choice
-                .get("enum")
-                .and_then(Value::as_array)
-                .into_iter()
-                .flatten();
-            choice.get("const").into_iter().chain(many)
-        })
+fn choices(alternatives: &Value) -> Vec<&str> {
+    items(alternatives)
+        .iter()
+        .flat_map(|choice| std::iter::once(&choice["const"]).chain(items(&choice["enum"])))
         .filter_map(Value::as_str)
         .collect()
 }
