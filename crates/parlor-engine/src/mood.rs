@@ -1,19 +1,18 @@
-//! How somebody feels, and how they stand to somebody: from the lines that they know of, and from
-//! nothing else.
+//! How somebody feels, and how they feel about somebody else, derived only from the lines that they know.
 //!
-//! What counts is what a line does to the one it is said to ([`Treatment`]), never how sad it is: who tells of a
-//! death in the family is angry with nobody. An insult hurts, kindness warms, thanks and apologies mend:
+//! What counts is what a line does to the one it is said to ([`Treatment`]), never how sad it is: somebody who tells of
+//! a death in the family is angry with nobody. An insult hurts, kindness warms, thanks and apologies mend:
 //!
 //! ```text
 //! hurt    = feeling - HURT * (1 + feeling)       warmed  = feeling + WARMTH * (1 - feeling)
 //! mended  = feeling * LEFT_OF_RESENTMENT         between two lines: feeling * left * 2 ^ (-time / half-life)
 //! ```
 //!
-//! Time is counted between the lines that are looked at, so that what is known decides alone, not the time at
-//! which somebody asks. A mood passes in minutes ([`MOOD_HALF_LIFE`]); a grudge takes weeks ([`BOND_HALF_LIFE`]).
+//! Time is counted between the lines, so the result depends only on the lines and not on when it is asked for. A mood
+//! passes in minutes ([`MOOD_HALF_LIFE`]); a grudge takes weeks ([`BOND_HALF_LIFE`]).
 //!
-//! Among characters who says something is in the mood for it: who insults is angry, too. People are otherwise:
-//! their kindness soothes a character and does not make it merry, for who is kind may be sad ([`treated`],
+//! Among characters, a line also affects its speaker: one who insults is angry too. People are different: their
+//! kindness soothes a character but does not cheer it up, because a kind person may be sad ([`treated`],
 //! [`bond_treated`]).
 
 use crate::treatment::Treatment;

@@ -52,18 +52,19 @@ impl Engine {
     /// Opens a conversation. All ids are derived from `key`, so the same key opens the same conversation.
     pub fn open(
         &self,
-        wish: OpeningRequest,
+        request: OpeningRequest,
         key: Uuid,
         now: DateTime<Utc>,
     ) -> Result<OpenedConversation, OpeningError> {
         let dice = Dice::new(self.seed(), key);
-        let (from, to) = self.pair(&wish, dice)?;
-        let topic = self.topic(wish.topic, dice)?;
-        if wish.message.as_deref().map(str::trim) == Some("") {
+        let (from, to) = self.pair(&request, dice)?;
+        let topic = self.topic(request.topic, dice)?;
+        if request.message.as_deref().map(str::trim) == Some("") {
             return Err(OpeningError::EmptyMessage);
         }
         let conversation = Conversation {
-            id: ConversationId::derive(key, self.world().name.as_str()).scripted_if(wish.scripted),
+            id: ConversationId::derive(key, self.world().name.as_str())
+                .scripted_if(request.scripted),
             world: self.world().name.clone(),
             kind: ConversationKind::Duet,
             parent_id: None,
@@ -76,7 +77,7 @@ impl Engine {
             ended_at: None,
         };
         Ok(OpenedConversation {
-            effects: self.opening(conversation.clone(), &from, wish.message),
+            effects: self.opening(conversation.clone(), &from, request.message),
             conversation,
         })
     }
@@ -97,7 +98,7 @@ impl Engine {
         text: Option<String>,
     ) -> Effects {
         let id = EventId::derive(conversation.id.0, "opening");
-        let cue = OutboxRow {
+        let row = OutboxRow {
             inbox: self.world().inbox_in(&conversation, from),
             envelope: Arc::new(Envelope {
                 id,
@@ -114,14 +115,14 @@ impl Engine {
         Effects {
             guard: Guard::Open,
             opened: vec![conversation],
-            sends: vec![cue],
+            sends: vec![row],
             ..Effects::none(id)
         }
     }
 
     fn pair(
         &self,
-        wish: &OpeningRequest,
+        request: &OpeningRequest,
         dice: Dice,
     ) -> Result<(Arc<Character>, Arc<Character>), OpeningError> {
         let mut roll = dice.roll("pair");
@@ -131,11 +132,11 @@ impl Engine {
             let picked = roll.pick(&free).ok_or(OpeningError::CastTooSmall);
             picked.map(|c| Arc::clone(c))
         };
-        let from = match &wish.from {
+        let from = match &request.from {
             Some(from) => from.clone(),
-            None => other_than(wish.to.as_ref())?,
+            None => other_than(request.to.as_ref())?,
         };
-        let to = match &wish.to {
+        let to = match &request.to {
             Some(to) if to.slug == from.slug => {
                 return Err(OpeningError::Alone(from.slug.to_string()));
             }
@@ -145,8 +146,8 @@ impl Engine {
         Ok((from, to))
     }
 
-    fn topic(&self, wish: Option<String>, dice: Dice) -> Result<Option<String>, OpeningError> {
-        let topic = printable(wish.unwrap_or_default()).trim().to_owned();
+    fn topic(&self, given: Option<String>, dice: Dice) -> Result<Option<String>, OpeningError> {
+        let topic = printable(given.unwrap_or_default()).trim().to_owned();
         match topic.chars().count() {
             0 => {
                 let drawn = dice.roll("topic").pick(&self.world().topics);

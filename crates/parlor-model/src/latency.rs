@@ -44,7 +44,7 @@ impl LatencyBreakdown {
     #[must_use]
     pub fn unpack(packed: i64) -> Self {
         let bits = u64::from_le_bytes(packed.to_le_bytes());
-        let leg = |place: u32| grow(bits >> (LEG_BITS * place));
+        let leg = |index: u32| grow(bits >> (LEG_BITS * index));
         Self {
             waited: leg(3),
             loaded: leg(2),

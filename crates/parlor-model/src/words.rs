@@ -115,11 +115,11 @@ impl WordCutter {
 
     fn flush(&mut self) {
         let alone = self.dense.len() == 1;
-        for (place, unit) in self.dense.iter().enumerate() {
+        for (index, unit) in self.dense.iter().enumerate() {
             if self.singles || alone {
                 self.words.push(unit.clone());
             }
-            if let Some(next) = self.dense.get(place + 1) {
+            if let Some(next) = self.dense.get(index + 1) {
                 self.words.push(Word {
                     text: format!("{}{}", unit.text, next.text),
                     start: unit.start,

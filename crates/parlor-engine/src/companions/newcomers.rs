@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 pub fn drawn(world: &World, rules: &CompanionRules, count: usize, dice: Dice) -> Vec<NewCompanion> {
     let mut roll = dice.roll("seed");
     let cast = (0..count).filter_map(|_| roll.pick(&world.cast));
-    moving_in(cast.map(AsRef::as_ref), rules, dice)
+    new_companions(cast.map(AsRef::as_ref), rules, dice)
 }
 
 /// The characters that people can start with: the world file's cast, excluding anyone's own characters.
@@ -32,26 +32,26 @@ pub fn around(
     let mut order = vec![chosen];
     order.extend(candidates(world).filter(|one| one.slug != chosen.slug));
     let mut roll = dice.roll("come along");
-    for place in 2..order.len() {
-        order.swap(place, 1 + roll.below(place));
+    for index in 2..order.len() {
+        order.swap(index, 1 + roll.below(index));
     }
     let count = rules.newcomers().companions.max(2) as usize;
-    moving_in(order.into_iter().cycle().take(count), rules, dice)
+    new_companions(order.into_iter().cycle().take(count), rules, dice)
 }
 
 /// Assigns names and states. Copies of a character after the first get a number. The first companion always arrives
 /// in a neutral mood.
-fn moving_in<'a>(
+fn new_companions<'a>(
     cast: impl Iterator<Item = &'a Character>,
     rules: &CompanionRules,
     dice: Dice,
 ) -> Vec<NewCompanion> {
     let mut roll = dice.roll("newcomers");
-    let mut met: BTreeMap<&str, u32> = BTreeMap::new();
-    let newcomer = |(place, character): (u8, &'a Character)| {
-        let copies = met.entry(&character.name).or_default();
+    let mut copies_by_name: BTreeMap<&str, u32> = BTreeMap::new();
+    let newcomer = |(index, character): (u8, &'a Character)| {
+        let copies = copies_by_name.entry(&character.name).or_default();
         *copies += 1;
-        let (mood, unhappy_count) = if place == 0 {
+        let (mood, unhappy_count) = if index == 0 {
             (Mood::Neutral, 0)
         } else {
             rules.newcomers().state(&mut roll)
@@ -64,7 +64,7 @@ fn moving_in<'a>(
             },
             mood,
             unhappy_count,
-            team_slot: (place < rules.team_places()).then_some(place + 1),
+            team_slot: (index < rules.team_places()).then_some(index + 1),
         }
     };
     (0..).zip(cast).map(newcomer).collect()

@@ -83,15 +83,15 @@ impl RoomRules {
         text: &str,
         (is_scripted, fallback): (bool, bool),
     ) -> Option<RoomLine> {
-        let place = room.state.turns.iter().position(|one| one.id == turn)?;
+        let index = room.state.turns.iter().position(|one| one.id == turn)?;
         let is_repeat = line.text == text || line.changes.versions.iter().any(|one| one == text);
-        let again = &mut room.state.turns[place];
+        let again = &mut room.state.turns[index];
         if is_scripted && is_repeat && again.lines_left > 0 {
             again.id = MessageId::derive(turn.0, "again");
             again.lines_left -= 1;
             return None;
         }
-        room.state.turns.remove(place);
+        room.state.turns.remove(index);
         // A fallback's words don't count as a new version.
         if fallback && !line.fallback {
             return None;

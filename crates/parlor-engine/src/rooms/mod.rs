@@ -101,7 +101,7 @@ impl RoomRules {
             at: now,
             changes: LineChanges::default(),
         };
-        note(room, &line);
+        record_line(room, &line);
         let crisis = self.world.crisis.as_ref();
         let is_crisis = crisis.is_some_and(|help| help.recognise(&line.text).is_some());
         let is_sad = sentiment::score(&line.text) <= SAD
@@ -159,13 +159,13 @@ impl RoomRules {
         (text, fallback): (String, bool),
         now: DateTime<Utc>,
     ) -> Option<RoomLine> {
-        let place = room.state.turns.iter().position(|one| one.id == turn)?;
-        let is_gossip = room.state.turns[place].kind == RoomTurnKind::Gossip;
-        let account = room.member(room.state.turns[place].asker)?.account;
-        if !is_gossip && !is_awaited(room, &room.state.turns[place]) {
+        let index = room.state.turns.iter().position(|one| one.id == turn)?;
+        let is_gossip = room.state.turns[index].kind == RoomTurnKind::Gossip;
+        let account = room.member(room.state.turns[index].asker)?.account;
+        if !is_gossip && !is_awaited(room, &room.state.turns[index]) {
             return None;
         }
-        let turn = room.state.turns.remove(place);
+        let turn = room.state.turns.remove(index);
         let line = RoomLine {
             id: turn.id,
             order: room.state.lines + 1,
@@ -181,7 +181,7 @@ impl RoomRules {
             at: now,
             changes: LineChanges::default(),
         };
-        note(room, &line);
+        record_line(room, &line);
         if is_gossip {
             self.plan_gossip(room, &line, (turn.asker, turn.lines_left), turn.host);
         } else {
@@ -271,7 +271,7 @@ impl RoomRules {
 }
 
 /// Counts a line and updates the bonds of the characters that it addresses.
-fn note(room: &mut Room, line: &RoomLine) {
+fn record_line(room: &mut Room, line: &RoomLine) {
     room.state.lines = line.order;
     room.updated_at = line.at;
     for seat in line.to.iter().filter(|seat| line.audience.contains(seat)) {

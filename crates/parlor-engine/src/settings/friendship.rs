@@ -75,8 +75,8 @@ impl Friendship {
     pub fn put(ties: &mut Vec<Tie>, one: u8, other: u8, affinity: i8) {
         let (a, b) = (one.min(other), one.max(other));
         match ties.binary_search_by_key(&(a, b), |tie| (tie.a, tie.b)) {
-            Ok(place) => ties[place].affinity = affinity,
-            Err(place) => ties.insert(place, Tie { a, b, affinity }),
+            Ok(index) => ties[index].affinity = affinity,
+            Err(index) => ties.insert(index, Tie { a, b, affinity }),
         }
     }
 }

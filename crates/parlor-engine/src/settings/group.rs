@@ -62,9 +62,9 @@ impl Group {
     #[must_use]
     pub fn draw(free: usize, size: usize, roll: &mut Roll) -> Vec<usize> {
         let mut all: Vec<usize> = (0..free).collect();
-        for place in 0..size.min(free) {
-            let other = place + roll.below(free - place);
-            all.swap(place, other);
+        for index in 0..size.min(free) {
+            let other = index + roll.below(free - index);
+            all.swap(index, other);
         }
         all.truncate(size);
         all

@@ -34,14 +34,14 @@ impl Synergy {
     /// Adjusts the opinions of the team members, whose indexes `in_team` identifies.
     pub fn settle(&self, opinions: &mut [f64], in_team: impl Fn(usize) -> bool) {
         let members: Vec<usize> = (0..opinions.len())
-            .filter(|place| in_team(*place))
+            .filter(|index| in_team(*index))
             .collect();
         if members.len() < 2 {
             return;
         }
-        let mean = members.iter().map(|place| opinions[*place]).sum::<f64>() / members.len() as f64;
-        for place in members {
-            opinions[place] += self.pull * (mean - opinions[place]);
+        let mean = members.iter().map(|index| opinions[*index]).sum::<f64>() / members.len() as f64;
+        for index in members {
+            opinions[index] += self.pull * (mean - opinions[index]);
         }
     }
 }
@@ -57,7 +57,7 @@ mod tests {
             pull: 0.5,
             ..Synergy::default()
         };
-        half.settle(&mut opinions, |place| place < 2);
+        half.settle(&mut opinions, |index| index < 2);
         assert!((opinions[0] - 0.5).abs() < 1e-9 && (opinions[1] + 0.1).abs() < 1e-9);
         assert_eq!(opinions[2], -0.9);
     }
@@ -65,7 +65,7 @@ mod tests {
     #[test]
     fn one_alone_is_no_team() {
         let mut opinions = [0.8, -0.4];
-        Synergy::default().settle(&mut opinions, |place| place == 0);
+        Synergy::default().settle(&mut opinions, |index| index == 0);
         assert_eq!(opinions, [0.8, -0.4]);
     }
 }

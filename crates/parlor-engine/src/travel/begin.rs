@@ -24,7 +24,7 @@ pub fn begin(
     pace: Duration,
 ) -> NewTravelRun {
     let mut run = at_home(world, id, now);
-    let places = beginnings(world, travel, &run, Dice::new(seed, id.0).roll("groups"));
+    let places = starting_places(world, travel, &run, Dice::new(seed, id.0).roll("groups"));
     let groups = u32::try_from(places.len()).unwrap_or(u32::MAX);
     for (n, place) in (0..).zip(places) {
         let left = travel.max_moves.map(|max| share(max, groups, n));
@@ -59,7 +59,7 @@ pub fn begin(
 
 /// Draws the groups' starting places from people's homes. A place gets one group per `group_max` residents, so that
 /// every group finds someone.
-fn beginnings<'w>(
+fn starting_places<'w>(
     world: &'w World,
     travel: &Travel,
     run: &NewTravelRun,
@@ -74,18 +74,18 @@ fn beginnings<'w>(
         (people / travel.group_max.max(1)).max(people.min(1))
     };
     let groups = usize::try_from(travel.groups).unwrap_or(usize::MAX);
-    let mut beginnings = Vec::new();
+    let mut starting_places = Vec::new();
     for round in 0.. {
         let places = world.places.iter();
         let mut open: Vec<_> = places.filter(|place| room(place) > round).collect();
         if open.is_empty() {
             break;
         }
-        while !open.is_empty() && beginnings.len() < groups {
-            beginnings.push(open.swap_remove(roll.below(open.len())));
+        while !open.is_empty() && starting_places.len() < groups {
+            starting_places.push(open.swap_remove(roll.below(open.len())));
         }
     }
-    beginnings
+    starting_places
 }
 
 /// A run in which everybody stays at home.

@@ -5,10 +5,9 @@
 //!                                                        ──▶ settle ──▶ Effects
 //! ```
 //!
-//! What arrives sends on: one move leads to one move, as long as its group has moves left. So there are
-//! always as many groups on their way as began, and nothing has to be counted across places. Where a group
-//! would wait for a place that is down, it goes on from another one ([`relief()`]), and who waits arrives when
-//! the place is back.
+//! Each arrival leads to exactly one move, as long as its group has moves left. So the number of groups under way stays
+//! constant, and nothing has to be counted across places. If a group's destination is down, the group continues from
+//! another place ([`relief()`]), and the waiting travellers arrive when the place is back.
 
 mod begin;
 mod choose;

@@ -5,23 +5,23 @@ use parlor_model::world::Place;
 use parlor_model::{Incident, Move, MoveState, MovedBy, Slug, World};
 use std::sync::Arc;
 
-/// The move with which the group of `waits` continues: it restarts at the most crowded place. `crowds` lists the
-/// slugs of places that are up, with their head counts. The travellers in `waits` arrive once their place is back.
+/// The move with which the group of `waiting` continues: it restarts at the most crowded place. `crowds` lists the
+/// slugs of places that are up, with their head counts. The travellers in `waiting` arrive once their place is back.
 /// `None` while nobody is at a place that is up.
 ///
 /// Subtracts `group_max` from that crowd, so that the next group finds someone too.
 #[must_use]
 pub fn relief(
     world: &World,
-    waits: &Move,
+    waiting: &Move,
     crowds: &mut [(Slug, u64)],
     group_max: u32,
     now: DateTime<Utc>,
 ) -> Option<Move> {
     let place = beginning(world, crowds, group_max)?;
     Some(Move {
-        id: Move::onward_id(waits.id),
-        hop: waits.hop.saturating_add(1),
+        id: Move::onward_id(waiting.id),
+        hop: waiting.hop.saturating_add(1),
         from: None,
         to: place.named(),
         bound_for: None,
@@ -33,7 +33,7 @@ pub fn relief(
         state: MoveState::Sent,
         sent_at: now,
         arrived_at: None,
-        ..waits.clone()
+        ..waiting.clone()
     })
 }
 

@@ -240,8 +240,8 @@ impl Language {
 
     /// The rule that matches the end of a clause, whatever precedes it.
     fn at_the_end(&self, words: &[WordId]) -> Option<&TreatmentRule> {
-        let mut places = (1..words.len()).filter(|at| self.endings.contains(&words[*at]));
-        places.find_map(|at| {
+        let mut starts = (1..words.len()).filter(|at| self.endings.contains(&words[*at]));
+        starts.find_map(|at| {
             let (rule, length) = self.longest(&words[at..])?;
             let mut end = at + length;
             while let Some(more) = words.get(end..).and_then(|rest| self.around(rest)) {

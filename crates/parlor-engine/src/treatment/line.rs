@@ -151,8 +151,8 @@ fn unquoted(text: &str) -> Cow<'_, str> {
 fn may_quote(text: &str) -> bool {
     let bytes = text.as_bytes();
     let is_within = |at: usize| at > 0 && bytes[at - 1].is_ascii_alphanumeric();
-    let mut places = bytes.iter().enumerate();
-    places.any(|(at, byte)| match byte {
+    let mut indexed = bytes.iter().enumerate();
+    indexed.any(|(at, byte)| match byte {
         b'"' | b'>' => true,
         b'\'' => !is_within(at),
         // Any non-ASCII byte could be another script's quotation mark.

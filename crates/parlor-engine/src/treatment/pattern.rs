@@ -159,11 +159,11 @@ impl Pattern {
         let (inner, is_open_before) = without(inner, inner.strip_prefix(".. "));
         let (inner, is_open_behind) = without(inner, inner.strip_suffix(" .."));
         let mut elements = Vec::new();
-        for place in inner.split_whitespace() {
-            let (place, may_repeat) = without(place, place.strip_suffix('*'));
-            let (place, may_be_missing) = without(place, place.strip_suffix('?'));
+        for position in inner.split_whitespace() {
+            let (position, may_repeat) = without(position, position.strip_suffix('*'));
+            let (position, may_be_missing) = without(position, position.strip_suffix('?'));
             let mut phrases = Vec::new();
-            for choice in place.split('|') {
+            for choice in position.split('|') {
                 match choice.strip_prefix('$') {
                     Some(name) => {
                         let list = lists.get(name);

@@ -428,7 +428,7 @@ fn tastes_choose_topics_cl88() {
         drawn.filter(|topic| topic == "tea").count()
     };
     assert!((430..570).contains(&teas("ada")));
-    // Two who like it: 1.5 * 1.5 times as likely, 692 of 1000, standard deviation 15.
+    // If two like it: 1.5 * 1.5 times as likely, 692 of 1000, standard deviation 15.
     assert!((630..755).contains(&teas("cy")));
 }
 

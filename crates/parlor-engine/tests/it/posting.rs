@@ -1,4 +1,4 @@
-//! Posts: whose words they are, and what a dialect is told of them.
+//! Posts: whose words they are, and what a dialect gets to see of them.
 
 use crate::stage::{FRIENDS, now, world};
 use parlor_engine::Engine;

@@ -102,7 +102,7 @@ impl Table {
             .say(&mut self.room, line, now())
     }
 
-    /// Who is to answer a line; then they don't.
+    /// Who would answer a line. Their turns are then dropped.
     fn answering(&mut self, text: &str) -> String {
         self.say("Ann", text, &[]);
         let speakers: Vec<_> = self

@@ -83,7 +83,7 @@ pub(crate) fn friends(gossip: f64, aside: f64) -> Arc<World> {
 }
 
 /// A prompt that was given to a dialect, with the messages that it was made from.
-pub(crate) struct Asked {
+pub(crate) struct GivenPrompt {
     pub(crate) speaker: parlor_model::Name,
     pub(crate) prompt: Prompt,
     pub(crate) status: ConversationStatus,
@@ -94,7 +94,7 @@ pub(crate) struct Stage {
     pub(crate) conversations: HashMap<ConversationId, Conversation>,
     pub(crate) messages: Vec<NewMessage>,
     pub(crate) queue: VecDeque<Arc<Envelope>>,
-    pub(crate) asked: Vec<Asked>,
+    pub(crate) asked: Vec<GivenPrompt>,
     pub(crate) refused: Vec<String>,
     pub(crate) sent: Vec<(String, Arc<Envelope>)>,
 }
@@ -114,12 +114,15 @@ impl Stage {
 
     pub(crate) fn start(&mut self, from: &str, to: &str, key: u128) -> ConversationId {
         let world = self.engine.world().clone();
-        let wish = OpeningRequest {
+        let request = OpeningRequest {
             from: world.find(from).cloned(),
             to: world.find(to).cloned(),
             ..OpeningRequest::default()
         };
-        let opened = self.engine.open(wish, Uuid::from_u128(key), now()).unwrap();
+        let opened = self
+            .engine
+            .open(request, Uuid::from_u128(key), now())
+            .unwrap();
         assert!(self.apply(opened.effects));
         opened.conversation.id
     }
@@ -161,7 +164,7 @@ impl Stage {
         let text = match words {
             WordSource::Given(text) => text.clone(),
             WordSource::Prompt(prompt) => {
-                self.asked.push(Asked {
+                self.asked.push(GivenPrompt {
                     speaker: prompt.speaker.name.clone(),
                     prompt: (**prompt).clone(),
                     status: scene.conversation.status,

@@ -87,12 +87,12 @@ fn what_was_not_said_to_somebody_is_refused_with_the_reason() {
 }
 
 #[test]
-fn a_wish_is_checked() {
+fn a_request_to_open_is_checked() {
     let engine = Engine::new(friends(0.0, 0.0), 1, Duration::ZERO).unwrap();
     let ross = engine.world().find("Ross").cloned();
-    let open = |wish| {
+    let open = |request| {
         engine
-            .open(wish, Uuid::nil(), now())
+            .open(request, Uuid::nil(), now())
             .map(|_| ())
             .unwrap_err()
     };
@@ -119,11 +119,11 @@ fn a_partner_left_out_is_drawn_among_all_the_others_fr5() {
     let engine = Engine::new(friends(0.0, 0.0), 1, Duration::ZERO).unwrap();
     let mut seen = std::collections::BTreeMap::<parlor_model::Name, u32>::new();
     for key in 0..3000 {
-        let wish = OpeningRequest {
+        let request = OpeningRequest {
             from: engine.world().find("ross").cloned(),
             ..OpeningRequest::default()
         };
-        let opened = engine.open(wish, Uuid::from_u128(key), now()).unwrap();
+        let opened = engine.open(request, Uuid::from_u128(key), now()).unwrap();
         *seen
             .entry(opened.conversation.participants[1].clone())
             .or_default() += 1;
@@ -135,11 +135,11 @@ fn a_partner_left_out_is_drawn_among_all_the_others_fr5() {
 #[test]
 fn a_first_line_that_is_given_is_said_as_it_is() {
     let mut stage = Stage::new(friends(0.0, 0.0), 7);
-    let wish = OpeningRequest {
+    let request = OpeningRequest {
         message: Some("We were promised cake.".into()),
         ..OpeningRequest::default()
     };
-    let opened = stage.engine.open(wish, Uuid::nil(), now()).unwrap();
+    let opened = stage.engine.open(request, Uuid::nil(), now()).unwrap();
     stage
         .conversations
         .insert(opened.conversation.id, opened.conversation.clone());
@@ -188,12 +188,12 @@ fn an_unanswerable_plan_is_nothing() {
 #[test]
 fn control_characters_of_a_caller_become_spaces() {
     let mut stage = Stage::new(friends(0.0, 0.0), 7);
-    let wish = OpeningRequest {
+    let request = OpeningRequest {
         message: Some("a\u{0}b\u{1b}[2Jc\nd".into()),
         topic: Some("\u{0}tea\u{0}".into()),
         ..OpeningRequest::default()
     };
-    let opened = stage.engine.open(wish, Uuid::nil(), now()).unwrap();
+    let opened = stage.engine.open(request, Uuid::nil(), now()).unwrap();
     assert_eq!(opened.conversation.topic.as_deref(), Some("tea"));
     stage
         .conversations

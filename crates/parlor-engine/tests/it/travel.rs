@@ -22,7 +22,7 @@ fn slug(text: &str) -> Slug {
     Slug::of_name(text).unwrap()
 }
 
-/// How many each of the places holds.
+/// The capacity of each place.
 const CAPACITY: u32 = 3;
 
 /// `size` characters, at home in the places in turn; neighbours are friends.
@@ -133,7 +133,7 @@ impl Map {
         })
     }
 
-    /// Handles an arrival, and holds what comes of it against who is there.
+    /// Handles an arrival, and checks the outcome against who is there.
     fn receive(&mut self, arrival: &Move) {
         let (onward, again, effects) = self.with_stop(arrival, |stop| {
             let onward = stop.decide(&self.travel);
@@ -380,7 +380,7 @@ fn without_ends(size: usize) -> Arc<World> {
     Arc::new(world)
 }
 
-/// The same, where one comes to the Pitch by the Hut alone.
+/// The same, but the only way to the Pitch is through the Hut.
 fn with_a_passage(size: usize) -> Arc<World> {
     let mut world = (*without_ends(size)).clone();
     for place in &mut world.places {
@@ -553,7 +553,7 @@ fn a_scene_that_is_too_long_is_told_shorter() {
     assert_eq!(told("a\u{0}b\nc").text, "a b c");
 }
 
-/// What a run does, in a line a move.
+/// What a run does, one line for each move.
 fn told(map: &Map) -> String {
     let mut moves: Vec<&Move> = map.moves.values().collect();
     moves.sort_by_key(|made| (made.group, made.hop));

@@ -1,4 +1,4 @@
-//! What people talk about is not how they treat whom they talk to.
+//! What a line is about differs from how it treats its listener.
 
 use parlor_engine::treatment::Treatment::{self, Hostile, Kind, Polite};
 

@@ -61,12 +61,15 @@ impl DepthPrompt {
     const DEPTH: u32 = 4;
 
     fn read(data: &Members) -> Option<Self> {
-        let said = data.object("extensions")?.object("depth_prompt")?;
-        let text = said.text("prompt");
+        let prompt = data.object("extensions")?.object("depth_prompt")?;
+        let text = prompt.text("prompt");
         (!text.trim().is_empty()).then(|| Self {
             text,
-            depth: said.number("depth").and_then(count).unwrap_or(Self::DEPTH),
-            role: LoreRole::read(&said.text("role")).unwrap_or_default(),
+            depth: prompt
+                .number("depth")
+                .and_then(count)
+                .unwrap_or(Self::DEPTH),
+            role: LoreRole::read(&prompt.text("role")).unwrap_or_default(),
         })
     }
 }

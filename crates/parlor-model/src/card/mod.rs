@@ -9,24 +9,24 @@
 
 mod error;
 mod export;
+mod extension;
 mod fields;
 pub mod limits;
 pub mod lore;
 mod macros;
 mod members;
 mod notes;
-mod own;
 mod picture;
 pub mod png;
 mod words;
 
 pub use error::CardError;
 pub use export::{into_png, plain_picture};
+pub use extension::{ParlorExtension, Style, TRAITS, Visibility};
 pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::file::Lorebook;
 pub use macros::MacroValues;
 pub use members::Members;
-pub use own::{ParlorExtension, Style, TRAITS, Visibility};
 pub use picture::{BASE64, Media, Picture};
 pub use words::{Example, ExampleLine, Greetings};
 

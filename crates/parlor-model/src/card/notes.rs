@@ -18,8 +18,8 @@ impl Card {
             ));
         }
         if let Some(book) = &self.fields.book {
-            let room = LoreBudget::within(context_tokens_max as usize, persona);
-            notes.extend(without_room(book, room));
+            let budget = LoreBudget::within(context_tokens_max as usize, persona);
+            notes.extend(over_budget(book, budget));
         }
         notes
     }
@@ -73,13 +73,13 @@ impl Card {
 }
 
 /// Notes on the lorebook entries that are too long for a prompt.
-fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
+fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
     let enabled = book.entries.iter().filter(|entry| entry.enabled);
     let (constant, others): (Vec<_>, Vec<_>) = enabled.partition(|entry| entry.is_constant());
     let mut notes = Vec::new();
     let wanted: usize = constant.iter().map(|entry| tokens(&entry.content)).sum();
-    if wanted > room.constant_tokens {
-        let most = room.constant_entries_max();
+    if wanted > budget.constant_tokens {
+        let most = budget.constant_entries_max();
         let short = if constant.len() > most {
             format!("{most} of them are included, shortened")
         } else {
@@ -87,10 +87,10 @@ fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
         };
         notes.push(format!(
             "the constant lore entries have {wanted} tokens together, and a prompt has room for {}: {short}",
-            room.constant_tokens
+            budget.constant_tokens
         ));
     }
-    let most = book.tokens_max.unwrap_or(usize::MAX).min(room.tokens);
+    let most = book.tokens_max.unwrap_or(usize::MAX).min(budget.tokens);
     let too_long = others
         .iter()
         .filter(|entry| tokens(&entry.content) > most)

@@ -58,9 +58,9 @@ fn push_line(line: &mut String, text: &str) -> usize {
 }
 
 /// Merges ranges that touch or overlap. They must be sorted by start.
-fn merged(places: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
+fn merged(ranges: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
     let mut merged: Vec<(usize, usize)> = Vec::new();
-    for (start, end) in places {
+    for (start, end) in ranges {
         match merged.last_mut() {
             Some(last) if start <= last.1 => last.1 = last.1.max(end),
             _ => merged.push((start, end)),
@@ -69,10 +69,10 @@ fn merged(places: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
     merged
 }
 
-/// A range of about `chars_max` characters, a third of them before `place`. It starts and ends on grapheme
+/// A range of about `chars_max` characters, a third of them before `first_match`. It starts and ends on grapheme
 /// boundaries, and on word boundaries if one is near.
-fn window(text: &str, place: Option<(usize, usize)>, chars_max: usize) -> (usize, usize) {
-    let (start, end) = place.unwrap_or((0, 0));
+fn window(text: &str, first_match: Option<(usize, usize)>, chars_max: usize) -> (usize, usize) {
+    let (start, end) = first_match.unwrap_or((0, 0));
     let before = text[..start].grapheme_indices(true).rev();
     let from = before
         .take(chars_max / 3)

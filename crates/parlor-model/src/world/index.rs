@@ -22,12 +22,12 @@ pub(super) struct CastIndex {
 
 impl CastIndex {
     pub(super) fn of(cast: &[Arc<Character>]) -> Self {
-        let places = || cast.iter().enumerate();
-        let known = || places().filter(|(_, c)| !c.is_apart());
+        let indexed = || cast.iter().enumerate();
+        let known = || indexed().filter(|(_, c)| !c.is_apart());
         let addressed = known().filter_map(|(i, c)| Some((c.address.clone()?, i)));
         let renamed = known().filter(|(_, c)| c.name != c.slug.as_str());
         Self {
-            by_slug: places().map(|(i, c)| (c.slug.clone(), i)).collect(),
+            by_slug: indexed().map(|(i, c)| (c.slug.clone(), i)).collect(),
             by_address: addressed.collect(),
             by_name: renamed.map(|(i, c)| (c.name.clone(), i)).collect(),
             by_id: OnceLock::new(),
@@ -68,7 +68,7 @@ impl World {
     pub fn character_of_id(&self, id: Uuid) -> Option<&Arc<Character>> {
         let ids = || {
             let cast = self.cast.iter().enumerate();
-            cast.map(|(place, who)| (character_id(&self.name, &who.slug), place))
+            cast.map(|(index, who)| (character_id(&self.name, &who.slug), index))
                 .collect()
         };
         let by_id = self.index.by_id.get_or_init(ids);
@@ -77,8 +77,8 @@ impl World {
 
     #[must_use]
     pub fn character(&self, slug: &Slug) -> Option<&Arc<Character>> {
-        let place = self.index.by_slug.get(slug)?;
-        self.cast.get(*place)
+        let index = self.index.by_slug.get(slug)?;
+        self.cast.get(*index)
     }
 
     /// The character with this display name.
@@ -88,16 +88,16 @@ impl World {
         if let Some(found) = renamed.and_then(|i| self.cast.get(*i)) {
             return Some(found);
         }
-        let place = self.index.by_slug.get(name)?;
-        let found = self.cast.get(*place);
+        let index = self.index.by_slug.get(name)?;
+        let found = self.cast.get(*index);
         found.filter(|found| found.name == name && !found.is_apart())
     }
 
     /// The character with this public address.
     #[must_use]
     pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
-        let place = self.index.by_address.get(slug);
-        let found = place.and_then(|place| self.cast.get(*place));
+        let index = self.index.by_address.get(slug);
+        let found = index.and_then(|index| self.cast.get(*index));
         found.or_else(|| {
             let found = self.character(slug);
             found.filter(|found| found.address.is_none())

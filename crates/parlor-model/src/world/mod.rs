@@ -12,7 +12,7 @@ mod place;
 mod remarks;
 mod route;
 mod schedule;
-mod taken;
+mod taken_names;
 mod visiting;
 
 pub use crate::card::Style;
@@ -22,7 +22,7 @@ pub use llm::{Llm, OnFailure};
 pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
 pub use schedule::{DEFAULT_BATCH, Schedule};
-pub use taken::{Objection, TakenNames};
+pub use taken_names::{Objection, TakenNames};
 pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
 use crate::card::{Card, Visibility};

@@ -1,7 +1,7 @@
 //! A world whose cast grows: characters of the catalogue join those of its file.
 
 use super::index::CastIndex;
-use super::taken::{Objection, TakenNames};
+use super::taken_names::{Objection, TakenNames};
 use super::{Character, DialectKind, Origin, World};
 use crate::card::Card;
 use crate::conversation::Message;

@@ -1,4 +1,4 @@
-//! Who speaks of killing or harming themselves is understood, in their own words; who doesn't is left in peace.
+//! Lines that speak of suicide or self-harm are recognised in their own language, and other lines are not.
 //! Both sides are tables: `crisis/spoken.txt` (language and words) and `crisis/harmless.txt`.
 
 use crate::vocabulary::{SMALL, read};

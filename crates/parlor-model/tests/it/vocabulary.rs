@@ -8,7 +8,7 @@ use parlor_model::world::check::{
 use parlor_model::world::{DialectKind, DialectSpec};
 use serde_json::{Value, json};
 
-/// A world as small as it may be.
+/// The smallest valid world.
 pub(crate) const SMALL: &str = r#"
 [world]
 name = "tea-room"
@@ -20,7 +20,7 @@ name = "Ada"
 name = "Bea Quill"
 "#;
 
-/// What a world may say itself to people who need help.
+/// A world's own texts for people who need help.
 const OWN_HELP: &str = r#"
 language = "de"
 help = "Ruf Oma an."

@@ -55,9 +55,9 @@ pub fn active<'b>(
     };
     search.lines();
     let mut fresh = search.activate();
-    let mut room = ScanBudget::new(RECURSION_BYTES_MAX);
-    while book.recursive && !fresh.is_empty() && room.bytes > 0 {
-        search.contents(&fresh, &mut room);
+    let mut budget = ScanBudget::new(RECURSION_BYTES_MAX);
+    while book.recursive && !fresh.is_empty() && budget.bytes > 0 {
+        search.contents(&fresh, &mut budget);
         fresh = search.activate();
     }
     search.fitting(LoreBudget {
@@ -103,12 +103,12 @@ struct LoreSearch<'a, 'b> {
 impl<'b> LoreSearch<'_, 'b> {
     /// Looks for keys in the lines, the latest first.
     fn lines(&mut self) {
-        let mut room = ScanBudget::new(SCAN_BYTES_MAX);
+        let mut budget = ScanBudget::new(SCAN_BYTES_MAX);
         let lines = self.talk.lines.iter().enumerate().rev();
         for (depth, (index, line)) in (1..).zip(lines) {
-            let line = &line[line.ceil_char_boundary(line.len().saturating_sub(room.bytes))..];
+            let line = &line[line.ceil_char_boundary(line.len().saturating_sub(budget.bytes))..];
             let depths = &mut self.depths;
-            self.book.keys.find(line, room.pattern_bytes, |key| {
+            self.book.keys.find(line, budget.pattern_bytes, |key| {
                 depths[key] = depths[key].min(depth);
             });
             // The speaker's name counts as a mention too.
@@ -118,25 +118,25 @@ impl<'b> LoreSearch<'_, 'b> {
                     depths[key.id] = depths[key.id].min(depth);
                 }
             }
-            room.take(line.len());
-            if room.bytes == 0 {
+            budget.take(line.len());
+            if budget.bytes == 0 {
                 return;
             }
         }
     }
 
     /// Looks for keys in the contents of entries that have just become active.
-    fn contents(&mut self, fresh: &[usize], room: &mut ScanBudget) {
+    fn contents(&mut self, fresh: &[usize], budget: &mut ScanBudget) {
         let book = self.book;
         for entry in fresh.iter().map(|index| &book.entries[*index]) {
             if entry.brings_up {
                 let content = searchable(&entry.content);
-                let text = cut(&content, room.bytes);
+                let text = cut(&content, budget.bytes);
                 let in_lore = &mut self.in_lore;
                 self.book
                     .keys
-                    .find(text, room.pattern_bytes, |key| in_lore[key] = true);
-                room.take(text.len());
+                    .find(text, budget.pattern_bytes, |key| in_lore[key] = true);
+                budget.take(text.len());
             }
         }
     }
@@ -209,14 +209,14 @@ impl<'b> LoreSearch<'_, 'b> {
     }
 
     fn fires(&self, entry: &LoreEntry) -> bool {
-        let said = &entry.decorators;
+        let decorators = &entry.decorators;
         if !entry.enabled || entry.content.trim().is_empty() {
             return false;
         }
-        if said.activate {
+        if decorators.activate {
             return true;
         }
-        let depth = said
+        let depth = decorators
             .scan_depth
             .or(entry.scan_depth)
             .or(self.book.scan_depth)
@@ -228,18 +228,18 @@ impl<'b> LoreSearch<'_, 'b> {
             is_said || (self.in_lore[*key] && entry.found_in_lore)
         };
         let any = |keys: &[KeyId]| keys.iter().any(has);
-        let greeting_fits = match (said.greeting, self.talk.greeting) {
+        let greeting_fits = match (decorators.greeting, self.talk.greeting) {
             (Some(wanted), Some(greeting)) => wanted == greeting,
             _ => true,
         };
-        !said.dont_activate
+        !decorators.dont_activate
             && greeting_fits
             && self.talk.all_said >= entry.delay
-            && said.only_after.is_none_or(|n| self.talk.said >= n)
-            && said
+            && decorators.only_after.is_none_or(|n| self.talk.said >= n)
+            && decorators
                 .only_every
                 .is_none_or(|n| self.talk.said.is_multiple_of(n))
-            && (said.additional_keys.is_empty() || any(&entry.additional))
+            && (decorators.additional_keys.is_empty() || any(&entry.additional))
             && !any(&entry.excluded)
             && (entry.constant || (any(&entry.keys) && Self::has_secondary(entry, has)))
     }
@@ -260,11 +260,11 @@ impl<'b> LoreSearch<'_, 'b> {
     }
 
     /// The active entries that fit the budget; the least important are dropped.
-    fn fitting(&self, room: LoreBudget) -> Vec<ActiveEntry<'b>> {
+    fn fitting(&self, budget: LoreBudget) -> Vec<ActiveEntry<'b>> {
         let entries = self.book.entries.iter().zip(&self.is_active);
         let active = entries.filter(|(_, is_active)| **is_active);
         let active: Vec<&LoreEntry> = active.map(|(entry, _)| entry).collect();
-        let wishes: Vec<TokenRequest> = active
+        let requests: Vec<TokenRequest> = active
             .iter()
             .map(|entry| TokenRequest {
                 tokens: tokens(&entry.content),
@@ -272,7 +272,7 @@ impl<'b> LoreSearch<'_, 'b> {
                 priority: entry.importance(),
             })
             .collect();
-        let shares = active.into_iter().zip(share(&wishes, room));
+        let shares = active.into_iter().zip(share(&requests, budget));
         let mut fitting: Vec<ActiveEntry<'_>> = shares
             .filter_map(|(entry, tokens)| tokens.map(|tokens| ActiveEntry { entry, tokens }))
             .collect();

@@ -42,61 +42,63 @@ pub fn without_decorators(content: &str) -> String {
 impl Decorators {
     #[must_use]
     pub fn split(content: &str) -> (Self, String) {
-        let mut said = DecoratorState::default();
+        let mut parser = DecoratorParser::default();
         let mut rest = Vec::new();
         // Whether the last decorator was understood; if so, its fallbacks are skipped.
         let mut understood = true;
         for line in content.split('\n') {
             let trimmed = line.trim();
             if let Some(fallback) = trimmed.strip_prefix("@@@") {
-                understood = understood || said.take(fallback);
+                understood = understood || parser.take(fallback);
             } else if let Some(decorator) = trimmed.strip_prefix("@@") {
-                understood = said.take(decorator);
+                understood = parser.take(decorator);
             } else {
                 rest.push(line);
                 continue;
             }
-            said.decorators.any = true;
+            parser.decorators.any = true;
         }
-        if !said.decorators.any {
+        if !parser.decorators.any {
             return (Self::default(), content.to_owned());
         }
-        (said.done(), rest.join("\n").trim().to_owned())
+        (parser.done(), rest.join("\n").trim().to_owned())
     }
 }
 
 /// The decorators parsed so far; for some, only the first occurrence counts.
 #[derive(Default)]
-struct DecoratorState {
+struct DecoratorParser {
     decorators: Decorators,
     position: Option<LorePlace>,
     depth: Option<u32>,
 }
 
-impl DecoratorState {
+impl DecoratorParser {
     /// Applies one decorator; returns false if it is unknown or its value is invalid.
     fn take(&mut self, line: &str) -> bool {
         let (name, value) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let value = value.trim();
         let number = value.parse::<u32>().ok();
-        let said = &mut self.decorators;
+        let known = &mut self.decorators;
         match name {
-            "activate" => said.activate = true,
-            "dont_activate" => said.dont_activate = true,
-            "ignore_on_max_context" => said.dispensable = true,
+            "activate" => known.activate = true,
+            "dont_activate" => known.dont_activate = true,
+            "ignore_on_max_context" => known.dispensable = true,
             // These three are Risu's.
-            "match_full_word" => return first(&mut said.whole_words, Some(true)),
-            "match_partial_word" => return first(&mut said.whole_words, Some(false)),
-            "probability" => return first(&mut said.probability, number.map(|n| n.min(100))),
-            "activate_only_after" => return first(&mut said.only_after, number),
-            "activate_only_every" => return first(&mut said.only_every, number.filter(|n| *n > 0)),
-            "scan_depth" => return first(&mut said.scan_depth, number),
-            "is_greeting" => return first(&mut said.greeting, number.map(|n| n as usize)),
+            "match_full_word" => return first(&mut known.whole_words, Some(true)),
+            "match_partial_word" => return first(&mut known.whole_words, Some(false)),
+            "probability" => return first(&mut known.probability, number.map(|n| n.min(100))),
+            "activate_only_after" => return first(&mut known.only_after, number),
+            "activate_only_every" => {
+                return first(&mut known.only_every, number.filter(|n| *n > 0));
+            }
+            "scan_depth" => return first(&mut known.scan_depth, number),
+            "is_greeting" => return first(&mut known.greeting, number.map(|n| n as usize)),
             "depth" => return first(&mut self.depth, depth(value)),
-            "role" => return first(&mut said.role, LoreRole::read(value)),
+            "role" => return first(&mut known.role, LoreRole::read(value)),
             "position" => return first(&mut self.position, position(value)),
-            "additional_keys" => return first_keys(&mut said.additional_keys, value),
-            "exclude_keys" => return first_keys(&mut said.exclude_keys, value),
+            "additional_keys" => return first_keys(&mut known.additional_keys, value),
+            "exclude_keys" => return first_keys(&mut known.exclude_keys, value),
             _ => return false,
         }
         true

@@ -108,11 +108,11 @@ struct EntrySettings<'a> {
 impl EntrySettings<'_> {
     /// The value set under `key`, or under the name that SillyTavern's own files use for it.
     fn text(&self, key: &str) -> String {
-        let said = self.extension(key);
-        if said.is_empty() {
+        let value = self.extension(key);
+        if value.is_empty() {
             self.entry.text(key)
         } else {
-            said
+            value
         }
     }
 
@@ -120,13 +120,13 @@ impl EntrySettings<'_> {
         if self.extensions.is_empty() {
             return String::new();
         }
-        let said = self.extensions.text(key);
+        let value = self.extensions.text(key);
         let own = SILLYTAVERN
             .iter()
             .find(|(own, inside)| *inside == key && own != inside);
         match own {
-            Some((own, _)) if said.is_empty() => self.extensions.text(own),
-            _ => said,
+            Some((own, _)) if value.is_empty() => self.extensions.text(own),
+            _ => value,
         }
     }
 
@@ -310,9 +310,9 @@ impl UnusedSettings {
             return;
         }
         for (key, what) in UNUSED {
-            let said = settings.extension(key);
+            let value = settings.extension(key);
             let is_listed = || settings.extensions.names().any(|name| name == key);
-            if !matches!(said.as_str(), "" | "false" | "0") || is_listed() {
+            if !matches!(value.as_str(), "" | "false" | "0") || is_listed() {
                 *self.settings.entry(what).or_default() += 1;
             }
         }

@@ -7,17 +7,17 @@
 //! Books are read in the card format; [`forms`] converts those of other programs.
 
 mod active;
+mod budget;
 mod decorators;
 mod entry;
 pub(in crate::card) mod file;
 pub(in crate::card) mod forms;
 mod keys;
-mod room;
 
 pub use active::{ActiveEntry, LoreContext, active};
+pub use budget::{LoreBudget, TokenRequest, head, share, tokens};
 pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry};
-pub use room::{LoreBudget, TokenRequest, head, share, tokens};
 
 use super::MacroValues;
 use super::limits::LORE_ENTRIES_MAX;

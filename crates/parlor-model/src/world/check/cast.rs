@@ -43,8 +43,8 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
     let named = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
-    let made = slugs::of(named);
-    for ((index, table), made) in tables.iter().enumerate().zip(made) {
+    let derived = slugs::of(named);
+    for ((index, table), derived) in tables.iter().enumerate().zip(derived) {
         let one = CastEntry {
             context,
             index,
@@ -52,7 +52,7 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
         };
         let written = (table.name.as_str(), table.slug.as_deref());
         let at = |key: &str| one.at(key);
-        let Some(slug) = checked_slug(context, "a character", written, made, at) else {
+        let Some(slug) = checked_slug(context, "a character", written, derived, at) else {
             cast.complete = false;
             continue;
         };

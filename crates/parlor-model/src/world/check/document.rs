@@ -68,7 +68,7 @@ impl<'s> Document<'s> {
 
     fn locate(&self, pointer: &str) -> ByteSpan {
         let mut node = &self.root;
-        let mut place = ByteSpan::default();
+        let mut span = ByteSpan::default();
         for segment in pointer.split('/').skip(1).map(unescape) {
             let next = match node.get_ref() {
                 DeValue::Table(table) => table
@@ -82,13 +82,13 @@ impl<'s> Document<'s> {
                 _ => None,
             };
             let Some((key, value)) = next else { break };
-            place = ByteSpan {
+            span = ByteSpan {
                 key,
                 value: value.span().start,
             };
             node = value;
         }
-        place
+        span
     }
 
     /// Converts the document to JSON. Dates become strings; values that JSON can't hold are reported and left out.

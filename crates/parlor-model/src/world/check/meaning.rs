@@ -31,7 +31,7 @@ impl CheckContext<'_> {
             self.report("/characters", alone);
         }
         let places = places::check(self, &file.places, &dialects);
-        places::settle(self, &file, &places, &mut cast);
+        places::assign(self, &file, &places, &mut cast);
         let has_bots = file.mechanics.contains_key("bots");
         let routing = routes::routing(self, &file.routing, has_bots, name.as_ref(), &cast);
         if let (Some(routing), Some(name)) = (&routing, &name) {

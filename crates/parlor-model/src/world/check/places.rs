@@ -46,11 +46,11 @@ pub(super) fn check(
     let named = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
-    let made = slugs::of(named);
-    for ((index, table), made) in tables.iter().enumerate().zip(made) {
+    let derived = slugs::of(named);
+    for ((index, table), derived) in tables.iter().enumerate().zip(derived) {
         let written = (table.name.as_str(), table.slug.as_deref());
         let at = |key: &str| format!("/places/{index}/{key}");
-        let Some(slug) = cast::checked_slug(context, "a place", written, made, at) else {
+        let Some(slug) = cast::checked_slug(context, "a place", written, derived, at) else {
             places.complete = false;
             continue;
         };
@@ -150,13 +150,13 @@ pub(super) fn dialect(
 
 /// Assigns each character its home, haunts and friends. If a mechanic needs places, every character must have a
 /// home.
-pub(super) fn settle(
+pub(super) fn assign(
     context: &CheckContext<'_>,
     file: &WorldFile,
     places: &Places,
     cast: &mut CheckedCast,
 ) {
-    let needed = mechanic_in_need(context, file);
+    let needed = mechanic_needing_places(context, file);
     if let Some(mechanic) = needed
         && places.list.is_empty()
         && places.complete
@@ -215,7 +215,7 @@ fn enough_room(context: &CheckContext<'_>, places: &Places, cast: usize) {
 }
 
 /// A mechanic that is switched on and needs to know where everybody is.
-fn mechanic_in_need<'f>(context: &CheckContext<'_>, file: &'f WorldFile) -> Option<&'f str> {
+fn mechanic_needing_places<'f>(context: &CheckContext<'_>, file: &'f WorldFile) -> Option<&'f str> {
     let mut names = file.mechanics.keys();
     let needs = |name: &&String| {
         let mut entries = context.vocabulary.mechanics.iter();

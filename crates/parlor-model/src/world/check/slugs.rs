@@ -17,14 +17,14 @@ struct Claim<'a> {
 pub(super) fn of<'a>(
     named: impl Iterator<Item = (&'a str, Option<&'a str>)> + Clone,
 ) -> Vec<Option<Slug>> {
-    let made: Vec<Option<Slug>> = named
+    let derived: Vec<Option<Slug>> = named
         .clone()
         .map(|(name, written)| written.is_none().then(|| bare(name)))
         .collect();
-    let mut claims: HashMap<Slug, Claim<'_>> = HashMap::with_capacity(made.len());
-    for ((name, written), made) in named.clone().zip(&made) {
-        let slug = match (written, made) {
-            (None, Some(made)) => made.clone(),
+    let mut claims: HashMap<Slug, Claim<'_>> = HashMap::with_capacity(derived.len());
+    for ((name, written), derived) in named.clone().zip(&derived) {
+        let slug = match (written, derived) {
+            (None, Some(derived)) => derived.clone(),
             // The slug is claimed explicitly, so any other name that yields it gets a different one.
             (Some(written), _) if Slug::of_name(name).is_some_and(|s| s.as_str() == written) => {
                 bare(name)
@@ -39,21 +39,27 @@ pub(super) fn of<'a>(
     }
     let is_contested = |slug: &Slug| claims.get(slug).is_some_and(|claim| claim.is_contested);
     if !claims.values().any(|claim| claim.is_contested) {
-        return made;
+        return derived;
     }
     let mut taken: HashSet<Slug> = named
         .clone()
         .filter_map(|(_, written)| Slug::new(written?).ok())
-        .chain(made.iter().flatten().filter(|s| !is_contested(s)).cloned())
+        .chain(
+            derived
+                .iter()
+                .flatten()
+                .filter(|s| !is_contested(s))
+                .cloned(),
+        )
         .collect();
     let named = named.map(|(name, _)| name);
-    let distinct = named.zip(made).map(|(name, made)| {
-        let made = made?;
-        if !is_contested(&made) {
-            return Some(made);
+    let distinct = named.zip(derived).map(|(name, derived)| {
+        let derived = derived?;
+        if !is_contested(&derived) {
+            return Some(derived);
         }
         let own = Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
-        Some(own.unwrap_or(made))
+        Some(own.unwrap_or(derived))
     });
     distinct.collect()
 }
@@ -71,37 +77,41 @@ mod tests {
     use super::*;
 
     fn slugs(named: &[(&str, Option<&str>)]) -> Vec<String> {
-        let made = of(named.iter().copied());
+        let derived = of(named.iter().copied());
         let text = |slug: Option<Slug>| slug.map_or_else(String::new, String::from);
-        made.into_iter().map(text).collect()
+        derived.into_iter().map(text).collect()
     }
 
     #[test]
     fn every_script_gives_a_slug() {
         let names = ["Иван", "李白", "🦊", "Ross", "!!"].map(|name| (name, None));
-        let made = slugs(&names);
-        assert_eq!(made[..4], ["ivan", "li-bai", "fox-face", "ross"]);
-        assert!(made[4].starts_with("name-"), "{made:?}");
+        let derived = slugs(&names);
+        assert_eq!(derived[..4], ["ivan", "li-bai", "fox-face", "ross"]);
+        assert!(derived[4].starts_with("name-"), "{derived:?}");
     }
 
     #[test]
     fn names_that_give_one_slug_are_told_apart_whoever_comes_first() {
         let names = ["Иван 2", "Анна 2", "Ross", "Ann-Marie", "Ann Marie"].map(|name| (name, None));
-        let made = slugs(&names);
-        assert!(made[0].starts_with("ivan-2-") && made[1].starts_with("anna-2-"));
-        assert_eq!(made.iter().collect::<HashSet<_>>().len(), 5, "{made:?}");
+        let derived = slugs(&names);
+        assert!(derived[0].starts_with("ivan-2-") && derived[1].starts_with("anna-2-"));
+        assert_eq!(
+            derived.iter().collect::<HashSet<_>>().len(),
+            5,
+            "{derived:?}"
+        );
         let mut turned = names;
         turned.reverse();
         let mut again = slugs(&turned);
         again.reverse();
-        assert_eq!(again, made);
+        assert_eq!(again, derived);
     }
 
     #[test]
     fn who_has_a_slug_in_writing_keeps_it() {
-        let made = slugs(&[("Zoé", Some("zo")), ("Zoë", None), ("Bo", Some("x"))]);
-        assert_eq!((made[0].as_str(), made[2].as_str()), ("", ""));
-        assert!(made[1].starts_with("zoe-"), "{made:?}");
+        let derived = slugs(&[("Zoé", Some("zo")), ("Zoë", None), ("Bo", Some("x"))]);
+        assert_eq!((derived[0].as_str(), derived[2].as_str()), ("", ""));
+        assert!(derived[1].starts_with("zoe-"), "{derived:?}");
         // That is a mistake of whoever wrote it, and is reported.
         assert_eq!(
             slugs(&[("Garden", None), ("Yard", Some("garden"))])[0],

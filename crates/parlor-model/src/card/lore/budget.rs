@@ -55,37 +55,37 @@ pub struct TokenRequest {
 /// entries come first, and the longest are truncated if they don't fit. The others follow by importance and are
 /// never truncated: one that doesn't fit is skipped in favour of those that do.
 #[must_use]
-pub fn share(wishes: &[TokenRequest], room: LoreBudget) -> Vec<Option<usize>> {
-    let mut shares = vec![None; wishes.len()];
-    let mut by_priority: Vec<usize> = (0..wishes.len()).collect();
+pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>> {
+    let mut shares = vec![None; requests.len()];
+    let mut by_priority: Vec<usize> = (0..requests.len()).collect();
     // On equal priority the later entry wins, because it is closer to the conversation.
     by_priority.sort_by(|a, b| {
-        let by_priority = wishes[*b].priority.total_cmp(&wishes[*a].priority);
+        let by_priority = requests[*b].priority.total_cmp(&requests[*a].priority);
         by_priority.then(b.cmp(a))
     });
     let (mut constant, others): (Vec<usize>, Vec<usize>) = by_priority
         .into_iter()
-        .partition(|index| wishes[*index].constant);
-    let wanted = |entries: &[usize]| -> usize { entries.iter().map(|i| wishes[*i].tokens).sum() };
-    if wanted(&constant) > room.constant_tokens {
-        constant.truncate(room.constant_entries_max());
+        .partition(|index| requests[*index].constant);
+    let wanted = |entries: &[usize]| -> usize { entries.iter().map(|i| requests[*i].tokens).sum() };
+    if wanted(&constant) > budget.constant_tokens {
+        constant.truncate(budget.constant_entries_max());
     }
     // Shortest first, so that the unused part of their share goes to the others.
-    constant.sort_by_key(|index| wishes[*index].tokens);
-    let (mut left, mut count) = (room.constant_tokens, constant.len());
+    constant.sort_by_key(|index| requests[*index].tokens);
+    let (mut left, mut count) = (budget.constant_tokens, constant.len());
     for index in constant {
-        let tokens = wishes[index].tokens.min(left / count);
+        let tokens = requests[index].tokens.min(left / count);
         shares[index] = Some(tokens);
         left -= tokens;
         count -= 1;
     }
-    let used = room.constant_tokens - left;
-    let mut left = room
+    let used = budget.constant_tokens - left;
+    let mut left = budget
         .tokens
         .saturating_sub(used)
-        .max(room.tokens / KEYED_SHARE);
+        .max(budget.tokens / KEYED_SHARE);
     for index in others {
-        let tokens = wishes[index].tokens;
+        let tokens = requests[index].tokens;
         if tokens <= left {
             shares[index] = Some(tokens);
             left -= tokens;
@@ -135,37 +135,37 @@ mod tests {
 
     #[test]
     fn what_does_not_fit_silences_nobody_else() {
-        let room = LoreBudget {
+        let budget = LoreBudget {
             tokens: 100,
             constant_tokens: 100,
         };
-        let wishes = [
+        let requests = [
             wish(90, false, 1.0),
             wish(400, false, 9.0),
             wish(30, false, 5.0),
             wish(20, true, 0.0),
         ];
-        assert_eq!(share(&wishes, room), [None, None, Some(30), Some(20)]);
+        assert_eq!(share(&requests, budget), [None, None, Some(30), Some(20)]);
     }
 
     #[test]
     fn constant_entries_are_cut_and_stay() {
-        let room = LoreBudget {
+        let budget = LoreBudget {
             tokens: 200,
             constant_tokens: 200,
         };
-        let wishes = [
+        let requests = [
             wish(20, true, 1.0),
             wish(4_800, true, 1.0),
             wish(9_000, true, 1.0),
             wish(1, false, 100.0),
         ];
         assert_eq!(
-            share(&wishes, room),
+            share(&requests, budget),
             [Some(20), Some(90), Some(90), Some(1)]
         );
         let many = vec![wish(1_000, true, 1.0); 500];
-        assert_eq!(share(&many, room).iter().flatten().count(), 6);
+        assert_eq!(share(&many, budget).iter().flatten().count(), 6);
     }
 
     #[test]
