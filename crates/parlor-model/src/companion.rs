@@ -95,7 +95,7 @@ impl Difficulty {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("'{0}' is not one of the names")]
+#[error("'{0}' is not a known name")]
 pub struct UnknownName(String);
 
 /// Implements `as_str`, `FromStr` and `Display` for an enum, given its serialized names.

@@ -39,7 +39,7 @@ const ASSERTIONS: [&str; 14] = [
 ];
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("its keyword {0} is unknown or can't be used with what follows it")]
+#[error("its keyword {0} is unknown or has an unsupported value")]
 pub struct SchemaError(String);
 
 /// One way in which a value differs from its schema.

@@ -14,10 +14,10 @@ pub struct Absence {
     /// Days without a visit after which somebody is missed.
     #[schemars(range(min = 1, max = 3650))]
     pub days: u32,
-    /// Chance that a conversation is then about it.
+    /// Chance that a conversation is then about missing them.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub chance: f64,
-    /// What it is about.
+    /// The topics of such conversations.
     #[schemars(length(max = 1000))]
     pub topics: Vec<String>,
 }

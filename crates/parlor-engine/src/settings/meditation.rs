@@ -7,14 +7,14 @@ use parlor_model::Mood;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// An activity that mends moods.
+/// An activity that improves moods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Meditation {
     /// How long it takes, in hours.
     #[schemars(range(min = 1, max = 720))]
     pub hours: u32,
-    /// Rungs that a mood moves up with each run.
+    /// How many steps a mood improves with each run (unhappy, neutral, happy).
     #[schemars(range(min = 0, max = 2))]
     pub rise: u32,
     /// Strikes that each run forgives.

@@ -23,7 +23,7 @@ pub struct Moods {
     /// It is a conflict if at least this share of the participants is on the smaller side.
     #[schemars(range(min = 0.01, max = 0.5))]
     pub conflict: f64,
-    /// Rungs that a good conversation moves everybody up.
+    /// How many steps a good conversation improves everybody's mood (unhappy, neutral, happy).
     #[schemars(range(min = 1, max = 2))]
     pub rise: u32,
     /// Whoever is happy after a good conversation has their strikes forgiven.

@@ -48,19 +48,19 @@ pub type Traits = [f64; 5];
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "Weights")]
 pub struct TraitWeights {
-    /// Of openness to experience.
+    /// The weight of openness to experience.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub openness: f64,
-    /// Of conscientiousness.
+    /// The weight of conscientiousness.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub conscientiousness: f64,
-    /// Of extraversion.
+    /// The weight of extraversion.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub extraversion: f64,
-    /// Of agreeableness.
+    /// The weight of agreeableness.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub agreeableness: f64,
-    /// Of neuroticism.
+    /// The weight of neuroticism.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub neuroticism: f64,
 }
@@ -86,15 +86,15 @@ impl TraitWeights {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Opinion {
-    /// How much of it is how most people feel about the topic.
+    /// The weight of the topic's sentiment: how most people feel about it.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub feeling: f64,
-    /// The general lean of a character.
+    /// How much each trait adds to an opinion on any topic.
     pub character: TraitWeights,
     /// What a field of interest adds, by a topic's category. What is named here replaces the default
     /// of that category.
     pub categories: BTreeMap<String, TraitWeights>,
-    /// How much of it is a whim of the moment.
+    /// The weight of a random whim.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub whim: f64,
     /// The opinion at which somebody is for a topic; at its negative they are against it.

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 pub struct Pool {
     /// Where new topics come from: an http(s) URL of a feed (RSS, Atom or JSON Feed), a file beside the world file
     /// or among those that come with the program (TOML with [[topics]], or a feed), or "llm": the language model
-    /// of the world's first dialect of that kind. Default: nowhere, the world's own topics stay.
+    /// of the world's first dialect of that kind. Default: only the world's own topics are used.
     #[schemars(with = "String", length(min = 1, max = 2000))]
     pub source: Option<String>,
     /// Use at most this many of the source's topics, and others the next time. Those that belong to a

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct RareEvents {
-    /// Chance that a conversation is one.
+    /// Chance that a conversation is a rare event.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub chance: f64,
     /// Fewest coins.
@@ -19,7 +19,7 @@ pub struct RareEvents {
     /// Most coins.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub coins_max: u32,
-    /// What it is about. If empty, an ordinary topic is used.
+    /// The topics of such conversations. If empty, an ordinary topic is used.
     #[schemars(length(max = 1000))]
     pub topics: Vec<String>,
 }

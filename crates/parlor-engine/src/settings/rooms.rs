@@ -10,13 +10,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// Several people and several characters in one talk.
+/// Several people and several characters in one conversation.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Rooms {
     /// False switches rooms off, also in a world in which people talk with characters.
     pub allowed: bool,
-    /// Lines that characters say at the table for one line of a person, at most.
+    /// The most lines that characters say at the table in response to one line of a person.
     #[schemars(range(min = 1, max = 20))]
     pub lines_max: u32,
     /// The pause between two lines of characters; the first answer comes at once.

@@ -14,7 +14,7 @@ pub struct Runaway {
     /// An unhappy companion with at least this many strikes may run away.
     #[schemars(range(min = 1, max = 1000))]
     pub strikes: u32,
-    /// Chance that it does, after each run.
+    /// Chance that it runs away, after each run.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub chance: f64,
     /// How hard it is at first to win a runaway back: "easy", "normal" or "hard".

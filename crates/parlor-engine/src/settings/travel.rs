@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Travel {
-    /// Moves of a run, all groups together; then everybody stays where they are. Default: it runs on.
+    /// The number of moves in a run, over all groups; then everybody stays where they are. Default: no limit.
     #[schemars(with = "u32", range(min = 1))]
     pub max_moves: Option<u32>,
     /// How many groups travel at once; fewer if there are not enough people at the places where they live.
@@ -31,7 +31,7 @@ pub struct Travel {
     /// Moves away from home until somebody is tired and goes there.
     #[schemars(range(min = 1, max = 1000))]
     pub tired_after: u32,
-    /// The dialect that tells what happens: a name under [dialects], not a language model. Default: one
+    /// The dialect that narrates what happens: a name under [dialects], not a language model. Default: one
     /// plain sentence.
     #[schemars(with = "String")]
     pub scenes: Option<String>,

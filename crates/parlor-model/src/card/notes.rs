@@ -35,7 +35,7 @@ impl Card {
         let unknown = macros::unknown(self.texts());
         if !unknown.is_empty() {
             self.warnings.push(format!(
-                "macros that are not known here and stay as they are written: {{{{{}}}}}",
+                "unknown macros, which are left as written: {{{{{}}}}}",
                 unknown.join("}}, {{")
             ));
         }

@@ -22,7 +22,7 @@ fn a_file_of_forty_megabytes_is_refused_unread() {
     let message = only_message(&"#".repeat(40 << 20));
     assert_eq!(
         message,
-        "the file has 41943040 bytes, but at most 32 MiB fit"
+        "the file has 41943040 bytes, but at most 32 MiB are allowed"
     );
 }
 

@@ -58,7 +58,7 @@ impl<'a> Cards<'a> {
     fn within_limit(&mut self, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
         self.bytes_left = self.bytes_left.checked_sub(bytes.len()).ok_or_else(|| {
             let mib = CARDS_BYTES_MAX >> 20;
-            format!("the cards of a world have at most {mib} MiB together")
+            format!("the cards of a world may take at most {mib} MiB together")
         })?;
         Ok(bytes)
     }

@@ -31,7 +31,7 @@ fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result
     let one = |sentence: String| vec![sentence];
     let bytes = (context.read)(path).map_err(one)?;
     if bytes.len() > BYTES_MAX {
-        return Err(one("it is too large: it may have 1 MiB".to_owned()));
+        return Err(one("it is too large: the limit is 1 MiB".to_owned()));
     }
     let text = String::from_utf8(bytes);
     let text = text.map_err(|_| one("it is not UTF-8 text: save it as UTF-8".to_owned()))?;

@@ -138,7 +138,7 @@ impl DialectCheck<'_> {
             let names = scripted.map(|(name, _)| name.as_str());
             let others = names.filter(|name| *name != self.name);
             let message = format!("the fallback '{}' {wrong}", shorten(fallback));
-            let help = suggest(fallback, "dialects that can be one", others);
+            let help = suggest(fallback, "possible fallbacks", others);
             (message, help)
         });
     }

@@ -33,7 +33,7 @@ impl<'s> Document<'s> {
     pub(super) fn parse(source: &'s str, findings: &mut Findings) -> Option<Self> {
         if source.len() > SOURCE_BYTES_MAX {
             let (bytes, mib) = (source.len(), SOURCE_BYTES_MAX >> 20);
-            let message = format!("the file has {bytes} bytes, but at most {mib} MiB fit");
+            let message = format!("the file has {bytes} bytes, but at most {mib} MiB are allowed");
             findings.add_with_help(
                 0,
                 message,

@@ -35,7 +35,7 @@ pub(super) fn find(
         total_bytes += bytes.len();
         if total_bytes > FACES_BYTES_MAX {
             let most = FACES_BYTES_MAX >> 20;
-            context.report(at, format!("the faces have more than {most} MiB together"));
+            context.report(at, format!("the faces take more than {most} MiB together"));
             break;
         }
         match Face::new(bytes) {

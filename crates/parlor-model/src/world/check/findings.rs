@@ -108,7 +108,7 @@ impl Findings {
                 line,
                 column,
                 message: format!("{} more problems are not listed", self.unlisted),
-                help: Some("mend these first".to_owned()),
+                help: Some("fix these first".to_owned()),
             });
         }
         problems

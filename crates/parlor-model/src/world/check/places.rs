@@ -105,7 +105,11 @@ fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via
     while let Some(passed) = before {
         if *passed == own {
             let message = format!("the way to '{own}' passes through '{own}' itself");
-            context.report_with_help(at, message, "leave one via out: a way must begin somewhere");
+            context.report_with_help(
+                at,
+                message,
+                "remove one 'via': a route must begin somewhere",
+            );
             return;
         }
         let passed = places.by_word.get(passed.as_str());

@@ -195,7 +195,7 @@ fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &C
         let longest = inbox.len().max(routing.key_of(world, character).len());
         if longest > NAME_BYTES_MAX {
             let message = format!(
-                "the queue or key of '{}' has {longest} bytes, but at most {NAME_BYTES_MAX} fit",
+                "the queue or key of '{}' has {longest} bytes, but at most {NAME_BYTES_MAX} are allowed",
                 shorten(&character.name)
             );
             let help = "use {slug} in the templates, and only once";
