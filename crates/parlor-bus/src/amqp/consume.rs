@@ -3,7 +3,7 @@
 
 use super::fault::{self, NOT_FOUND};
 use super::link::{AmqpConnection, AmqpState};
-use super::publish::{OUTAGE_MAX, check_declared};
+use super::publish::check_declared;
 use super::settle::{AmqpSettler, ConsumerChannel};
 use super::shared::ChannelSlot;
 use super::wire::{self, AmqpMessage, short};
@@ -72,19 +72,17 @@ impl AmqpSubscription {
             settler,
             consuming: None,
         };
-        let begun = match core.session(Some(OUTAGE_MAX)).await {
+        let begun = match core.session().await {
             Ok(session) => subscription.begin(session).await,
             Err(error) => Err(error),
         };
         match begun {
-            Err(error) if !error.is_retryable() => Err(error),
-            Err(error) => {
-                // The first call to `next` waits for the broker, as after any other connection loss.
-                tracing::debug!(bus = "amqp", error = %error, "can't consume yet");
-                Ok(subscription)
-            }
-            Ok(()) => Ok(subscription),
+            Err(error) if !error.is_retryable() => return Err(error),
+            // The first call to `next` waits for the broker, as after any other connection loss.
+            Err(error) => tracing::debug!(bus = "amqp", %error, "can't consume yet"),
+            Ok(()) => {}
         }
+        Ok(subscription)
     }
 
     /// Consumes on this connection. A missing queue is declared again, once.
@@ -160,10 +158,10 @@ impl AmqpSubscription {
         let core = Arc::clone(&self.settler.core);
         let mut backoff = PAUSE_MIN;
         loop {
-            let session = core.session(None).await?;
+            let session = core.connection_within(None).await?;
             match self.begin(Arc::clone(&session)).await {
                 Err(_) if core.closing.is_cancelled() => return Err(fault::closed()),
-                Err(error) if error.is_retryable() || session.connection.status().connected() => {
+                Err(error) if error.is_retryable() || session.is_connected() => {
                     tracing::debug!(bus = "amqp", error = %error, "can't consume yet");
                     core.pause(&mut backoff).await;
                 }

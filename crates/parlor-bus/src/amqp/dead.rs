@@ -3,7 +3,7 @@
 use super::dead_headers::{DeadMark, TRACES, returns, without_traces};
 use super::link::{AmqpConnection, AmqpState};
 use super::look::{DeadLetterBrowser, UnackedLetter};
-use super::publish::{self, OUTAGE_MAX, OutgoingMessage, PublishResult};
+use super::publish::{self, OutgoingMessage, PublishResult};
 use super::wire::{header_texts, short};
 use crate::broker::{DeadLetterAction, NO_REASON};
 use crate::texts::listed_body;
@@ -20,7 +20,7 @@ pub(super) async fn list(
     limit: usize,
 ) -> PortResult<Vec<DeadLetter>> {
     let _one_at_a_time = core.reading_dead_letters.lock().await;
-    let session = core.session(Some(OUTAGE_MAX)).await?;
+    let session = core.session().await?;
     let mut letters = Vec::new();
     let Some(mut look) = DeadLetterBrowser::open(core, &session, world).await? else {
         return Ok(letters);
@@ -69,7 +69,7 @@ pub(super) async fn take_out(
     fate: DeadLetterAction,
 ) -> PortResult<u64> {
     let _one_at_a_time = core.reading_dead_letters.lock().await;
-    let session = core.session(Some(OUTAGE_MAX)).await?;
+    let session = core.session().await?;
     let Some(mut look) = DeadLetterBrowser::open(core, &session, world).await? else {
         return Ok(0);
     };

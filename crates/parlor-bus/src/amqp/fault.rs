@@ -20,11 +20,6 @@ pub(super) fn code(error: &Error) -> Option<u16> {
     }
 }
 
-/// A retryable error for a failed call: the connection may be back soon.
-pub(super) fn passing(context: &str, error: &Error) -> PortError {
-    PortError::retryable(context, error)
-}
-
 /// The error for a failed connection attempt. `address` contains no password.
 pub(super) fn connecting(address: &str, error: &Error) -> PortError {
     let context = format!("can't connect to RabbitMQ at {address}");

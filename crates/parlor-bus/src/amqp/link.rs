@@ -31,6 +31,8 @@ const BACKOFF_MIN: Duration = Duration::from_millis(50);
 const BACKOFF_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt to connect, and the first connection as a whole, may take.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
+/// How long a call waits for a lost connection to come back before it fails.
+const OUTAGE_MAX: Duration = Duration::from_secs(5);
 /// How often the connection's status is polled, in case its events miss a loss.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of batches published concurrently. Each has its own channel.
@@ -98,7 +100,7 @@ impl AmqpConnection {
     pub(super) async fn channel(&self) -> lapin::Result<Channel> {
         loop {
             let error = match self.connection.create_channel().await {
-                Err(error) if self.connection.status().connected() => error,
+                Err(error) if self.is_connected() => error,
                 opened => return opened,
             };
             if error.is_amqp_soft_error() {
@@ -120,7 +122,7 @@ impl AmqpConnection {
     }
 
     pub(super) async fn publisher(self: &Arc<Self>) -> PortResult<Publisher> {
-        let failed = |error| fault::passing("can't open a channel to publish", &error);
+        let failed = |error| PortError::retryable("can't open a channel to publish", error);
         let permit = Arc::clone(&self.publishing)
             .acquire_owned()
             .await
@@ -158,6 +160,10 @@ impl AmqpConnection {
         self.lost.cancelled().await;
     }
 
+    pub(super) fn is_connected(&self) -> bool {
+        self.connection.status().connected()
+    }
+
     pub(super) fn is_blocked(&self) -> bool {
         self.connection.status().blocked()
     }
@@ -166,7 +172,7 @@ impl AmqpConnection {
     async fn lost(&self) -> String {
         let mut events = std::pin::pin!(self.connection.events_listener());
         let mut reason = "the connection was lost".to_owned();
-        while self.connection.status().connected() && !self.lost.is_cancelled() {
+        while self.is_connected() && !self.lost.is_cancelled() {
             tokio::select! {
                 () = self.lost.cancelled() => reason = "the broker did not answer".to_owned(),
                 () = sleep(LOOK_EVERY) => {}
@@ -288,8 +294,13 @@ impl AmqpState {
         }
     }
 
+    /// Returns the connection, waiting through a short outage.
+    pub(super) async fn session(&self) -> PortResult<Arc<AmqpConnection>> {
+        self.connection_within(Some(OUTAGE_MAX)).await
+    }
+
     /// Returns the connection, waiting at most `patience` for it (`None`: indefinitely).
-    pub(super) async fn session(
+    pub(super) async fn connection_within(
         &self,
         patience: Option<Duration>,
     ) -> PortResult<Arc<AmqpConnection>> {

@@ -242,10 +242,10 @@ impl<'a> DeadLetterBrowser<'a> {
         let context = "can't remove a dead letter";
         acknowledged
             .await
-            .map_err(|error| fault::passing(context, &error))
+            .map_err(|error| PortError::retryable(context, error))
     }
 }
 
 fn failed(error: lapin::Error) -> PortError {
-    fault::passing("can't read the dead letters", &error)
+    PortError::retryable("can't read the dead letters", error)
 }

@@ -45,7 +45,7 @@ use parlor_ports::bus::{
 use parlor_ports::server::ServerReport;
 use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
-use publish::{OUTAGE_MAX, OutgoingMessage, PublishResult};
+use publish::{OutgoingMessage, PublishResult};
 use std::sync::Arc;
 use std::time::Duration;
 use wire::short;
@@ -75,10 +75,10 @@ impl AmqpBus {
     /// connection; it then continues on the next.
     async fn channel_to_ask(&self) -> PortResult<Channel> {
         loop {
-            let session = self.core.session(Some(OUTAGE_MAX)).await?;
+            let session = self.core.session().await?;
             match session.channel().await {
                 Err(_) if session.is_used_up() => {}
-                opened => return opened.map_err(|error| fault::passing(CANT_ASK, &error)),
+                opened => return opened.map_err(|error| PortError::retryable(CANT_ASK, error)),
             }
         }
     }
@@ -103,14 +103,14 @@ impl Bus for AmqpBus {
     }
 
     async fn declare(&self, topology: &Topology) -> PortResult<()> {
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         topology::declare(&session, topology).await?;
         self.core.topologies.lock().remember(topology);
         Ok(())
     }
 
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         let claimed = owner::claim(&session, mark, store).await?;
         if claimed == Ownership::Ours {
             self.core.claims.lock().insert(mark.to_owned(), *store);
@@ -119,26 +119,26 @@ impl Bus for AmqpBus {
     }
 
     async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         owner::ask(&session, mark, store).await
     }
 
     async fn disown(&self, mark: &str) -> PortResult<()> {
         self.core.claims.lock().remove(mark);
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         owner::disown(&session, mark).await
     }
 
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()> {
         self.core.topologies.lock().forget(world, inboxes);
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         topology::delete(&session, inboxes).await
     }
 
     async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
         self.remove(&topology.world, &parlor_ports::bus::queues_of(topology))
             .await?;
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         topology::delete_exchange(&session, &topology.exchange).await
     }
 
@@ -151,7 +151,7 @@ impl Bus for AmqpBus {
     }
 
     async fn note(&self, to: &str, correlation: Option<&str>, body: Bytes) -> PortResult<()> {
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        let session = self.core.session().await?;
         let sending = OutgoingMessage::to_queue(short(to), wire::note(correlation, body));
         match publish::send(&session, &[sending]).await.pop() {
             Some(PublishResult::Failed(error)) => Err(error),
@@ -179,7 +179,7 @@ impl Bus for AmqpBus {
                 }
                 // The broker closes the channel on this answer.
                 Err(error) if fault::code(&error) == Some(fault::NOT_FOUND) => None,
-                Err(error) => return Err(fault::passing(CANT_ASK, &error)),
+                Err(error) => return Err(PortError::retryable(CANT_ASK, error)),
             };
             all.push(InboxStatus {
                 name: name.clone(),
@@ -192,12 +192,12 @@ impl Bus for AmqpBus {
     }
 
     async fn ping(&self) -> PortResult<()> {
-        let session = self.core.session(Some(PING_MAX)).await?;
+        let session = self.core.connection_within(Some(PING_MAX)).await?;
         let context = "RabbitMQ does not answer";
         // Needs no permissions, and has no effect on a channel without consumers.
         let asking = session.pinged.basic_qos(1, BasicQosOptions::default());
         match tokio::time::timeout(PING_MAX, asking).await {
-            Ok(answer) => answer.map_err(|error| fault::passing(context, &error))?,
+            Ok(answer) => answer.map_err(|error| PortError::retryable(context, error))?,
             Err(late) => return Err(PortError::retryable(context, late)),
         }
         self.core.stalled.first().map_or(Ok(()), Err)

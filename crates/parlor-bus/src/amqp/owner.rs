@@ -85,5 +85,5 @@ pub(super) async fn disown(connection: &AmqpConnection, mark: &str) -> PortResul
 }
 
 fn failed(error: lapin::Error) -> PortError {
-    fault::passing("can't find out which store owns the queues", &error)
+    PortError::retryable("can't find out which store owns the queues", error)
 }

@@ -17,8 +17,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// How long `publish` waits for a lost connection to come back before it fails.
-pub(super) const OUTAGE_MAX: Duration = Duration::from_secs(5);
 /// How long the broker may take to confirm. Does not expire while the broker reports being blocked.
 const CONFIRM_MAX: Duration = Duration::from_secs(10);
 /// Maximum number of messages in flight. A larger batch is sent in chunks.
@@ -70,7 +68,7 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         key: route.key.clone(),
         parcel: wire::encode(&batch[*at].envelope),
     };
-    let outcomes = match core.session(Some(OUTAGE_MAX)).await {
+    let outcomes = match core.session().await {
         Ok(session) => {
             let sendings = routes.iter().map(encode).collect();
             send_persistently(core, &session, sendings).await
@@ -217,9 +215,9 @@ async fn patiently<T>(
     loop {
         match timeout(CONFIRM_MAX, &mut answer).await {
             Ok(answer) => {
-                return answer.map_err(|e| fault::passing("can't publish to RabbitMQ", &e));
+                return answer.map_err(|e| PortError::retryable("can't publish to RabbitMQ", e));
             }
-            Err(_) if session.is_blocked() && session.connection.status().connected() => {}
+            Err(_) if session.is_blocked() && session.is_connected() => {}
             Err(_) => {
                 session.give_up();
                 let waited = format!("not confirmed within {} s", CONFIRM_MAX.as_secs());

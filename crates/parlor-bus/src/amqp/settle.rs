@@ -2,7 +2,7 @@
 
 use super::dead_headers::DeadMark;
 use super::link::AmqpState;
-use super::publish::{self, OUTAGE_MAX, OutgoingMessage, PublishResult};
+use super::publish::{self, OutgoingMessage, PublishResult};
 use super::shared::REQUEUE_ONE;
 use super::wire::AmqpMessage;
 use async_trait::async_trait;
@@ -234,7 +234,7 @@ impl AmqpSettler {
             .into_iter()
             .map(|d| ((d.epoch, d.tag), d.sending))
             .unzip();
-        let outcomes = match self.core.session(Some(OUTAGE_MAX)).await {
+        let outcomes = match self.core.session().await {
             Ok(session) => publish::send_persistently(&self.core, &session, sendings).await,
             Err(error) => vec![PublishResult::Failed(error); ends.len()],
         };

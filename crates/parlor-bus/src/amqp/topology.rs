@@ -198,7 +198,7 @@ pub(super) async fn inspect(channel: &Channel, queue: ShortString) -> lapin::Res
 
 /// Deletes queues along with their messages.
 pub(super) async fn delete(connection: &AmqpConnection, inboxes: &[String]) -> PortResult<()> {
-    let failed = |error| fault::passing("can't delete queues", &error);
+    let failed = |error| PortError::retryable("can't delete queues", error);
     let channel = connection.channel().await.map_err(failed)?;
     stream::iter(inboxes.iter().map(Ok))
         .try_for_each_concurrent(DECLARING_MAX, |inbox| {
@@ -214,7 +214,7 @@ pub(super) async fn delete_exchange(connection: &AmqpConnection, name: &str) -> 
     if name.is_empty() || name.starts_with("amq.") {
         return Ok(());
     }
-    let failed = |error| fault::passing("can't delete an exchange", &error);
+    let failed = |error| PortError::retryable("can't delete an exchange", error);
     let channel = connection.channel().await.map_err(failed)?;
     channel
         .exchange_delete(short(name), ExchangeDeleteOptions::default())
