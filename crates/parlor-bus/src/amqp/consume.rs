@@ -30,7 +30,7 @@ const PAUSE_MIN: Duration = Duration::from_millis(50);
 /// Consecutive refusals tolerated as bad luck: the queue may be being removed or recreated just then.
 const UNLUCKY_MAX: u32 = 2;
 /// How long the broker may take to start the consumers before the subscription is reported as stalled.
-const BEGINNING_MAX: Duration = Duration::from_secs(10);
+const START_TIME_MAX: Duration = Duration::from_secs(10);
 
 pub(super) struct AmqpSubscription {
     number: u64,
@@ -43,16 +43,16 @@ pub(super) struct AmqpSubscription {
 }
 
 struct ChannelConsumer {
-    session: Arc<AmqpConnection>,
+    connection: Arc<AmqpConnection>,
     epoch: u64,
     /// Bounded by the prefetch of the channel: the broker sends no more.
     items: SelectAll<BoxStream<'static, ConsumerEvent>>,
     /// On a shared channel: the slot and the consumer tag.
-    seat: Option<(ChannelSlot, String)>,
+    slot: Option<(ChannelSlot, String)>,
 }
 
 enum ConsumerEvent {
-    Came(Arc<str>, Box<lapin::message::Delivery>),
+    Delivered(Arc<str>, Box<lapin::message::Delivery>),
     /// The consumer of an inbox ended: its queue was deleted, or the channel or connection is gone.
     Ended(Arc<str>, String),
 }
@@ -62,7 +62,7 @@ impl AmqpSubscription {
         check_declared(core, &options.inboxes)?;
         let settler = Arc::new(AmqpSettler {
             core: Arc::clone(core),
-            lane: Mutex::new(None),
+            channel: Mutex::new(None),
             settled: Notify::new(),
         });
         let mut subscription = Self {
@@ -72,8 +72,8 @@ impl AmqpSubscription {
             settler,
             consuming: None,
         };
-        let begun = match core.session().await {
-            Ok(session) => subscription.begin(session).await,
+        let begun = match core.connection().await {
+            Ok(connection) => subscription.begin(connection).await,
             Err(error) => Err(error),
         };
         match begun {
@@ -86,22 +86,22 @@ impl AmqpSubscription {
     }
 
     /// Consumes on this connection. A missing queue is declared again, once.
-    async fn begin(&mut self, session: Arc<AmqpConnection>) -> PortResult<()> {
+    async fn begin(&mut self, connection: Arc<AmqpConnection>) -> PortResult<()> {
         let core = Arc::clone(&self.settler.core);
         self.leave_removed(&core);
         if self.options.inboxes.is_empty() {
             return Ok(());
         }
-        let mut begun = self.attempt(&core, &session).await;
+        let mut begun = self.attempt(&core, &connection).await;
         if matches!(&begun, Err(error) if fault::code(error) == Some(NOT_FOUND)) {
-            core.redeclare(&session).await?;
-            begun = self.attempt(&core, &session).await;
+            core.redeclare(&connection).await?;
+            begun = self.attempt(&core, &connection).await;
         }
         let (consuming, channel) = begun.map_err(|error| {
             if fault::code(&error).is_some()
                 && let [inbox] = &self.options.inboxes[..]
             {
-                session.shared.keep_apart(inbox);
+                connection.shared.keep_apart(inbox);
             }
             self.refusal(&core, &error)
         })?;
@@ -109,8 +109,8 @@ impl AmqpSubscription {
         if core.stalled.clear(self.number) {
             tracing::info!(bus = "amqp", group = %self.options.group, "messages are received again");
         }
-        let lane = ConsumerChannel::new(consuming.epoch, channel, consuming.seat.is_some());
-        *self.settler.lane.lock() = Some(lane);
+        let channel = ConsumerChannel::new(consuming.epoch, channel, consuming.slot.is_some());
+        *self.settler.channel.lock() = Some(channel);
         self.consuming = Some(consuming);
         Ok(())
     }
@@ -119,10 +119,10 @@ impl AmqpSubscription {
     async fn attempt(
         &mut self,
         core: &AmqpState,
-        session: &Arc<AmqpConnection>,
+        connection: &Arc<AmqpConnection>,
     ) -> lapin::Result<(ChannelConsumer, Channel)> {
-        let mut begun = std::pin::pin!(consume(core, session, &self.options));
-        match timeout(BEGINNING_MAX, &mut begun).await {
+        let mut begun = std::pin::pin!(consume(core, connection, &self.options));
+        match timeout(START_TIME_MAX, &mut begun).await {
             Ok(begun) => begun,
             Err(late) => {
                 let context = format!("can't consume as '{}' yet", self.options.group);
@@ -158,10 +158,10 @@ impl AmqpSubscription {
         let core = Arc::clone(&self.settler.core);
         let mut backoff = PAUSE_MIN;
         loop {
-            let session = core.connection_within(None).await?;
-            match self.begin(Arc::clone(&session)).await {
+            let connection = core.connection_within(None).await?;
+            match self.begin(Arc::clone(&connection)).await {
                 Err(_) if core.closing.is_cancelled() => return Err(fault::closed()),
-                Err(error) if error.is_retryable() || session.is_connected() => {
+                Err(error) if error.is_retryable() || connection.is_connected() => {
                     tracing::debug!(bus = "amqp", error = %error, "can't consume yet");
                     core.pause(&mut backoff).await;
                 }
@@ -178,11 +178,11 @@ impl AmqpSubscription {
     /// Stops consuming and requeues the unsettled deliveries.
     fn leave(&mut self) {
         // Dropping a channel's last handle closes it; the broker then redelivers its unsettled messages.
-        let lane = self.settler.lane.lock().take();
+        let channel = self.settler.channel.lock().take();
         // Stop new deliveries first.
         self.consuming = None;
-        if let Some(lane) = lane {
-            lane.end();
+        if let Some(channel) = channel {
+            channel.end();
         }
     }
 }
@@ -207,7 +207,7 @@ impl Subscription for AmqpSubscription {
             let first = tokio::select! {
                 biased;
                 () = closing.cancelled() => return Err(fault::closed()),
-                () = consuming.session.gone() => None,
+                () = consuming.connection.gone() => None,
                 item = async {
                     self.settler.room(limit).await;
                     consuming.items.next().await
@@ -239,13 +239,13 @@ impl Drop for AmqpSubscription {
 
 impl Drop for ChannelConsumer {
     fn drop(&mut self) {
-        if let Some((seat, consumer)) = self.seat.take() {
+        if let Some((slot, consumer)) = self.slot.take() {
             let tag = |item| match item {
-                ConsumerEvent::Came(_, message) => Some(message.delivery_tag),
+                ConsumerEvent::Delivered(_, message) => Some(message.delivery_tag),
                 ConsumerEvent::Ended(..) => None,
             };
             let waiting = mem::take(&mut self.items).filter_map(move |item| ready(tag(item)));
-            seat.leave(consumer, waiting);
+            slot.leave(consumer, waiting);
         }
     }
 }
@@ -261,22 +261,22 @@ impl ChannelConsumer {
         limit: usize,
     ) -> (Vec<Delivery>, Option<String>) {
         let mut deliveries = Vec::new();
-        let mut lane = settler.lane.lock();
-        let Some(lane) = lane.as_mut() else {
+        let mut channel = settler.channel.lock();
+        let Some(channel) = channel.as_mut() else {
             return (deliveries, Some("no channel".to_owned()));
         };
         let mut item = first;
         loop {
             match item {
-                Some(ConsumerEvent::Came(inbox, message)) => {
-                    deliveries.push(self.receive(lane, &inbox, *message))
+                Some(ConsumerEvent::Delivered(inbox, message)) => {
+                    deliveries.push(self.receive(channel, &inbox, *message))
                 }
                 // The inbox was removed on purpose; the other consumers continue.
                 Some(ConsumerEvent::Ended(inbox, _)) if !settler.knows(&inbox) => {}
                 Some(ConsumerEvent::Ended(_, reason)) => return (deliveries, Some(reason)),
                 None => return (deliveries, Some("the connection was lost".to_owned())),
             }
-            if deliveries.len() >= max || lane.unsettled() >= limit {
+            if deliveries.len() >= max || channel.unsettled() >= limit {
                 return (deliveries, None);
             }
             match self.items.next().now_or_never() {
@@ -288,25 +288,25 @@ impl ChannelConsumer {
 
     fn receive(
         &self,
-        lane: &mut ConsumerChannel,
+        channel: &mut ConsumerChannel,
         inbox: &str,
-        message: lapin::message::Delivery,
+        received: lapin::message::Delivery,
     ) -> Delivery {
-        let parcel = AmqpMessage {
-            properties: message.properties,
-            body: message.data.into(),
+        let message = AmqpMessage {
+            properties: received.properties,
+            body: received.data.into(),
         };
         let delivery = Delivery {
             token: DeliveryToken {
                 epoch: self.epoch,
-                tag: message.delivery_tag,
+                tag: received.delivery_tag,
                 lane: 0,
             },
             inbox: inbox.to_owned(),
-            content: wire::decode(&parcel),
-            redelivered: message.redelivered,
+            content: wire::decode(&message),
+            redelivered: received.redelivered,
         };
-        lane.take(message.delivery_tag, parcel);
+        channel.take(received.delivery_tag, message);
         delivery
     }
 }
@@ -317,27 +317,27 @@ impl ChannelConsumer {
 /// reads, and messages delivered to it are stuck until the connection closes.
 async fn consume(
     core: &AmqpState,
-    session: &Arc<AmqpConnection>,
+    connection: &Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    let (epoch, session, options) = (core.next_epoch(), Arc::clone(session), options.clone());
+    let (epoch, connection, options) = (core.next_epoch(), Arc::clone(connection), options.clone());
     let starting = tokio::spawn(async move {
-        if session.shared.suits(&options) {
-            consume_among_others(epoch, session, &options).await
+        if connection.shared.suits(&options) {
+            consume_shared(epoch, connection, &options).await
         } else {
-            consume_alone(epoch, &session, &options).await
+            consume_dedicated(epoch, &connection, &options).await
         }
     });
     let stopped = |error| lapin::Error::from(io::Error::other(error));
     starting.await.map_err(stopped)?
 }
 
-async fn consume_alone(
+async fn consume_dedicated(
     epoch: u64,
-    session: &Arc<AmqpConnection>,
+    connection: &Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    let channel = session.channel().await?;
+    let channel = connection.channel().await?;
     // Each consumer gets a share of the prefetch. Quorum queues refuse a channel-wide (`global`) limit, so `next`
     // enforces it instead: when shares are rounded up, a few messages wait in this process.
     let consumers = u16::try_from(options.inboxes.len()).unwrap_or(u16::MAX);
@@ -357,30 +357,30 @@ async fn consume_alone(
         .await;
     let consumers = begun.into_iter().collect::<lapin::Result<Vec<_>>>()?;
     let consuming = ChannelConsumer {
-        session: Arc::clone(session),
+        connection: Arc::clone(connection),
         epoch,
         items: stream::select_all(consumers),
-        seat: None,
+        slot: None,
     };
     Ok((consuming, channel))
 }
 
-async fn consume_among_others(
+async fn consume_shared(
     epoch: u64,
-    session: Arc<AmqpConnection>,
+    connection: Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
     let consumer = format!("{}.{epoch}", options.group);
     let inbox: Arc<str> = options.inboxes.first().map_or("", String::as_str).into();
     let prefetch = options.prefetch.max(1);
-    let seat = session.shared.seat(&session, prefetch).await?;
-    let channel = seat.channel.clone();
+    let slot = connection.shared.slot(&connection, prefetch).await?;
+    let channel = slot.channel.clone();
     let items = consume_inbox(channel.clone(), inbox, consumer.clone()).await?;
     let consuming = ChannelConsumer {
-        session,
+        connection,
         epoch,
         items: stream::select_all([items]),
-        seat: Some((seat, consumer)),
+        slot: Some((slot, consumer)),
     };
     Ok((consuming, channel))
 }
@@ -404,7 +404,7 @@ fn items(inbox: Arc<str>, consumer: Consumer) -> BoxStream<'static, ConsumerEven
     });
     consumer
         .map(move |result| match result {
-            Ok(message) => ConsumerEvent::Came(Arc::clone(&inbox), Box::new(message)),
+            Ok(message) => ConsumerEvent::Delivered(Arc::clone(&inbox), Box::new(message)),
             Err(error) => ConsumerEvent::Ended(Arc::clone(&inbox), error.to_string()),
         })
         .chain(ended)

@@ -1,8 +1,8 @@
 //! A world's dead letters, kept in a durable queue: listing, replaying and dropping.
 
+use super::browser::{DeadLetterBrowser, UnackedLetter};
 use super::dead_headers::{DeadMark, TRACES, returns, without_traces};
 use super::link::{AmqpConnection, AmqpState};
-use super::look::{DeadLetterBrowser, UnackedLetter};
 use super::publish::{self, OutgoingMessage, PublishResult};
 use super::wire::{header_texts, short};
 use crate::broker::{DeadLetterAction, NO_REASON};
@@ -20,20 +20,20 @@ pub(super) async fn list(
     limit: usize,
 ) -> PortResult<Vec<DeadLetter>> {
     let _one_at_a_time = core.reading_dead_letters.lock().await;
-    let session = core.session().await?;
+    let connection = core.connection().await?;
     let mut letters = Vec::new();
-    let Some(mut look) = DeadLetterBrowser::open(core, &session, world).await? else {
+    let Some(mut browser) = DeadLetterBrowser::open(core, &connection, world).await? else {
         return Ok(letters);
     };
-    while let Some(found) = look.next().await? {
+    while let Some(found) = browser.next().await? {
         // A quorum queue delivers requeued messages first, and in a different order.
-        let came_back = returns(&found.parcel) > 0;
+        let was_requeued = returns(&found.message) > 0;
         letters.push(letter(core, world, found));
-        if letters.len() >= limit && !came_back {
+        if letters.len() >= limit && !was_requeued {
             break;
         }
     }
-    look.close().await;
+    browser.close().await;
     letters.sort_by_key(|letter| letter.at);
     letters.truncate(limit);
     Ok(letters)
@@ -41,12 +41,12 @@ pub(super) async fn list(
 
 fn letter(core: &AmqpState, world: &Slug, found: &UnackedLetter) -> DeadLetter {
     let now = core.clock.now();
-    let mark = DeadMark::of(&found.parcel, now).unwrap_or_else(|| DeadMark {
+    let mark = DeadMark::of(&found.message, now).unwrap_or_else(|| DeadMark {
         inbox: String::new(),
         reason: NO_REASON.to_owned(),
         at: now,
     });
-    let mut headers = header_texts(&found.parcel.properties);
+    let mut headers = header_texts(&found.message.properties);
     headers.retain(|(name, _)| !TRACES.contains(&name.as_str()));
     let DeadMark { inbox, reason, at } = mark;
     DeadLetter {
@@ -56,7 +56,7 @@ fn letter(core: &AmqpState, world: &Slug, found: &UnackedLetter) -> DeadLetter {
         reason,
         at,
         headers,
-        body: listed_body(&found.parcel.body),
+        body: listed_body(&found.message.body),
     }
 }
 
@@ -66,41 +66,41 @@ pub(super) async fn take_out(
     core: &AmqpState,
     world: &Slug,
     ids: &[String],
-    fate: DeadLetterAction,
+    action: DeadLetterAction,
 ) -> PortResult<u64> {
     let _one_at_a_time = core.reading_dead_letters.lock().await;
-    let session = core.session().await?;
-    let Some(mut look) = DeadLetterBrowser::open(core, &session, world).await? else {
+    let connection = core.connection().await?;
+    let Some(mut browser) = DeadLetterBrowser::open(core, &connection, world).await? else {
         return Ok(0);
     };
     let wanted: HashSet<&str> = ids.iter().map(String::as_str).collect();
     let mut count = 0;
-    while let Some(found) = look.next().await? {
+    while let Some(found) = browser.next().await? {
         if !wanted.is_empty() && !wanted.contains(found.id.as_str()) {
             continue;
         }
-        if fate == DeadLetterAction::Drop || replay(core, &session, found).await? {
-            look.take_out().await?;
+        if action == DeadLetterAction::Drop || replay(core, &connection, found).await? {
+            browser.take_out().await?;
             count += 1;
         }
     }
-    look.close().await;
+    browser.close().await;
     Ok(count)
 }
 
 /// Resends a dead letter to its inbox in its original form. Returns false if there is no such inbox.
 async fn replay(
     core: &AmqpState,
-    session: &Arc<AmqpConnection>,
+    connection: &Arc<AmqpConnection>,
     found: &UnackedLetter,
 ) -> PortResult<bool> {
-    let Some(mark) = DeadMark::of(&found.parcel, core.clock.now()) else {
+    let Some(mark) = DeadMark::of(&found.message, core.clock.now()) else {
         tracing::warn!(bus = "amqp", id = %found.id, "a dead letter is kept because it names no inbox");
         return Ok(false);
     };
-    let parcel = found.parcel.with_headers(without_traces(&found.parcel));
-    let sending = OutgoingMessage::to_queue(short(&mark.inbox), parcel);
-    match publish::send(session, &[sending]).await.pop() {
+    let message = found.message.with_headers(without_traces(&found.message));
+    let outgoing = OutgoingMessage::to_queue(short(&mark.inbox), message);
+    match publish::send(connection, &[outgoing]).await.pop() {
         Some(PublishResult::Confirmed) => Ok(true),
         Some(PublishResult::Failed(error)) => Err(error),
         Some(PublishResult::Unroutable) | None => {

@@ -39,10 +39,10 @@ pub(super) struct DeadMark {
 
 impl DeadMark {
     /// Returns the message with this mark added to its headers. The body is unchanged.
-    pub(super) fn put_on(&self, parcel: &AmqpMessage) -> AmqpMessage {
-        let mut headers = without_traces(parcel);
+    pub(super) fn put_on(&self, message: &AmqpMessage) -> AmqpMessage {
+        let mut headers = without_traces(message);
         self.write(&mut headers);
-        let mut marked = parcel.with_headers(headers);
+        let mut marked = message.with_headers(headers);
         marked.properties = marked.properties.with_delivery_mode(wire::PERSISTENT);
         marked
     }
@@ -56,15 +56,15 @@ impl DeadMark {
     }
 
     /// Reads our mark, or else the broker's. `None` for a message that was never in an inbox.
-    pub(super) fn of(parcel: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
-        if let Some(inbox) = parcel.text(INBOX) {
+    pub(super) fn of(message: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
+        if let Some(inbox) = message.text(INBOX) {
             return Some(Self {
                 inbox: inbox.to_owned(),
-                reason: parcel.text(REASON).unwrap_or_default().to_owned(),
-                at: parcel.text(AT).and_then(parse_time).unwrap_or(now),
+                reason: message.text(REASON).unwrap_or_default().to_owned(),
+                at: message.text(AT).and_then(parse_time).unwrap_or(now),
             });
         }
-        let AMQPValue::FieldArray(deaths) = parcel.header(BROKER_DEATH)? else {
+        let AMQPValue::FieldArray(deaths) = message.header(BROKER_DEATH)? else {
             return None;
         };
         let AMQPValue::FieldTable(death) = deaths.as_slice().first()? else {
@@ -87,40 +87,41 @@ impl DeadMark {
 }
 
 /// How often a message was requeued, if the broker counts that.
-pub(super) fn returns(parcel: &AmqpMessage) -> u64 {
-    parcel.header(RETURNS).and_then(as_count).unwrap_or(0)
+pub(super) fn returns(message: &AmqpMessage) -> u64 {
+    message.header(RETURNS).and_then(as_count).unwrap_or(0)
 }
 
 /// A name that distinguishes letters with the same id: where and when the letter was dead-lettered. The broker's own
 /// timestamp has one-second resolution, which is only enough for envelopes.
-pub(super) fn name_of(parcel: &AmqpMessage, is_envelope: bool) -> Option<String> {
-    copied_from(parcel).or_else(|| {
-        let is_ours = parcel.text(AT).is_some();
-        let mark = DeadMark::of(parcel, DateTime::UNIX_EPOCH).filter(|_| is_ours || is_envelope)?;
+pub(super) fn name_of(message: &AmqpMessage, is_envelope: bool) -> Option<String> {
+    copied_from(message).or_else(|| {
+        let is_ours = message.text(AT).is_some();
+        let mark =
+            DeadMark::of(message, DateTime::UNIX_EPOCH).filter(|_| is_ours || is_envelope)?;
         Some(format!("{} {}", mark.at.timestamp_micros(), mark.inbox))
     })
 }
 
 /// For a copy, the name of the letter it replaces.
-pub(super) fn copied_from(parcel: &AmqpMessage) -> Option<String> {
-    parcel.text(COPY).map(str::to_owned)
+pub(super) fn copied_from(message: &AmqpMessage) -> Option<String> {
+    message.text(COPY).map(str::to_owned)
 }
 
 /// Copies a letter, to replace the one with this name.
-pub(super) fn copy(parcel: &AmqpMessage, name: Option<&str>) -> AmqpMessage {
-    let mut headers = without_traces(parcel);
-    if let Some(mark) = DeadMark::of(parcel, DateTime::UNIX_EPOCH) {
+pub(super) fn copy(message: &AmqpMessage, name: Option<&str>) -> AmqpMessage {
+    let mut headers = without_traces(message);
+    if let Some(mark) = DeadMark::of(message, DateTime::UNIX_EPOCH) {
         mark.write(&mut headers);
     }
     if let Some(name) = name {
         headers.insert(short(COPY), long(name));
     }
-    parcel.with_headers(headers)
+    message.with_headers(headers)
 }
 
-pub(super) fn without_traces(parcel: &AmqpMessage) -> FieldTable {
+pub(super) fn without_traces(message: &AmqpMessage) -> FieldTable {
     let mut headers = FieldTable::default();
-    for (name, value) in parcel.properties.headers().iter().flatten() {
+    for (name, value) in message.properties.headers().iter().flatten() {
         if !TRACES.contains(&name.as_str()) {
             headers.insert(name.clone(), value.clone());
         }

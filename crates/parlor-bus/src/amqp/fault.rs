@@ -23,17 +23,17 @@ pub(super) fn code(error: &Error) -> Option<u16> {
 /// The error for a failed connection attempt. `address` contains no password.
 pub(super) fn connecting(address: &str, error: &Error) -> PortError {
     let context = format!("can't connect to RabbitMQ at {address}");
-    let mend = match code(error) {
+    let remedy = match code(error) {
         Some(ACCESS_REFUSED) => "check the user name and the password in the URL",
         Some(INVALID_PATH | NOT_ALLOWED) => {
             "check the virtual host in the URL (%2f is '/') and the user's rights"
         }
         _ => {
-            let mend = "check that it runs and that host and port are right";
-            return PortError::retryable(&context, format!("{error}: {mend}"));
+            let remedy = "check that it runs and that host and port are right";
+            return PortError::retryable(&context, format!("{error}: {remedy}"));
         }
     };
-    PortError::terminal(&context, format!("{error}: {mend}"))
+    PortError::terminal(&context, format!("{error}: {remedy}"))
 }
 
 pub(super) fn consuming(group: &str, error: &Error) -> PortError {
@@ -41,8 +41,8 @@ pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     match code(error) {
         // Clears up when the other consumer leaves.
         Some(ACCESS_REFUSED) if error.to_string().contains("exclusive use") => {
-            let mend = "another consumer has it exclusively: stop that consumer";
-            PortError::retryable(&context, format!("{error}: {mend}"))
+            let remedy = "another consumer has it exclusively: stop that consumer";
+            PortError::retryable(&context, format!("{error}: {remedy}"))
         }
         Some(ACCESS_REFUSED) => PortError::terminal(
             &context,

@@ -34,7 +34,7 @@ const CONNECT_MAX: Duration = Duration::from_secs(10);
 /// How long a call waits for a lost connection to come back before it fails.
 const OUTAGE_MAX: Duration = Duration::from_secs(5);
 /// How often the connection's status is polled, in case its events miss a loss.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of batches published concurrently. Each has its own channel.
 pub(super) const PUBLISHERS_MAX: usize = 4;
 
@@ -64,9 +64,9 @@ enum ConnectionState {
 }
 
 pub(super) struct AmqpConnection {
-    pub(super) connection: Connection,
+    client: Connection,
     /// Reserved for pings, since no other channel may be available.
-    pub(super) pinged: Channel,
+    pub(super) ping_channel: Channel,
     pub(super) shared: SharedChannels,
     lost: CancellationToken,
     /// Set once a channel number has turned out to be unusable; see [`AmqpConnection::channel`].
@@ -81,13 +81,13 @@ pub(super) struct AmqpConnection {
 /// error, a cancelled call) it is closed, because its pending confirms would mix with the next batch's.
 pub(super) struct Publisher {
     pub(super) channel: Channel,
-    session: Arc<AmqpConnection>,
+    connection: Arc<AmqpConnection>,
     _permit: OwnedSemaphorePermit,
 }
 
 impl Publisher {
     pub(super) fn done(self) {
-        self.session.idle.lock().push(self.channel);
+        self.connection.idle.lock().push(self.channel);
     }
 }
 
@@ -99,7 +99,7 @@ impl AmqpConnection {
     /// stays counted as open. So such numbers are skipped, and a connection that has run out of others is replaced.
     pub(super) async fn channel(&self) -> lapin::Result<Channel> {
         loop {
-            let error = match self.connection.create_channel().await {
+            let error = match self.client.create_channel().await {
                 Err(error) if self.is_connected() => error,
                 opened => return opened,
             };
@@ -145,7 +145,7 @@ impl AmqpConnection {
         };
         Ok(Publisher {
             channel,
-            session: Arc::clone(self),
+            connection: Arc::clone(self),
             _permit: permit,
         })
     }
@@ -161,21 +161,21 @@ impl AmqpConnection {
     }
 
     pub(super) fn is_connected(&self) -> bool {
-        self.connection.status().connected()
+        self.client.status().connected()
     }
 
     pub(super) fn is_blocked(&self) -> bool {
-        self.connection.status().blocked()
+        self.client.status().blocked()
     }
 
     /// Waits until the connection is lost and returns the reason.
     async fn lost(&self) -> String {
-        let mut events = std::pin::pin!(self.connection.events_listener());
+        let mut events = std::pin::pin!(self.client.events_listener());
         let mut reason = "the connection was lost".to_owned();
         while self.is_connected() && !self.lost.is_cancelled() {
             tokio::select! {
                 () = self.lost.cancelled() => reason = "the broker did not answer".to_owned(),
-                () = sleep(LOOK_EVERY) => {}
+                () = sleep(POLL_EVERY) => {}
                 event = events.next() => match event {
                     Some(Event::Error(error)) => reason = error.to_string(),
                     Some(Event::ConnectionBlocked(why)) => {
@@ -238,9 +238,9 @@ impl AmqpState {
     pub(super) async fn start(self: &Arc<Self>) -> PortResult<()> {
         let deadline = Instant::now() + CONNECT_MAX;
         let mut backoff = BACKOFF_MIN;
-        let session = loop {
+        let connection = loop {
             let error = match timeout_at(deadline, self.connect()).await {
-                Ok(Ok(session)) => break session,
+                Ok(Ok(connection)) => break connection,
                 Ok(Err(error)) => error,
                 Err(_) => return Err(self.silent()),
             };
@@ -250,8 +250,8 @@ impl AmqpState {
             self.pause(&mut backoff).await;
         };
         self.link
-            .send_replace(ConnectionState::Up(Arc::clone(&session)));
-        tokio::spawn(supervise(Arc::clone(self), session));
+            .send_replace(ConnectionState::Up(Arc::clone(&connection)));
+        tokio::spawn(supervise(Arc::clone(self), connection));
         Ok(())
     }
 
@@ -259,16 +259,16 @@ impl AmqpState {
         let name = format!("parlor {}", std::process::id());
         let properties = ConnectionProperties::default().with_connection_name(name.into());
         let connecting = Connection::connect_uri(self.uri.clone(), properties);
-        let connection = match timeout(CONNECT_MAX, connecting).await {
+        let client = match timeout(CONNECT_MAX, connecting).await {
             Ok(connected) => connected.map_err(|e| fault::connecting(&self.address, &e))?,
             Err(_) => return Err(self.silent()),
         };
-        let pinged = timeout(CONNECT_MAX, connection.create_channel()).await;
-        let pinged = pinged.map_err(|_| self.silent())?;
+        let ping_channel = timeout(CONNECT_MAX, client.create_channel()).await;
+        let ping_channel = ping_channel.map_err(|_| self.silent())?;
         Ok(Arc::new(AmqpConnection {
-            pinged: pinged.map_err(|e| fault::connecting(&self.address, &e))?,
+            ping_channel: ping_channel.map_err(|e| fault::connecting(&self.address, &e))?,
             shared: SharedChannels::default(),
-            connection,
+            client,
             lost: CancellationToken::new(),
             is_worn: AtomicBool::new(false),
             is_used_up: AtomicBool::new(false),
@@ -295,7 +295,7 @@ impl AmqpState {
     }
 
     /// Returns the connection, waiting through a short outage.
-    pub(super) async fn session(&self) -> PortResult<Arc<AmqpConnection>> {
+    pub(super) async fn connection(&self) -> PortResult<Arc<AmqpConnection>> {
         self.connection_within(Some(OUTAGE_MAX)).await
     }
 
@@ -319,7 +319,7 @@ impl AmqpState {
             found = wait => found,
         };
         match found.unwrap_or_else(|| self.link.borrow().clone()) {
-            ConnectionState::Up(session) => Ok(session),
+            ConnectionState::Up(connection) => Ok(connection),
             ConnectionState::Down(reason) => {
                 let context = format!("RabbitMQ at {} is unavailable", self.address);
                 Err(PortError::retryable(&context, reason))
@@ -329,10 +329,10 @@ impl AmqpState {
 
     /// Renews our claims. The broker may have lost the marks, or another store may have taken them during the
     /// outage.
-    async fn claim_again(&self, session: &AmqpConnection) -> PortResult<()> {
+    async fn claim_again(&self, connection: &AmqpConnection) -> PortResult<()> {
         let claims = self.claims.lock().clone();
         for (mark, store) in &claims {
-            if owner::claim(session, mark, store).await? == Ownership::Theirs {
+            if owner::claim(connection, mark, store).await? == Ownership::Theirs {
                 let why = format!("'{mark}' shows that its queues now belong to another store");
                 return Err(PortError::terminal("can't go on", why));
             }
@@ -350,13 +350,13 @@ impl AmqpState {
                 return None;
             }
             let attempt = async {
-                let session = self.connect().await?;
-                self.claim_again(&session).await?;
-                self.redeclare(&session).await?;
-                Ok::<_, PortError>(session)
+                let connection = self.connect().await?;
+                self.claim_again(&connection).await?;
+                self.redeclare(&connection).await?;
+                Ok::<_, PortError>(connection)
             };
             match attempt.await {
-                Ok(session) => return Some(session),
+                Ok(connection) => return Some(connection),
                 Err(error) => {
                     if error.is_retryable() || has_warned {
                         tracing::debug!(bus = "amqp", error = %error, "still no connection");
@@ -373,10 +373,10 @@ impl AmqpState {
 
     /// Redeclares all remembered topologies. One that the broker refuses is skipped: its users get the error and the
     /// others continue.
-    pub(super) async fn redeclare(&self, session: &AmqpConnection) -> PortResult<()> {
+    pub(super) async fn redeclare(&self, connection: &AmqpConnection) -> PortResult<()> {
         let all: Vec<Topology> = self.topologies.lock().all();
         for topology in &all {
-            match topology::declare(session, topology).await {
+            match topology::declare(connection, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),
                 Err(error) => {
                     tracing::error!(bus = "amqp", world = %topology.world, error = %error, "can't declare again");
@@ -391,18 +391,18 @@ impl AmqpState {
     pub(super) async fn close(&self) {
         self.closing.cancel();
         let link = self.link.borrow().clone();
-        let ConnectionState::Up(session) = link else {
+        let ConnectionState::Up(connection) = link else {
             return;
         };
         let all = u32::try_from(PUBLISHERS_MAX).unwrap_or(u32::MAX);
-        let idle = timeout(CONNECT_MAX, session.publishing.acquire_many(all)).await;
+        let idle = timeout(CONNECT_MAX, connection.publishing.acquire_many(all)).await;
         if idle.is_err() {
             tracing::warn!(
                 bus = "amqp",
                 "closing while something is still being published"
             );
         }
-        let closing = timeout(CONNECT_MAX, session.connection.close(200, short("bye"))).await;
+        let closing = timeout(CONNECT_MAX, connection.client.close(200, short("bye"))).await;
         if let Ok(Err(error)) = closing {
             tracing::debug!(bus = "amqp", error = %error, "the connection was gone already");
         }
@@ -412,19 +412,19 @@ impl AmqpState {
 }
 
 /// Keeps the bus connected until it is closed.
-async fn supervise(core: Arc<AmqpState>, mut session: Arc<AmqpConnection>) {
+async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
     loop {
         let reason = tokio::select! {
             biased;
             () = core.closing.cancelled() => return,
-            reason = session.lost() => reason,
+            reason = connection.lost() => reason,
         };
         tracing::warn!(bus = "amqp", address = %core.address, reason = %reason, "connection lost");
         core.link.send_replace(ConnectionState::Down(reason.into()));
-        session.give_up();
+        connection.give_up();
         // Close in the background: a half-open connection would block until its heartbeat times out.
         tokio::spawn(async move {
-            let _ = timeout(CONNECT_MAX, session.connection.close(200, short("lost"))).await;
+            let _ = timeout(CONNECT_MAX, connection.client.close(200, short("lost"))).await;
         });
         let Some(next) = core.reconnect().await else {
             return;
@@ -432,6 +432,6 @@ async fn supervise(core: Arc<AmqpState>, mut session: Arc<AmqpConnection>) {
         tracing::info!(bus = "amqp", address = %core.address, "connected again");
         core.link
             .send_replace(ConnectionState::Up(Arc::clone(&next)));
-        session = next;
+        connection = next;
     }
 }

@@ -35,7 +35,7 @@ const HELD_BYTES_MAX: usize = 64 * 1_024 * 1_024;
 
 /// One pass over a dead-letter queue.
 pub(super) struct DeadLetterBrowser<'a> {
-    session: &'a Arc<AmqpConnection>,
+    connection: &'a Arc<AmqpConnection>,
     channel: Channel,
     queue: ShortString,
     /// Letters left to fetch, counted at the start. Later arrivals are ignored.
@@ -46,14 +46,14 @@ pub(super) struct DeadLetterBrowser<'a> {
     held: Vec<UnackedLetter>,
     held_bytes: usize,
     /// The letters held or removed so far, and whether each is a copy.
-    met: HashMap<LetterKey, bool>,
+    seen: HashMap<LetterKey, bool>,
     renewing: bool,
 }
 
 /// A dead letter that has been fetched but not acknowledged.
 pub(super) struct UnackedLetter {
     pub(super) id: String,
-    pub(super) parcel: AmqpMessage,
+    pub(super) message: AmqpMessage,
     tag: u64,
     /// Distinguishes this letter from others with the same id.
     name: Option<String>,
@@ -63,12 +63,12 @@ pub(super) struct UnackedLetter {
 type LetterKey = (String, String);
 
 impl UnackedLetter {
-    fn new(parcel: AmqpMessage, tag: u64) -> Self {
-        let content = wire::decode(&parcel);
+    fn new(message: AmqpMessage, tag: u64) -> Self {
+        let content = wire::decode(&message);
         Self {
             id: dead_letter_id(&content).to_string(),
-            name: dead_headers::name_of(&parcel, content.is_ok()),
-            parcel,
+            name: dead_headers::name_of(&message, content.is_ok()),
+            message,
             tag,
         }
     }
@@ -78,7 +78,7 @@ impl UnackedLetter {
     }
 
     fn is_copy(&self) -> bool {
-        dead_headers::copied_from(&self.parcel).is_some()
+        dead_headers::copied_from(&self.message).is_some()
     }
 }
 
@@ -86,21 +86,21 @@ impl<'a> DeadLetterBrowser<'a> {
     /// `None` when there is no such queue.
     pub(super) async fn open(
         core: &AmqpState,
-        session: &'a Arc<AmqpConnection>,
+        connection: &'a Arc<AmqpConnection>,
         world: &Slug,
     ) -> PortResult<Option<Self>> {
         let queue = core.topologies.lock().dead_letters_of(world);
-        let channel = session.channel().await.map_err(failed)?;
+        let channel = connection.channel().await.map_err(failed)?;
         match inspect(&channel, queue.clone()).await {
             Ok(state) => Ok(Some(Self {
-                session,
+                connection,
                 channel,
                 queue,
                 left: state.message_count(),
                 stay: state.message_count(),
                 held: Vec::new(),
                 held_bytes: 0,
-                met: HashMap::new(),
+                seen: HashMap::new(),
                 renewing: false,
             })),
             Err(error) if fault::code(&error) == Some(NOT_FOUND) => Ok(None),
@@ -117,21 +117,21 @@ impl<'a> DeadLetterBrowser<'a> {
             self.left -= 1;
             let options = BasicGetOptions::default();
             let got = self.channel.basic_get(self.queue.clone(), options).await;
-            let Some(message) = got.map_err(failed)? else {
+            let Some(fetched) = got.map_err(failed)? else {
                 return Ok(None);
             };
-            let parcel = AmqpMessage {
-                properties: message.delivery.properties.clone(),
-                body: message.delivery.data.clone().into(),
+            let message = AmqpMessage {
+                properties: fetched.delivery.properties.clone(),
+                body: fetched.delivery.data.clone().into(),
             };
-            let letter = UnackedLetter::new(parcel, message.delivery.delivery_tag);
+            let letter = UnackedLetter::new(message, fetched.delivery.delivery_tag);
             if self.is_known(&letter) {
                 self.stay = self.stay.saturating_sub(1);
                 self.acknowledge(letter.tag, false).await?;
                 continue;
             }
-            self.renewing |= dead_headers::returns(&letter.parcel) >= RETURNS_MAX;
-            self.held_bytes += letter.parcel.body.len();
+            self.renewing |= dead_headers::returns(&letter.message) >= RETURNS_MAX;
+            self.held_bytes += letter.message.body.len();
             self.held.push(letter);
             return Ok(self.held.last());
         }
@@ -144,10 +144,10 @@ impl<'a> DeadLetterBrowser<'a> {
             return false;
         };
         let is_copy = letter.is_copy();
-        match self.met.get(&name) {
+        match self.seen.get(&name) {
             Some(was_copy) => is_copy || *was_copy,
             None => {
-                self.met.insert(name, is_copy);
+                self.seen.insert(name, is_copy);
                 false
             }
         }
@@ -158,7 +158,7 @@ impl<'a> DeadLetterBrowser<'a> {
         let Some(letter) = self.held.pop() else {
             return Ok(());
         };
-        self.held_bytes -= letter.parcel.body.len();
+        self.held_bytes -= letter.message.body.len();
         self.stay = self.stay.saturating_sub(1);
         self.acknowledge(letter.tag, false).await
     }
@@ -172,14 +172,14 @@ impl<'a> DeadLetterBrowser<'a> {
                 "dead letters can't be renewed: the broker may delete them if they are listed repeatedly");
         }
         if !self.held.is_empty() {
-            self.give_back().await;
+            self.requeue().await;
         }
         if let Err(error) = self.channel.close(200, short("seen")).await {
             tracing::debug!(bus = "amqp", error = %error, "browsing the dead letters ended early");
         }
     }
 
-    async fn give_back(&self) {
+    async fn requeue(&self) {
         let options = BasicNackOptions {
             multiple: true,
             requeue: true,
@@ -216,10 +216,13 @@ impl<'a> DeadLetterBrowser<'a> {
             // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
             let name = letter.name().filter(|name| names.get(name) == Some(&1));
             let name = name.as_ref().map(|(_, name)| name.as_str());
-            OutgoingMessage::to_queue(self.queue.clone(), dead_headers::copy(&letter.parcel, name))
+            OutgoingMessage::to_queue(
+                self.queue.clone(),
+                dead_headers::copy(&letter.message, name),
+            )
         };
         let copies: Vec<_> = self.held.iter().map(copy).collect();
-        for sent in publish::send(self.session, &copies).await {
+        for sent in publish::send(self.connection, &copies).await {
             match sent {
                 PublishResult::Confirmed => {}
                 PublishResult::Failed(error) => return Err(error),
@@ -231,7 +234,7 @@ impl<'a> DeadLetterBrowser<'a> {
         // Removed letters are already acknowledged.
         self.acknowledge(last, true).await?;
         for letter in self.held.drain(..) {
-            letter.name().map(|name| self.met.remove(&name));
+            letter.name().map(|name| self.seen.remove(&name));
         }
         self.held_bytes = 0;
         Ok(())

@@ -75,9 +75,9 @@ impl AmqpBus {
     /// connection; it then continues on the next.
     async fn channel_to_ask(&self) -> PortResult<Channel> {
         loop {
-            let session = self.core.session().await?;
-            match session.channel().await {
-                Err(_) if session.is_used_up() => {}
+            let connection = self.core.connection().await?;
+            match connection.channel().await {
+                Err(_) if connection.is_used_up() => {}
                 opened => return opened.map_err(|error| PortError::retryable(CANT_ASK, error)),
             }
         }
@@ -103,15 +103,15 @@ impl Bus for AmqpBus {
     }
 
     async fn declare(&self, topology: &Topology) -> PortResult<()> {
-        let session = self.core.session().await?;
-        topology::declare(&session, topology).await?;
+        let connection = self.core.connection().await?;
+        topology::declare(&connection, topology).await?;
         self.core.topologies.lock().remember(topology);
         Ok(())
     }
 
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
-        let session = self.core.session().await?;
-        let claimed = owner::claim(&session, mark, store).await?;
+        let connection = self.core.connection().await?;
+        let claimed = owner::claim(&connection, mark, store).await?;
         if claimed == Ownership::Ours {
             self.core.claims.lock().insert(mark.to_owned(), *store);
         }
@@ -119,27 +119,27 @@ impl Bus for AmqpBus {
     }
 
     async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
-        let session = self.core.session().await?;
-        owner::ask(&session, mark, store).await
+        let connection = self.core.connection().await?;
+        owner::ask(&connection, mark, store).await
     }
 
     async fn disown(&self, mark: &str) -> PortResult<()> {
         self.core.claims.lock().remove(mark);
-        let session = self.core.session().await?;
-        owner::disown(&session, mark).await
+        let connection = self.core.connection().await?;
+        owner::disown(&connection, mark).await
     }
 
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()> {
         self.core.topologies.lock().forget(world, inboxes);
-        let session = self.core.session().await?;
-        topology::delete(&session, inboxes).await
+        let connection = self.core.connection().await?;
+        topology::delete(&connection, inboxes).await
     }
 
     async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
         self.remove(&topology.world, &parlor_ports::bus::queues_of(topology))
             .await?;
-        let session = self.core.session().await?;
-        topology::delete_exchange(&session, &topology.exchange).await
+        let connection = self.core.connection().await?;
+        topology::delete_exchange(&connection, &topology.exchange).await
     }
 
     fn forget(&self, world: &Slug, inboxes: &[String]) {
@@ -151,9 +151,9 @@ impl Bus for AmqpBus {
     }
 
     async fn note(&self, to: &str, correlation: Option<&str>, body: Bytes) -> PortResult<()> {
-        let session = self.core.session().await?;
-        let sending = OutgoingMessage::to_queue(short(to), wire::note(correlation, body));
-        match publish::send(&session, &[sending]).await.pop() {
+        let connection = self.core.connection().await?;
+        let outgoing = OutgoingMessage::to_queue(short(to), wire::note(correlation, body));
+        match publish::send(&connection, &[outgoing]).await.pop() {
             Some(PublishResult::Failed(error)) => Err(error),
             // Unroutable means the requester is gone.
             Some(PublishResult::Confirmed | PublishResult::Unroutable) | None => Ok(()),
@@ -192,10 +192,12 @@ impl Bus for AmqpBus {
     }
 
     async fn ping(&self) -> PortResult<()> {
-        let session = self.core.connection_within(Some(PING_MAX)).await?;
+        let connection = self.core.connection_within(Some(PING_MAX)).await?;
         let context = "RabbitMQ does not answer";
         // Needs no permissions, and has no effect on a channel without consumers.
-        let asking = session.pinged.basic_qos(1, BasicQosOptions::default());
+        let asking = connection
+            .ping_channel
+            .basic_qos(1, BasicQosOptions::default());
         match tokio::time::timeout(PING_MAX, asking).await {
             Ok(answer) => answer.map_err(|error| PortError::retryable(context, error))?,
             Err(late) => return Err(PortError::retryable(context, late)),

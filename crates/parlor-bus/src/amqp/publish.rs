@@ -25,16 +25,16 @@ const IN_FLIGHT_MAX: usize = 1_024;
 pub(super) struct OutgoingMessage {
     pub(super) exchange: ShortString,
     pub(super) key: ShortString,
-    pub(super) parcel: AmqpMessage,
+    pub(super) message: AmqpMessage,
 }
 
 impl OutgoingMessage {
     /// Addresses a queue by its name, through the default exchange.
-    pub(super) fn to_queue(queue: ShortString, parcel: AmqpMessage) -> Self {
+    pub(super) fn to_queue(queue: ShortString, message: AmqpMessage) -> Self {
         Self {
             exchange: wire::short(""),
             key: queue,
-            parcel,
+            message,
         }
     }
 }
@@ -66,12 +66,12 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
     let encode = |(at, route): &(usize, Arc<QueueRoute>)| OutgoingMessage {
         exchange: route.exchange.clone(),
         key: route.key.clone(),
-        parcel: wire::encode(&batch[*at].envelope),
+        message: wire::encode(&batch[*at].envelope),
     };
-    let outcomes = match core.session().await {
-        Ok(session) => {
-            let sendings = routes.iter().map(encode).collect();
-            send_persistently(core, &session, sendings).await
+    let outcomes = match core.connection().await {
+        Ok(connection) => {
+            let outgoing = routes.iter().map(encode).collect();
+            send_or_redeclare(core, &connection, outgoing).await
         }
         Err(error) => vec![PublishResult::Failed(error); routes.len()],
     };
@@ -86,12 +86,12 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
 }
 
 /// Sends the messages. Unroutable ones are retried once, after redeclaring the topology.
-pub(super) async fn send_persistently(
+pub(super) async fn send_or_redeclare(
     core: &AmqpState,
-    session: &Arc<AmqpConnection>,
+    connection: &Arc<AmqpConnection>,
     all: Vec<OutgoingMessage>,
 ) -> Vec<PublishResult> {
-    let mut outcomes = send(session, &all).await;
+    let mut outcomes = send(connection, &all).await;
     let (lost, left): (Vec<usize>, Vec<OutgoingMessage>) = all
         .into_iter()
         .enumerate()
@@ -105,8 +105,8 @@ pub(super) async fn send_persistently(
         messages = lost.len(),
         "queues are missing: declaring again"
     );
-    let again = match core.redeclare(session).await {
-        Ok(()) => send(session, &left).await,
+    let again = match core.redeclare(connection).await {
+        Ok(()) => send(connection, &left).await,
         Err(error) => vec![PublishResult::Failed(error); lost.len()],
     };
     for (at, sent) in lost.into_iter().zip(again) {
@@ -118,16 +118,16 @@ pub(super) async fn send_persistently(
 /// Sends in order and waits for all confirms. Stops at the first failure, so that order is preserved when the caller
 /// resends everything.
 pub(super) async fn send(
-    session: &Arc<AmqpConnection>,
+    connection: &Arc<AmqpConnection>,
     all: &[OutgoingMessage],
 ) -> Vec<PublishResult> {
     let mut outcomes = Vec::with_capacity(all.len());
-    let publisher = match session.publisher().await {
+    let publisher = match connection.publisher().await {
         Ok(publisher) => publisher,
         Err(error) => return vec![PublishResult::Failed(error); all.len()],
     };
     for part in all.chunks(IN_FLIGHT_MAX) {
-        match send_part(session, &publisher, part).await {
+        match send_part(connection, &publisher, part).await {
             Ok(sent) => outcomes.extend(sent),
             Err(error) => {
                 outcomes.resize(all.len(), PublishResult::Failed(error));
@@ -140,34 +140,34 @@ pub(super) async fn send(
 }
 
 async fn send_part(
-    session: &AmqpConnection,
+    connection: &AmqpConnection,
     publisher: &Publisher,
     part: &[OutgoingMessage],
 ) -> PortResult<Vec<PublishResult>> {
     let mut confirms = Vec::with_capacity(part.len());
-    for confirm in hand_over(publisher, part) {
-        confirms.push(patiently(session, confirm).await?);
+    for confirm in enqueue(publisher, part) {
+        confirms.push(wait_for_broker(connection, confirm).await?);
     }
     let mut outcomes = Vec::with_capacity(part.len());
     // When the broker confirms several messages at once, the client library guesses which confirm a returned message
     // belongs to. Only the returned message itself identifies it reliably.
     let mut returned: HashSet<(ShortString, Option<ShortString>)> = HashSet::new();
     for confirm in confirms {
-        let confirmation = patiently(session, confirm).await?;
+        let confirmation = wait_for_broker(connection, confirm).await?;
         outcomes.push(if confirmation.is_ack() {
             PublishResult::Confirmed
         } else {
             refused()
         });
-        if let Some(message) = confirmation.take_message() {
-            let id = message.delivery.properties.message_id().clone();
-            returned.insert((message.delivery.routing_key.clone(), id));
+        if let Some(unrouted) = confirmation.take_message() {
+            let id = unrouted.delivery.properties.message_id().clone();
+            returned.insert((unrouted.delivery.routing_key.clone(), id));
         }
     }
     if !returned.is_empty() {
-        for (outcome, sending) in outcomes.iter_mut().zip(part) {
-            let id = sending.parcel.properties.message_id().clone();
-            if returned.contains(&(sending.key.clone(), id)) {
+        for (outcome, outgoing) in outcomes.iter_mut().zip(part) {
+            let id = outgoing.message.properties.message_id().clone();
+            if returned.contains(&(outgoing.key.clone(), id)) {
                 *outcome = PublishResult::Unroutable;
             }
         }
@@ -175,31 +175,32 @@ async fn send_part(
     Ok(outcomes)
 }
 
-type Handing<'a> = Pin<Box<dyn Future<Output = lapin::Result<PublisherConfirm>> + Send + 'a>>;
+type PendingPublish<'a> =
+    Pin<Box<dyn Future<Output = lapin::Result<PublisherConfirm>> + Send + 'a>>;
 
 /// Queues all messages in the client library, in order. The futures resolve when they are written.
 ///
 /// A publish is queued when its future is first polled. Polling each once here, instead of awaiting them one by one,
 /// saves a wake-up of the client's thread per message.
-fn hand_over<'a>(publisher: &'a Publisher, part: &'a [OutgoingMessage]) -> Vec<Handing<'a>> {
+fn enqueue<'a>(publisher: &'a Publisher, part: &'a [OutgoingMessage]) -> Vec<PendingPublish<'a>> {
     let options = BasicPublishOptions {
         mandatory: true,
         immediate: false,
     };
     part.iter()
-        .map(|sending| {
-            let (exchange, key) = (sending.exchange.clone(), sending.key.clone());
-            let AmqpMessage { properties, body } = &sending.parcel;
-            let mut handing: Handing<'a> = Box::pin(publisher.channel.basic_publish(
+        .map(|outgoing| {
+            let (exchange, key) = (outgoing.exchange.clone(), outgoing.key.clone());
+            let AmqpMessage { properties, body } = &outgoing.message;
+            let mut pending: PendingPublish<'a> = Box::pin(publisher.channel.basic_publish(
                 exchange,
                 key,
                 options,
                 body,
                 properties.clone(),
             ));
-            match (&mut handing).now_or_never() {
+            match (&mut pending).now_or_never() {
                 Some(done) => Box::pin(std::future::ready(done)),
-                None => handing,
+                None => pending,
             }
         })
         .collect()
@@ -207,8 +208,8 @@ fn hand_over<'a>(publisher: &'a Publisher, part: &'a [OutgoingMessage]) -> Vec<H
 
 /// Waits for the broker's reply and abandons the connection on timeout. If the broker has reported that it is
 /// blocked (out of memory or disk), keeps waiting until it is unblocked.
-async fn patiently<T>(
-    session: &AmqpConnection,
+async fn wait_for_broker<T>(
+    connection: &AmqpConnection,
     answer: impl Future<Output = lapin::Result<T>>,
 ) -> PortResult<T> {
     let mut answer = std::pin::pin!(answer);
@@ -217,9 +218,9 @@ async fn patiently<T>(
             Ok(answer) => {
                 return answer.map_err(|e| PortError::retryable("can't publish to RabbitMQ", e));
             }
-            Err(_) if session.is_blocked() && session.is_connected() => {}
+            Err(_) if connection.is_blocked() && connection.is_connected() => {}
             Err(_) => {
-                session.give_up();
+                connection.give_up();
                 let waited = format!("not confirmed within {} s", CONFIRM_MAX.as_secs());
                 return Err(PortError::retryable("can't publish to RabbitMQ", waited));
             }
@@ -233,8 +234,8 @@ fn refused() -> PublishResult {
 }
 
 fn unroutable(inbox: &str) -> PortError {
-    let mend = "its queue was declared again and still receives nothing: check its binding";
-    PortError::terminal(&format!("can't publish to inbox '{inbox}'"), mend)
+    let remedy = "its queue was declared again and still receives nothing: check its binding";
+    PortError::terminal(&format!("can't publish to inbox '{inbox}'"), remedy)
 }
 
 /// Fails if one of the inboxes is not declared by any topology.

@@ -19,7 +19,7 @@ use tokio::sync::Notify;
 /// Settles the deliveries of one subscription, whatever channel it has at the moment.
 pub(super) struct AmqpSettler {
     pub(super) core: Arc<AmqpState>,
-    pub(super) lane: Mutex<Option<ConsumerChannel>>,
+    pub(super) channel: Mutex<Option<ConsumerChannel>>,
     /// Notified whenever deliveries are settled.
     pub(super) settled: Notify,
 }
@@ -52,7 +52,7 @@ enum AckFrame {
 }
 
 impl Tags {
-    fn take(&mut self, tag: u64, parcel: AmqpMessage) {
+    fn take(&mut self, tag: u64, message: AmqpMessage) {
         if self.is_shared {
             // Gaps can't be tracked: the tags in between may belong to other subscriptions.
         } else if tag > self.seen {
@@ -61,7 +61,7 @@ impl Tags {
         } else {
             self.gaps.remove(&tag);
         }
-        self.taken.insert(tag, parcel);
+        self.taken.insert(tag, message);
     }
 
     /// The lowest tag that a cumulative acknowledgement must not cover.
@@ -112,8 +112,8 @@ impl ConsumerChannel {
         }
     }
 
-    pub(super) fn take(&mut self, tag: u64, parcel: AmqpMessage) {
-        self.tags.take(tag, parcel);
+    pub(super) fn take(&mut self, tag: u64, message: AmqpMessage) {
+        self.tags.take(tag, message);
     }
 
     /// The number of deliveries handed to the caller and not yet settled.
@@ -147,20 +147,20 @@ impl ConsumerChannel {
 struct RejectedDelivery {
     epoch: u64,
     tag: u64,
-    sending: OutgoingMessage,
+    outgoing: OutgoingMessage,
 }
 
 #[async_trait]
 impl Settler for AmqpSettler {
-    async fn settle(&self, ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
-        let doomed = self.settle_now(ends);
+    async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
+        let rejected = self.settle_now(verdicts);
         self.settled.notify_one();
-        if doomed.is_empty() {
+        if rejected.is_empty() {
             return Ok(());
         }
-        let buried = self.bury(doomed).await;
+        let published = self.publish_dead_letters(rejected).await;
         self.settled.notify_one();
-        buried
+        published
     }
 }
 
@@ -178,44 +178,46 @@ impl AmqpSettler {
     }
 
     fn is_full(&self, limit: usize) -> bool {
-        let lane = self.lane.lock();
-        lane.as_ref().is_some_and(|lane| lane.unsettled() >= limit)
+        let channel = self.channel.lock();
+        channel
+            .as_ref()
+            .is_some_and(|channel| channel.unsettled() >= limit)
     }
 
     /// Acknowledges and releases deliveries, and returns those that must be dead-lettered first. Frames are queued
     /// under the lock, so that none overtakes a frame that covers more tags.
-    fn settle_now(&self, ends: Vec<(Delivery, Verdict)>) -> Vec<RejectedDelivery> {
-        let mut lane = self.lane.lock();
-        let Some(lane) = lane.as_mut() else {
+    fn settle_now(&self, verdicts: Vec<(Delivery, Verdict)>) -> Vec<RejectedDelivery> {
+        let mut channel = self.channel.lock();
+        let Some(channel) = channel.as_mut() else {
             return Vec::new();
         };
-        let (mut done, mut doomed) = (Vec::with_capacity(ends.len()), Vec::new());
-        for (delivery, verdict) in ends {
+        let (mut done, mut rejected) = (Vec::with_capacity(verdicts.len()), Vec::new());
+        for (delivery, verdict) in verdicts {
             let token = delivery.token;
-            if token.epoch != lane.epoch {
+            if token.epoch != channel.epoch {
                 continue;
             }
             match verdict {
                 Verdict::Ack => done.push(token.tag),
-                Verdict::Release => lane.release(token.tag),
+                Verdict::Release => channel.release(token.tag),
                 Verdict::DeadLetter(reason) => {
-                    let Some(parcel) = lane.tags.taken.get(&token.tag) else {
+                    let Some(message) = channel.tags.taken.get(&token.tag) else {
                         continue;
                     };
-                    let sending = self.dead_letter(&delivery.inbox, parcel, reason);
-                    doomed.push(RejectedDelivery {
+                    let outgoing = self.dead_letter(&delivery.inbox, message, reason);
+                    rejected.push(RejectedDelivery {
                         epoch: token.epoch,
                         tag: token.tag,
-                        sending,
+                        outgoing,
                     });
                 }
             }
         }
-        lane.acknowledge(done);
-        doomed
+        channel.acknowledge(done);
+        rejected
     }
 
-    fn dead_letter(&self, inbox: &str, parcel: &AmqpMessage, reason: String) -> OutgoingMessage {
+    fn dead_letter(&self, inbox: &str, message: &AmqpMessage, reason: String) -> OutgoingMessage {
         let route = self.core.topologies.lock().route(inbox);
         let queue = route
             .map(|route| route.dead_letters.clone())
@@ -225,29 +227,29 @@ impl AmqpSettler {
             reason,
             at: self.core.clock.now(),
         };
-        OutgoingMessage::to_queue(queue, mark.put_on(parcel))
+        OutgoingMessage::to_queue(queue, mark.put_on(message))
     }
 
     /// Publishes the dead letters, then acknowledges the deliveries. Releases any whose publish failed.
-    async fn bury(&self, doomed: Vec<RejectedDelivery>) -> PortResult<()> {
-        let (ends, sendings): (Vec<_>, Vec<_>) = doomed
+    async fn publish_dead_letters(&self, rejected: Vec<RejectedDelivery>) -> PortResult<()> {
+        let (tags, outgoing): (Vec<_>, Vec<_>) = rejected
             .into_iter()
-            .map(|d| ((d.epoch, d.tag), d.sending))
+            .map(|d| ((d.epoch, d.tag), d.outgoing))
             .unzip();
-        let outcomes = match self.core.session().await {
-            Ok(session) => publish::send_persistently(&self.core, &session, sendings).await,
-            Err(error) => vec![PublishResult::Failed(error); ends.len()],
+        let outcomes = match self.core.connection().await {
+            Ok(connection) => publish::send_or_redeclare(&self.core, &connection, outgoing).await,
+            Err(error) => vec![PublishResult::Failed(error); tags.len()],
         };
         let mut outcome = Ok(());
-        let mut lane = self.lane.lock();
-        for ((epoch, tag), sent) in ends.into_iter().zip(outcomes) {
-            let lane = lane.as_mut().filter(|lane| lane.epoch == epoch);
-            match (sent, lane) {
-                (PublishResult::Confirmed, Some(lane)) => lane.acknowledge(vec![tag]),
+        let mut channel = self.channel.lock();
+        for ((epoch, tag), sent) in tags.into_iter().zip(outcomes) {
+            let channel = channel.as_mut().filter(|channel| channel.epoch == epoch);
+            match (sent, channel) {
+                (PublishResult::Confirmed, Some(channel)) => channel.acknowledge(vec![tag]),
                 (PublishResult::Confirmed, None) => {}
-                (failed, lane) => {
-                    if let Some(lane) = lane {
-                        lane.release(tag);
+                (failed, channel) => {
+                    if let Some(channel) = channel {
+                        channel.release(tag);
                     }
                     outcome = Err(not_kept(failed));
                 }
@@ -273,11 +275,11 @@ mod tests {
     fn tags(taken: &[u64]) -> Tags {
         let mut tags = Tags::default();
         for tag in taken {
-            let parcel = AmqpMessage {
+            let message = AmqpMessage {
                 properties: lapin::BasicProperties::default(),
                 body: bytes::Bytes::new(),
             };
-            tags.take(*tag, parcel);
+            tags.take(*tag, message);
         }
         tags
     }

@@ -27,7 +27,7 @@ const CONSUMERS_MAX: usize = 4_096;
 /// A larger prefetch gets a dedicated channel, where one frame can acknowledge many messages.
 const PREFETCH_MAX: u16 = 64;
 /// How long the broker may take to cancel a consumer.
-const LEAVING_MAX: Duration = Duration::from_secs(10);
+const CANCEL_TIME_MAX: Duration = Duration::from_secs(10);
 pub(super) const REQUEUE_ONE: BasicNackOptions = BasicNackOptions {
     multiple: false,
     requeue: true,
@@ -69,7 +69,7 @@ impl SharedChannels {
     }
 
     /// Returns a slot on a channel with this prefetch limit.
-    pub(super) async fn seat(
+    pub(super) async fn slot(
         &self,
         connection: &AmqpConnection,
         prefetch: u16,
@@ -80,7 +80,7 @@ impl SharedChannels {
             shared.prefetch == prefetch && Arc::strong_count(&shared.users) <= CONSUMERS_MAX
         });
         if let Some(shared) = free {
-            return Ok(shared.seat());
+            return Ok(shared.slot());
         }
         let channel = connection.channel().await?;
         let options = BasicQosOptions { global: false };
@@ -90,14 +90,14 @@ impl SharedChannels {
             prefetch,
             users: Arc::default(),
         };
-        let seat = shared.seat();
+        let slot = shared.slot();
         all.push(shared);
-        Ok(seat)
+        Ok(slot)
     }
 }
 
 impl SharedChannel {
-    fn seat(&self) -> ChannelSlot {
+    fn slot(&self) -> ChannelSlot {
         ChannelSlot {
             channel: self.channel.clone(),
             _user: Arc::clone(&self.users),
@@ -119,7 +119,7 @@ impl ChannelSlot {
         });
         // The first poll puts the frame into the client's queue.
         let ended = (&mut ending).now_or_never();
-        let giving_back = async move {
+        let requeuing = async move {
             match ended {
                 Some(ended) => ended?,
                 None => ending.await?,
@@ -132,7 +132,7 @@ impl ChannelSlot {
         };
         runtime.spawn(async move {
             // If the channel is gone, the broker has already requeued everything.
-            if let Ok(Err(error)) = timeout(LEAVING_MAX, giving_back).await {
+            if let Ok(Err(error)) = timeout(CANCEL_TIME_MAX, requeuing).await {
                 tracing::debug!(bus = "amqp", error = %error, "a consumer ended with its channel");
             }
         });

@@ -261,8 +261,8 @@ fn check_names(topology: &Topology) -> PortResult<()> {
     let start: String = name.chars().take(60).collect();
     let bytes = name.len();
     let why = format!("'{start}..' has {bytes} bytes, AMQP allows {MAX_SHORT_STRING_LENGTH}");
-    let mend = "shorten the template in [routing]";
-    Err(PortError::terminal(&context, format!("{why}: {mend}")))
+    let remedy = "shorten the template in [routing]";
+    Err(PortError::terminal(&context, format!("{why}: {remedy}")))
 }
 
 fn kind_of(kind: ExchangeKind) -> lapin::ExchangeKind {

@@ -69,9 +69,9 @@ pub(super) fn encode(envelope: &Envelope) -> AmqpMessage {
     }
 }
 
-pub(super) fn decode(parcel: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMessage> {
+pub(super) fn decode(message: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMessage> {
     let mut found: [Option<&str>; ATTRIBUTES.len()] = Default::default();
-    for (name, value) in parcel.properties.headers().iter().flatten() {
+    for (name, value) in message.properties.headers().iter().flatten() {
         let known = attribute(name.as_str())
             .and_then(|name| ATTRIBUTES.iter().position(|a| a.eq_ignore_ascii_case(name)));
         if let Some(at) = known {
@@ -79,11 +79,11 @@ pub(super) fn decode(parcel: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMessa
         }
     }
     let look_up = |name| found[ATTRIBUTES.iter().position(|a| *a == name)?];
-    Envelope::decode(look_up, &parcel.body)
+    Envelope::decode(look_up, &message.body)
         .map(Arc::new)
         .map_err(|error| ForeignMessage {
-            headers: with_reply(&parcel.properties),
-            body: parcel.body.clone(),
+            headers: with_reply(&message.properties),
+            body: message.body.clone(),
             reason: error.to_string(),
         })
 }
@@ -183,13 +183,13 @@ mod tests {
     }
 
     fn renamed(rename: impl Fn(&str) -> String) -> AmqpMessage {
-        let mut parcel = encode(&envelope());
+        let mut message = encode(&envelope());
         let mut headers = FieldTable::default();
-        for (name, value) in parcel.properties.headers().iter().flatten() {
+        for (name, value) in message.properties.headers().iter().flatten() {
             headers.insert(short(&rename(name.as_str())), value.clone());
         }
-        parcel.properties = parcel.properties.with_headers(headers);
-        parcel
+        message.properties = message.properties.with_headers(headers);
+        message
     }
 
     #[test]
@@ -200,8 +200,8 @@ mod tests {
     #[test]
     fn other_prefixes_and_cases_are_understood() {
         for prefix in ["ce-", "ce_", "cloudEvents_", "CLOUDEVENTS:", "Ce-"] {
-            let parcel = renamed(|name| name.replace(PREFIX, prefix));
-            assert_eq!(decode(&parcel), Ok(Arc::new(envelope())), "{prefix}");
+            let message = renamed(|name| name.replace(PREFIX, prefix));
+            assert_eq!(decode(&message), Ok(Arc::new(envelope())), "{prefix}");
         }
         assert_eq!(
             decode(&renamed(str::to_uppercase)),
