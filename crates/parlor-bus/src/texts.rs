@@ -13,8 +13,8 @@ pub(crate) fn listed_body(body: &[u8]) -> String {
 }
 
 pub(crate) fn undeclared(inbox: &str) -> PortError {
-    let mend = "no topology declares it: declare its world first";
-    PortError::terminal(&format!("unknown inbox '{inbox}'"), mend)
+    let remedy = "no topology declares it: declare its world first";
+    PortError::terminal(&format!("unknown inbox '{inbox}'"), remedy)
 }
 
 pub(crate) fn closed(bus: &str) -> PortError {

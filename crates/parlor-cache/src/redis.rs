@@ -112,8 +112,8 @@ impl RedisCache {
         if all.is_empty() {
             return Ok(Vec::new());
         }
-        let together = self.link.together(what).await?;
-        let calls: Vec<C> = all.chunks(together).map(call).collect();
+        let batch_size = self.link.batch_size(what).await?;
+        let calls: Vec<C> = all.chunks(batch_size).map(call).collect();
         stream::iter(calls)
             .map(async |call| self.link.call::<R>(what, &call).await)
             .buffered(REQUESTS_MAX)

@@ -81,9 +81,9 @@ impl Bus for EmbeddedBus {
     }
 
     async fn note(&self, to: &str, _correlation: Option<&str>, _body: Bytes) -> PortResult<()> {
-        let mend =
+        let remedy =
             "the embedded bus takes no requests from other programs: use HTTP or a WebSocket";
-        Err(PortError::terminal(&format!("no reply to '{to}'"), mend))
+        Err(PortError::terminal(&format!("no reply to '{to}'"), remedy))
     }
 
     async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>> {
@@ -162,11 +162,11 @@ impl Drop for EmbeddedSubscription {
 
 #[async_trait]
 impl Settler for EmbeddedState {
-    async fn settle(&self, ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
+    async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         let mut dead = Vec::new();
         {
             let mut queues = self.queues.lock();
-            for (delivery, verdict) in ends {
+            for (delivery, verdict) in verdicts {
                 match verdict {
                     Verdict::Ack => queues.settle(delivery.token, false),
                     Verdict::Release => queues.settle(delivery.token, true),

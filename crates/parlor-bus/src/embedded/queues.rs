@@ -31,7 +31,7 @@ struct InboxQueue {
     waiting: VecDeque<QueuedEnvelope>,
     consumers: Vec<InboxConsumer>,
     /// The number of unsettled deliveries.
-    in_hand: usize,
+    unsettled: usize,
     /// The inbox was removed. Its slot is freed once all its deliveries are settled.
     removed: bool,
 }
@@ -95,8 +95,8 @@ impl Queues {
         if let Some(at) = existing.find(|at| self.inboxes[**at].world != *ours) {
             let InboxQueue { name, world, .. } = &self.inboxes[*at];
             let context = format!("can't declare inbox '{name}' of world '{ours}'");
-            let mend = "give one of them another queue template";
-            let why = format!("world '{world}' has an inbox of that name: {mend}");
+            let remedy = "give one of them another queue template";
+            let why = format!("world '{world}' has an inbox of that name: {remedy}");
             return Err(PortError::terminal(&context, why));
         }
         for binding in &topology.inboxes {
@@ -109,7 +109,7 @@ impl Queues {
                 world: topology.world.clone(),
                 waiting: VecDeque::new(),
                 consumers: Vec::new(),
-                in_hand: 0,
+                unsettled: 0,
                 removed: false,
             };
             let at = match self.free.pop() {
@@ -164,7 +164,7 @@ impl Queues {
 
     /// Frees a removed inbox's slot once it has no unsettled deliveries.
     fn vacate(&mut self, at: usize) {
-        if self.inboxes[at].removed && self.inboxes[at].in_hand == 0 {
+        if self.inboxes[at].removed && self.inboxes[at].unsettled == 0 {
             self.free.push(at);
         }
     }
@@ -253,7 +253,7 @@ impl Queues {
         let mut back: Vec<_> = consumer.unsettled.into_values().collect();
         back.sort_unstable_by_key(|(_, waiting)| std::cmp::Reverse(waiting.seq));
         for (inbox, waiting) in back {
-            self.inboxes[inbox].in_hand -= 1;
+            self.inboxes[inbox].unsettled -= 1;
             self.put_back(inbox, waiting);
         }
     }
@@ -294,7 +294,7 @@ impl Queues {
                 inbox.went_empty(id);
             }
             let Some(next) = next else { continue };
-            inbox.in_hand += 1;
+            inbox.unsettled += 1;
             self.waiting -= 1;
             self.counter += 1;
             out.push(Delivery {
@@ -331,7 +331,7 @@ impl Queues {
         if full && !consumer.ready.is_empty() {
             consumer.wake.notify_one();
         }
-        self.inboxes[inbox].in_hand -= 1;
+        self.inboxes[inbox].unsettled -= 1;
         if again {
             self.put_back(inbox, waiting);
         } else {

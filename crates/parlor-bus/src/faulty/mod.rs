@@ -21,7 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How often a call that waits for a fault to end polls the switches.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_EVERY: Duration = Duration::from_millis(50);
 
 /// A bus that fails on request.
 pub struct FaultyBus {
@@ -46,7 +46,7 @@ impl BrokerLink {
 
     async fn until(&self, is_over: impl Fn() -> bool) {
         while !is_over() {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_EVERY).await;
         }
     }
 

@@ -1,6 +1,6 @@
 //! Applies faults to the messages sent to a consumer and to its acknowledgements.
 
-use super::{BrokerLink, LOOK_EVERY};
+use super::{BrokerLink, POLL_EVERY};
 use async_trait::async_trait;
 use parlor_model::injected_fault::FaultKind;
 use parlor_ports::PortResult;
@@ -81,10 +81,10 @@ impl Subscription for FaultySubscription {
             let more = if self.held.is_empty() {
                 self.inner.next(most).await?
             } else if is_slow {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_EVERY).await;
                 Vec::new()
             } else {
-                timeout(LOOK_EVERY, self.inner.next(most))
+                timeout(POLL_EVERY, self.inner.next(most))
                     .await
                     .unwrap_or(Ok(Vec::new()))?
             };
@@ -108,11 +108,12 @@ struct FaultySettler {
 #[async_trait]
 impl Settler for FaultySettler {
     /// An unavailable broker misses the acknowledgement and redelivers the message.
-    async fn settle(&self, mut ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
+    async fn settle(&self, mut verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         if self.link.reach().await.is_err() {
-            ends.iter_mut()
+            verdicts
+                .iter_mut()
                 .for_each(|(_, verdict)| *verdict = Verdict::Release);
         }
-        self.inner.settle(ends).await
+        self.inner.settle(verdicts).await
     }
 }

@@ -4,9 +4,9 @@
 mod settle;
 
 use self::settle::KafkaSettler;
+use super::assignments::{Assignments, Commit, TopicPartition};
 use super::config::ANSWER_MAX;
 use super::core::KafkaState;
-use super::lanes::{Commit, Lanes, TopicPartition};
 use super::wire::KafkaRecord;
 use super::{fault, topics};
 use async_trait::async_trait;
@@ -41,15 +41,15 @@ const PAUSES_MAX: usize = 50;
 const REVOKE_STEP: Duration = Duration::from_millis(50);
 const REVOKE_STEPS: usize = 20;
 
-/// State shared by the thread, the subscription and its settlers. Never hold `lanes` while calling the library,
+/// State shared by the thread, the subscription and its settlers. Never hold `assignments` while calling the library,
 /// because it calls back.
 struct ConsumerState {
     core: Arc<KafkaState>,
-    lanes: Mutex<Lanes>,
+    assignments: Mutex<Assignments>,
     /// Notified when there are records to hand out, or the thread has ended.
-    came: Notify,
+    records_ready: Notify,
     /// Notified when records are handed out or settled.
-    moved: Condvar,
+    progress: Condvar,
     stop: CancellationToken,
     failed: Mutex<Option<PortError>>,
     /// The final offsets, saved when the subscription ends.
@@ -69,9 +69,9 @@ impl KafkaSubscription {
             .consumed_by(&options.inboxes, &options.group)?;
         let shared = Arc::new(ConsumerState {
             core: Arc::clone(core),
-            lanes: Mutex::new(Lanes::new(core.next_epoch(), options.prefetch)),
-            came: Notify::new(),
-            moved: Condvar::new(),
+            assignments: Mutex::new(Assignments::new(core.next_epoch(), options.prefetch)),
+            records_ready: Notify::new(),
+            progress: Condvar::new(),
             stop: core.closing.child_token(),
             failed: Mutex::new(None),
             last: Mutex::new(Vec::new()),
@@ -115,14 +115,14 @@ impl Subscription for KafkaSubscription {
             if let Some(error) = shared.failed.lock().clone() {
                 return Err(error);
             }
-            let deliveries = shared.lanes.lock().hand_out(max.max(1));
+            let deliveries = shared.assignments.lock().hand_out(max.max(1));
             if !deliveries.is_empty() {
-                shared.moved.notify_all();
+                shared.progress.notify_all();
                 return Ok(deliveries);
             }
             tokio::select! {
                 () = shared.core.closing.cancelled() => {}
-                () = shared.came.notified() => {}
+                () = shared.records_ready.notified() => {}
             }
         }
     }
@@ -136,12 +136,12 @@ impl Subscription for KafkaSubscription {
 
 impl Drop for KafkaSubscription {
     fn drop(&mut self) {
-        let mut lanes = self.shared.lanes.lock();
-        self.shared.last.lock().extend(lanes.last_commits());
-        lanes.revoke_all();
-        drop(lanes);
+        let mut assignments = self.shared.assignments.lock();
+        self.shared.last.lock().extend(assignments.last_commits());
+        assignments.revoke_all();
+        drop(assignments);
         self.shared.stop.cancel();
-        self.shared.moved.notify_all();
+        self.shared.progress.notify_all();
     }
 }
 
@@ -152,32 +152,32 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
     while !shared.stop.is_cancelled() {
         if is_full(shared, 1) {
             if !wait_for_room(shared) {
-                paused |= hold(consumer, true);
+                paused |= set_paused(consumer, true);
             }
         } else if paused && !is_full(shared, 2) {
-            paused = !hold(consumer, false);
+            paused = !set_paused(consumer, false);
         }
         match consumer.poll(POLL) {
             None => {}
             Some(Ok(message)) => {
-                let place = (Arc::from(message.topic()), message.partition());
-                let parcel = KafkaRecord::of(&message);
+                let partition = (Arc::from(message.topic()), message.partition());
+                let record = KafkaRecord::of(&message);
                 shared
-                    .lanes
+                    .assignments
                     .lock()
-                    .receive(&place, message.offset(), parcel);
-                shared.came.notify_one();
+                    .receive(&partition, message.offset(), record);
+                shared.records_ready.notify_one();
             }
             Some(Err(error)) => {
-                if let Err(error) = trouble(shared, &error, runtime) {
+                if let Err(error) = handle_error(shared, &error, runtime) {
                     *shared.failed.lock() = Some(error);
-                    shared.came.notify_one();
+                    shared.records_ready.notify_one();
                     return;
                 }
             }
         }
         if committed.elapsed() >= COMMIT_EVERY {
-            let commits = shared.lanes.lock().take_commits(None);
+            let commits = shared.assignments.lock().take_commits(None);
             commit(consumer, &commits, CommitMode::Async);
             committed = Instant::now();
         }
@@ -187,15 +187,15 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
 /// Commits the final offsets. The consumer leaves its group afterwards, when it is dropped.
 fn finish(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>) {
     let mut commits = std::mem::take(&mut *shared.last.lock());
-    let mut lanes = shared.lanes.lock();
-    commits.extend(lanes.last_commits());
-    lanes.revoke_all();
-    drop(lanes);
+    let mut assignments = shared.assignments.lock();
+    commits.extend(assignments.last_commits());
+    assignments.revoke_all();
+    drop(assignments);
     commit(consumer, &commits, CommitMode::Sync);
 }
 
 fn is_full(shared: &ConsumerState, part: usize) -> bool {
-    let (count, bytes) = shared.lanes.lock().waiting();
+    let (count, bytes) = shared.assignments.lock().waiting();
     count >= WAITING_MAX / part || bytes >= WAITING_BYTES_MAX / part
 }
 
@@ -204,21 +204,23 @@ fn wait_for_room(shared: &ConsumerState) -> bool {
         if shared.stop.is_cancelled() || !is_full(shared, 1) {
             return true;
         }
-        shared.moved.wait_for(&mut shared.lanes.lock(), PAUSE);
+        shared
+            .progress
+            .wait_for(&mut shared.assignments.lock(), PAUSE);
     }
     false
 }
 
 /// Pauses or resumes all assigned partitions. Returns false on failure.
-fn hold(consumer: &BaseConsumer<RebalanceListener>, stop: bool) -> bool {
+fn set_paused(consumer: &BaseConsumer<RebalanceListener>, paused: bool) -> bool {
     match consumer.assignment() {
-        Ok(all) if stop => consumer.pause(&all).is_ok(),
+        Ok(all) if paused => consumer.pause(&all).is_ok(),
         Ok(all) => consumer.resume(&all).is_ok(),
         Err(_) => false,
     }
 }
 
-fn trouble(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> PortResult<()> {
+fn handle_error(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> PortResult<()> {
     use RDKafkaErrorCode as Code;
     let group = &shared.group;
     match error.rdkafka_error_code() {
@@ -250,7 +252,7 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
     }
     let mut list = TopicPartitionList::with_capacity(commits.len());
     for commit in commits {
-        let (topic, partition) = &commit.place;
+        let (topic, partition) = &commit.partition;
         let mut element = list.add_partition(topic, *partition);
         if let Err(error) = element.set_offset(Offset::Offset(commit.offset)) {
             tracing::error!(bus = "kafka", error = %error, "an offset can't be committed");
@@ -268,12 +270,12 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
 /// Handles rebalances. Called on the polling thread, from inside `poll`.
 pub(super) struct RebalanceListener(Arc<ConsumerState>);
 
-fn places(list: &TopicPartitionList) -> Vec<TopicPartition> {
+fn partitions(list: &TopicPartitionList) -> Vec<TopicPartition> {
     let elements = list.elements();
-    let place = elements
+    let partition = elements
         .iter()
         .map(|e| (Arc::from(e.topic()), e.partition()));
-    place.collect()
+    partition.collect()
 }
 
 impl ClientContext for RebalanceListener {
@@ -293,27 +295,27 @@ impl ConsumerContext for RebalanceListener {
         let Rebalance::Revoke(list) = rebalance else {
             return;
         };
-        let going = places(list);
+        let revoked = partitions(list);
         let shared = &self.0;
         let lost = consumer.assignment_lost();
-        let mut lanes = shared.lanes.lock();
-        lanes.withhold(&going);
+        let mut assignments = shared.assignments.lock();
+        assignments.withhold(&revoked);
         for _ in 0..REVOKE_STEPS {
-            if lost || shared.stop.is_cancelled() || lanes.out_of(&going) == 0 {
+            if lost || shared.stop.is_cancelled() || assignments.out_of(&revoked) == 0 {
                 break;
             }
-            shared.moved.wait_for(&mut lanes, REVOKE_STEP);
+            shared.progress.wait_for(&mut assignments, REVOKE_STEP);
         }
-        let given_up = lanes.out_of(&going);
-        let mut commits = lanes.take_commits(Some(&going));
+        let given_up = assignments.out_of(&revoked);
+        let mut commits = assignments.take_commits(Some(&revoked));
         // Commit an ended subscription's final offsets now: later they would undo the next member's commits.
         let mut last = shared.last.lock();
-        commits.extend(last.extract_if(.., |commit| going.contains(&commit.place)));
+        commits.extend(last.extract_if(.., |commit| revoked.contains(&commit.partition)));
         drop(last);
-        for place in &going {
-            lanes.revoke(place);
+        for partition in &revoked {
+            assignments.revoke(partition);
         }
-        drop(lanes);
+        drop(assignments);
         if !lost {
             commit(consumer, &commits, CommitMode::Sync);
         }
@@ -321,19 +323,19 @@ impl ConsumerContext for RebalanceListener {
         tracing::debug!(
             bus = "kafka",
             group,
-            partitions = going.len(),
+            partitions = revoked.len(),
             given_up,
             lost,
             "partitions go to another member"
         );
-        shared.came.notify_one();
+        shared.records_ready.notify_one();
     }
 
     /// On assignment, loads the offsets that each partition's previous owner settled out of order.
     fn post_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
         let held = consumer
             .assignment()
-            .map(|list| places(&list))
+            .map(|list| partitions(&list))
             .unwrap_or_default();
         let held: Vec<_> = held
             .iter()
@@ -343,23 +345,23 @@ impl ConsumerContext for RebalanceListener {
         let Rebalance::Assign(list) = rebalance else {
             return;
         };
-        let coming = places(list);
-        if coming.is_empty() {
+        let assigned = partitions(list);
+        if assigned.is_empty() {
             return;
         }
         let asked = consumer.committed_offsets((*list).clone(), ANSWER_MAX);
         if let Err(error) = &asked {
             tracing::warn!(bus = "kafka", error = %error, "some records may come twice");
         }
-        let mut lanes = self.0.lanes.lock();
+        let mut assignments = self.0.assignments.lock();
         if self.0.stop.is_cancelled() {
             return;
         }
-        for place in coming {
+        for partition in assigned {
             let last = asked.as_ref().ok();
-            let last = last.and_then(|all| all.find_partition(&place.0, place.1));
+            let last = last.and_then(|all| all.find_partition(&partition.0, partition.1));
             let metadata = last.as_ref().map_or("", |last| last.metadata());
-            lanes.assign(place, metadata);
+            assignments.assign(partition, metadata);
         }
     }
 
@@ -369,6 +371,6 @@ impl ConsumerContext for RebalanceListener {
             .iter()
             .filter(|e| result.is_err() || e.error().is_err())
             .map(|e| (e.topic(), e.partition()));
-        self.0.lanes.lock().commit_again(failed);
+        self.0.assignments.lock().commit_again(failed);
     }
 }

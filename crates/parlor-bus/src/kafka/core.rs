@@ -32,7 +32,7 @@ pub(super) struct KafkaState {
     producer: Mutex<FutureProducer<Watcher>>,
     pub(super) admin: AdminClient<DefaultClientContext>,
     /// Queries metadata, offsets and groups; consumes nothing.
-    pub(super) asker: Arc<BaseConsumer>,
+    pub(super) inspector: Arc<BaseConsumer>,
     pub(super) topics: Mutex<Topics>,
     pub(super) closing: CancellationToken,
     /// Tracks the subscriptions' threads, through one waiting task each.
@@ -79,13 +79,13 @@ impl KafkaState {
         let creating = |error: KafkaError| fault::creating(&error);
         let producer = producer(&settings, watcher.clone()).map_err(creating)?;
         let admin = settings.admin().create().map_err(creating)?;
-        let asker = settings.reader().create().map_err(creating)?;
+        let inspector = settings.reader().create().map_err(creating)?;
         Ok(Self {
             settings,
             clock,
             producer: Mutex::new(producer),
             admin,
-            asker: Arc::new(asker),
+            inspector: Arc::new(inspector),
             topics: Mutex::new(Topics::default()),
             closing: CancellationToken::new(),
             consuming: TaskTracker::new(),
@@ -157,8 +157,8 @@ impl KafkaState {
 
     /// Asks for a topic that exists on any cluster with a consumer, since listing all topics is expensive.
     async fn probe(&self, patience: Duration) -> KafkaResult<()> {
-        let (asker, topic) = (Arc::clone(&self.asker), Some("__consumer_offsets"));
-        blocking(move || asker.client().fetch_metadata(topic, patience).map(drop)).await
+        let (inspector, topic) = (Arc::clone(&self.inspector), Some("__consumer_offsets"));
+        blocking(move || inspector.client().fetch_metadata(topic, patience).map(drop)).await
     }
 
     /// Runs `read` on the blocking thread pool, with a new client that can scan a topic.

@@ -23,36 +23,36 @@ const MARKS: [&str; 4] = [REASON, INBOX, AT, KEY];
 /// would no longer fit once our headers are added.
 const WHOLE_BYTES_MAX: usize = 900_000;
 /// Maximum bytes of letters loaded at once. If there are more, the oldest are loaded first.
-const LOOK_BYTES_MAX: usize = 64 * 1_024 * 1_024;
+const LOADED_BYTES_MAX: usize = 64 * 1_024 * 1_024;
 
 /// A letter stored in the topic.
 struct DeadRecord {
     id: String,
     key: Vec<u8>,
-    parcel: KafkaRecord,
+    record: KafkaRecord,
 }
 
 /// Publishes dead letters and returns one result for each.
 pub(super) async fn keep(
     core: &KafkaState,
-    doomed: Vec<(Delivery, KafkaRecord, String)>,
+    rejected: Vec<(Delivery, KafkaRecord, String)>,
 ) -> Vec<PortResult<()>> {
     let topics: Vec<Option<String>> = {
         let topics = core.topics.lock();
         let route = |d: &Delivery| topics.route(&d.inbox).map(|r| r.dead_letters.to_string());
-        doomed
+        rejected
             .iter()
             .map(|(delivery, ..)| route(delivery))
             .collect()
     };
     let at = core.clock.now();
-    let mut sendings = Vec::with_capacity(doomed.len());
-    for ((delivery, parcel, reason), topic) in doomed.into_iter().zip(&topics) {
+    let mut outgoing = Vec::with_capacity(rejected.len());
+    for ((delivery, record, reason), topic) in rejected.into_iter().zip(&topics) {
         let Some(topic) = topic else { continue };
-        let parcel = marked(&delivery, parcel, reason, at);
-        sendings.push(OutgoingRecord { topic, parcel });
+        let record = marked(&delivery, record, reason, at);
+        outgoing.push(OutgoingRecord { topic, record });
     }
-    let mut sent = publish::send(core, sendings).await.into_iter();
+    let mut sent = publish::send(core, outgoing).await.into_iter();
     let context = "can't keep a dead letter";
     let outcome = |topic: &Option<String>| {
         let sent = topic.as_ref().and_then(|_| sent.next());
@@ -67,16 +67,16 @@ pub(super) async fn keep(
 
 fn marked(
     delivery: &Delivery,
-    parcel: KafkaRecord,
+    record: KafkaRecord,
     mut reason: String,
     at: DateTime<Utc>,
 ) -> KafkaRecord {
     let id = dead_letter_id(&delivery.content);
-    let mut parcel = unmarked(parcel).0;
-    if parcel.bytes() > WHOLE_BYTES_MAX {
-        let mut body = parcel.body.unwrap_or_default();
+    let mut record = unmarked(record).0;
+    if record.bytes() > WHOLE_BYTES_MAX {
+        let mut body = record.body.unwrap_or_default();
         body.truncate(WHOLE_BYTES_MAX);
-        parcel = KafkaRecord {
+        record = KafkaRecord {
             body: Some(body),
             ..KafkaRecord::default()
         };
@@ -84,31 +84,31 @@ fn marked(
     }
     reason.truncate(reason.floor_char_boundary(REASON_BYTES_MAX));
     let at = at.to_rfc3339_opts(SecondsFormat::Micros, true);
-    let headers = &mut parcel.headers;
+    let headers = &mut record.headers;
     headers.push(header(REASON, reason));
     headers.push(header(INBOX, delivery.inbox.as_str()));
     headers.push(header(AT, at));
-    headers.extend(parcel.key.take().map(|key| header(KEY, key)));
-    parcel.key = Some(format!("{}/{id}", delivery.inbox).into_bytes());
+    headers.extend(record.key.take().map(|key| header(KEY, key)));
+    record.key = Some(format!("{}/{id}", delivery.inbox).into_bytes());
     // A record without a value would be a tombstone.
-    parcel.body.get_or_insert_default();
-    parcel
+    record.body.get_or_insert_default();
+    record
 }
 
 /// Returns the record as it was before it was dead-lettered, and its original inbox.
-fn unmarked(mut parcel: KafkaRecord) -> (KafkaRecord, Option<String>) {
-    let inbox = parcel.text(INBOX).map(str::to_owned);
+fn unmarked(mut record: KafkaRecord) -> (KafkaRecord, Option<String>) {
+    let inbox = record.text(INBOX).map(str::to_owned);
     if inbox.is_some() {
-        let key = parcel.headers.iter().find(|(name, _)| name == KEY);
-        parcel.key = key.and_then(|(_, value)| value.clone());
+        let key = record.headers.iter().find(|(name, _)| name == KEY);
+        record.key = key.and_then(|(_, value)| value.clone());
     }
     let is_mark = |name: &str| MARKS.contains(&name);
-    parcel.headers.retain(|(name, _)| !is_mark(name));
-    (parcel, inbox)
+    record.headers.retain(|(name, _)| !is_mark(name));
+    (record, inbox)
 }
 
 /// All letters of a world, oldest first.
-async fn look(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRecord>)> {
+async fn load(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRecord>)> {
     core.check_open()?;
     let topic = core.topics.lock().dead_letters_of(world);
     let context = format!("can't read the dead letters '{topic}'");
@@ -122,22 +122,22 @@ fn read(reader: &BaseConsumer, topic: &str) -> Result<Vec<DeadRecord>, KafkaErro
     let mut letters: BTreeMap<i64, DeadRecord> = BTreeMap::new();
     let mut by_key: HashMap<Vec<u8>, i64> = HashMap::new();
     let mut bytes = 0;
-    scan(reader, topic, |offset, parcel| {
+    scan(reader, topic, |offset, record| {
         // A record that another producer wrote without a key uses its offset as the key.
-        let key = parcel
+        let key = record
             .key
             .clone()
             .unwrap_or_else(|| offset.to_be_bytes().into());
         if let Some(before) = by_key.remove(&key)
             && let Some(gone) = letters.remove(&before)
         {
-            bytes -= gone.parcel.bytes();
+            bytes -= gone.record.bytes();
         }
-        if parcel.body.is_some() && bytes < LOOK_BYTES_MAX {
-            bytes += parcel.bytes();
+        if record.body.is_some() && bytes < LOADED_BYTES_MAX {
+            bytes += record.bytes();
             by_key.insert(key.clone(), offset);
-            let id = dead_letter_id(&wire::decode(&parcel)).to_string();
-            letters.insert(offset, DeadRecord { id, key, parcel });
+            let id = dead_letter_id(&wire::decode(&record)).to_string();
+            letters.insert(offset, DeadRecord { id, key, record });
         }
     })?;
     Ok(letters.into_values().collect())
@@ -149,25 +149,25 @@ pub(super) async fn list(
     world: &Slug,
     limit: usize,
 ) -> PortResult<Vec<DeadLetter>> {
-    let (_, found) = look(core, world).await?;
+    let (_, found) = load(core, world).await?;
     let now = core.clock.now();
     let letters = found.into_iter().take(limit);
     Ok(letters.map(|found| letter(world, found, now)).collect())
 }
 
 fn letter(world: &Slug, found: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
-    let parcel = found.parcel;
-    let at = parcel.text(AT).and_then(parse_time).unwrap_or(now);
-    let reason = parcel.text(REASON).unwrap_or(NO_REASON).to_owned();
-    let (parcel, inbox) = unmarked(parcel);
+    let record = found.record;
+    let at = record.text(AT).and_then(parse_time).unwrap_or(now);
+    let reason = record.text(REASON).unwrap_or(NO_REASON).to_owned();
+    let (record, inbox) = unmarked(record);
     DeadLetter {
         id: found.id,
         world: world.clone(),
         inbox: inbox.unwrap_or_default(),
         reason,
         at,
-        headers: header_texts(&parcel),
-        body: listed_body(parcel.body.as_deref().unwrap_or_default()),
+        headers: header_texts(&record),
+        body: listed_body(record.body.as_deref().unwrap_or_default()),
     }
 }
 
@@ -177,24 +177,24 @@ pub(super) async fn take_out(
     core: &KafkaState,
     world: &Slug,
     ids: &[String],
-    fate: DeadLetterAction,
+    action: DeadLetterAction,
 ) -> PortResult<u64> {
     let _one_at_a_time = core.reading_dead_letters.lock().await;
     let wanted: HashSet<&str> = ids.iter().map(String::as_str).collect();
-    let (topic, found) = look(core, world).await?;
+    let (topic, found) = load(core, world).await?;
     let mut count = 0;
     for found in found {
         if !wanted.is_empty() && !wanted.contains(found.id.as_str()) {
             continue;
         }
-        if fate == DeadLetterAction::Replay {
-            let (parcel, inbox) = unmarked(found.parcel);
+        if action == DeadLetterAction::Replay {
+            let (record, inbox) = unmarked(found.record);
             let known = |inbox: &String| core.topics.lock().route(inbox).is_some();
             let Some(inbox) = inbox.filter(known) else {
                 tracing::warn!(bus = "kafka", id = %found.id, "a dead letter is kept because it names no declared inbox");
                 continue;
             };
-            send_one(core, &inbox, parcel).await?;
+            send_one(core, &inbox, record).await?;
         }
         let tombstone = KafkaRecord {
             key: Some(found.key),

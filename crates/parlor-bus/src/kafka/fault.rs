@@ -29,7 +29,7 @@ fn is_final(code: Code) -> bool {
 
 /// Whether a partition or group temporarily has no leader or coordinator, because it was just created or its broker
 /// changed.
-fn is_passing(code: Code) -> bool {
+fn is_leaderless(code: Code) -> bool {
     matches!(
         code,
         Code::NotLeaderForPartition
@@ -51,7 +51,7 @@ pub(super) fn is_gone(code: Code) -> bool {
 
 /// Retries a request for a few seconds while a partition or group has no leader or coordinator. Blocks.
 pub(super) fn until_led<T>(ask: impl FnMut() -> Result<T, KafkaError>) -> Result<T, KafkaError> {
-    again_while(is_passing, ask)
+    again_while(is_leaderless, ask)
 }
 
 /// Like [`until_led`], for a request that lists the topics first. If a topic is removed after the listing, the retry
@@ -59,11 +59,11 @@ pub(super) fn until_led<T>(ask: impl FnMut() -> Result<T, KafkaError>) -> Result
 pub(super) fn until_settled<T>(
     ask: impl FnMut() -> Result<T, KafkaError>,
 ) -> Result<T, KafkaError> {
-    again_while(|code| is_passing(code) || is_gone(code), ask)
+    again_while(|code| is_leaderless(code) || is_gone(code), ask)
 }
 
 fn again_while<T>(
-    passing: impl Fn(Code) -> bool,
+    is_temporary: impl Fn(Code) -> bool,
     mut ask: impl FnMut() -> Result<T, KafkaError>,
 ) -> Result<T, KafkaError> {
     let until = Instant::now() + ANSWER_MAX;
@@ -74,7 +74,7 @@ fn again_while<T>(
             .err()
             .and_then(KafkaError::rdkafka_error_code);
         let late = Instant::now() >= until;
-        if late || !code.is_some_and(&passing) {
+        if late || !code.is_some_and(&is_temporary) {
             return asked;
         }
         thread::sleep(AGAIN_AFTER);

@@ -14,12 +14,12 @@
 //!
 //! The client library, librdkafka, reconnects by itself.
 
+mod assignments;
 mod config;
 mod consume;
 mod core;
 mod dead;
 mod fault;
-mod lanes;
 mod observers;
 mod offsets;
 mod owner;

@@ -48,11 +48,11 @@ pub(super) async fn owner(
     let reading = core.with_reader(move |reader| {
         let mut owner = None;
         scan(reader, &topic, |_, record| {
-            let said = record.body.unwrap_or_default();
-            if said == NOBODYS {
+            let value = record.body.unwrap_or_default();
+            if value == NOBODYS {
                 owner = None;
             } else {
-                owner.get_or_insert(said);
+                owner.get_or_insert(value);
             }
         })?;
         Ok(owner)
@@ -82,14 +82,14 @@ pub(super) async fn disown(core: &KafkaState, mark: &str) -> PortResult<()> {
 
 const WHAT: &str = "can't find out which store owns the topics";
 
-async fn write(core: &KafkaState, mark: &str, said: Vec<u8>) -> PortResult<()> {
+async fn write(core: &KafkaState, mark: &str, value: Vec<u8>) -> PortResult<()> {
     let now = core.clock.now().timestamp_micros();
-    let parcel = KafkaRecord {
+    let record = KafkaRecord {
         // Compaction keeps the last record per key, so unique keys keep them all.
-        key: Some([said.as_slice(), format!(" {now}").as_bytes()].concat()),
+        key: Some([value.as_slice(), format!(" {now}").as_bytes()].concat()),
         headers: Vec::new(),
-        body: Some(said.into()),
+        body: Some(value.into()),
     };
-    let sent = send_one(core, mark, parcel).await;
+    let sent = send_one(core, mark, record).await;
     sent.map_err(|error| PortError::retryable(WHAT, error))
 }

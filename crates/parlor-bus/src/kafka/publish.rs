@@ -17,7 +17,7 @@ const IN_FLIGHT_MAX: usize = 1_024;
 
 pub(super) struct OutgoingRecord<'a> {
     pub(super) topic: &'a str,
-    pub(super) parcel: KafkaRecord,
+    pub(super) record: KafkaRecord,
 }
 
 /// [`parlor_ports::bus::Bus::publish`].
@@ -30,12 +30,12 @@ pub(super) async fn publish(core: &KafkaState, batch: &[OutgoingEnvelope]) -> Ve
                 .map(|out| topics.route(&out.inbox).is_some())
                 .collect()
         };
-        let sendings = part.iter().zip(&known).filter(|(_, known)| **known);
-        let sendings = sendings.map(|(out, _)| OutgoingRecord {
+        let outgoing = part.iter().zip(&known).filter(|(_, known)| **known);
+        let outgoing = outgoing.map(|(out, _)| OutgoingRecord {
             topic: &out.inbox,
-            parcel: wire::encode(&out.envelope, key(core, &out.inbox, &out.envelope)),
+            record: wire::encode(&out.envelope, key(core, &out.inbox, &out.envelope)),
         });
-        let mut sent = send(core, sendings.collect()).await.into_iter();
+        let mut sent = send(core, outgoing.collect()).await.into_iter();
         for (out, known) in part.iter().zip(known) {
             let outcome = if known { sent.next() } else { None };
             results.push(outcome.unwrap_or_else(|| Err(undeclared(&out.inbox))));
@@ -55,13 +55,13 @@ fn key(core: &KafkaState, inbox: &str, envelope: &Envelope) -> String {
 /// Sends all at once and waits until each is confirmed.
 pub(super) async fn send(
     core: &KafkaState,
-    sendings: Vec<OutgoingRecord<'_>>,
+    outgoing: Vec<OutgoingRecord<'_>>,
 ) -> Vec<PortResult<()>> {
     if let Err(error) = core.check_open() {
-        return vec![Err(error); sendings.len()];
+        return vec![Err(error); outgoing.len()];
     }
     let producer = core.producer();
-    let waiting: Vec<_> = sendings
+    let waiting: Vec<_> = outgoing
         .iter()
         .map(|s| (s.topic, enqueue(&producer, s)))
         .collect();
@@ -101,26 +101,26 @@ pub(super) async fn send(
 pub(super) async fn send_one(
     core: &KafkaState,
     topic: &str,
-    parcel: KafkaRecord,
+    record: KafkaRecord,
 ) -> PortResult<()> {
-    let mut sent = send(core, vec![OutgoingRecord { topic, parcel }]).await;
+    let mut sent = send(core, vec![OutgoingRecord { topic, record }]).await;
     sent.pop().unwrap_or_else(|| Err(fault::closed()))
 }
 
 fn enqueue(
     producer: &FutureProducer<Watcher>,
-    sending: &OutgoingRecord<'_>,
+    outgoing: &OutgoingRecord<'_>,
 ) -> Result<DeliveryFuture, KafkaError> {
-    let parcel = &sending.parcel;
-    let mut record: FutureRecord<'_, [u8], [u8]> =
-        FutureRecord::to(sending.topic).headers(parcel.native_headers());
-    if let Some(body) = &parcel.body {
-        record = record.payload(body);
+    let record = &outgoing.record;
+    let mut native: FutureRecord<'_, [u8], [u8]> =
+        FutureRecord::to(outgoing.topic).headers(record.native_headers());
+    if let Some(body) = &record.body {
+        native = native.payload(body);
     }
-    if let Some(key) = &parcel.key {
-        record = record.key(key);
+    if let Some(key) = &record.key {
+        native = native.key(key);
     }
-    producer.send_result(record).map_err(|(error, _)| error)
+    producer.send_result(native).map_err(|(error, _)| error)
 }
 
 #[cfg(test)]
@@ -139,12 +139,12 @@ mod tests {
         let url = format!("kafka://{}", broker.bootstrap_servers());
         let core = KafkaState::new(&url, Arc::new(SystemClock)).unwrap();
         let one = || async {
-            let parcel = wire::note(None, "hello".into());
-            let sending = OutgoingRecord {
+            let record = wire::note(None, "hello".into());
+            let outgoing = OutgoingRecord {
                 topic: "q.ross",
-                parcel,
+                record,
             };
-            send(&core, vec![sending]).await.remove(0)
+            send(&core, vec![outgoing]).await.remove(0)
         };
         one().await.unwrap();
         broker.request_errors(

@@ -24,11 +24,11 @@ pub(super) async fn inboxes(
 ) -> PortResult<Vec<InboxStatus>> {
     core.check_open()?;
     let (asking, names) = (Arc::clone(core), names.to_vec());
-    let asked = blocking(move || fault::until_settled(|| look(&asking, &names))).await;
+    let asked = blocking(move || fault::until_settled(|| statuses_of(&asking, &names))).await;
     asked.map_err(|error| fault::of("can't ask about inboxes", &error))
 }
 
-fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaError> {
+fn statuses_of(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaError> {
     let partitions = partitions(core, names)?;
     let all = |offset: Offset| -> Result<HashMap<(String, i32), Offset>, KafkaError> {
         let inboxes = partitions.iter().map(|(name, n)| (name.as_str(), *n));
@@ -36,7 +36,7 @@ fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaEr
         if list.count() == 0 {
             return Ok(HashMap::new());
         }
-        let found = core.asker.offsets_for_times(list, ANSWER_MAX)?;
+        let found = core.inspector.offsets_for_times(list, ANSWER_MAX)?;
         for element in found.elements() {
             element.error()?;
         }
@@ -60,18 +60,17 @@ fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaEr
     let mut statuses: HashMap<&str, (u64, u64)> = HashMap::new();
     for (name, count) in &partitions {
         let waiting = (0..*count).map(|partition| {
-            let place = (name.clone(), partition);
-            number(high.get(&place)).saturating_sub(number(low.get(&place)))
+            let key = (name.clone(), partition);
+            number(high.get(&key)).saturating_sub(number(low.get(&key)))
         });
         statuses.insert(name, (waiting.sum(), 0));
     }
     for (group, inboxes) in by_group {
-        let behind = behind(core, &group, &inboxes, &low, &high)?;
-        for (name, ready) in &behind {
+        let lag = lag(core, &group, &inboxes, &low, &high)?;
+        for (name, ready) in &lag {
             statuses.entry(name).or_default().0 = *ready;
         }
-        let ours =
-            |name: &str| behind.contains_key(name) || !strays.iter().any(|(n, _)| *n == name);
+        let ours = |name: &str| lag.contains_key(name) || !strays.iter().any(|(n, _)| *n == name);
         for (name, members) in members(core, &group, &inboxes, ours)? {
             statuses.entry(name).or_default().1 += members;
         }
@@ -91,7 +90,7 @@ fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaEr
 
 /// Groups whose names suggest that they may consume an inbox not declared through this bus.
 fn groups_like_ours(core: &KafkaState) -> Result<Vec<String>, KafkaError> {
-    let all = core.asker.fetch_group_list(None, ANSWER_MAX)?;
+    let all = core.inspector.fetch_group_list(None, ANSWER_MAX)?;
     let names = all.groups().iter().map(|group| group.name().to_owned());
     let ours = names.filter(|name| name.ends_with("-cast") || name.ends_with("-group"));
     Ok(ours.take(OBSERVERS_MAX / 2).collect())
@@ -112,12 +111,12 @@ fn partitions(core: &KafkaState, names: &[String]) -> Result<HashMap<String, i32
         }
     };
     if names.len() > SINGLY_MAX {
-        let all = core.asker.fetch_metadata(None, ANSWER_MAX)?;
+        let all = core.inspector.fetch_metadata(None, ANSWER_MAX)?;
         all.topics().iter().for_each(&mut note);
         found.retain(|name, _| names.contains(name));
     } else {
         for name in names {
-            let one = core.asker.fetch_metadata(Some(name), ANSWER_MAX)?;
+            let one = core.inspector.fetch_metadata(Some(name), ANSWER_MAX)?;
             one.topics().iter().for_each(&mut note);
         }
     }
@@ -138,7 +137,7 @@ fn list<'a>(
 }
 
 /// The group's lag in each inbox for which it has ever committed an offset.
-fn behind<'a>(
+fn lag<'a>(
     core: &KafkaState,
     group: &str,
     inboxes: &[(&'a str, i32)],
@@ -150,12 +149,12 @@ fn behind<'a>(
     drop(observer.poll(std::time::Duration::ZERO));
     let asked = list(inboxes.iter().copied(), Offset::Invalid)?;
     let committed = observer.committed_offsets(asked, ANSWER_MAX)?;
-    let mut behind = HashMap::new();
+    let mut lag = HashMap::new();
     for &(name, count) in inboxes {
         let (mut waiting, mut ever) = (0, false);
         for partition in 0..count {
-            let place = (name.to_owned(), partition);
-            let (low, high) = (number(low.get(&place)), number(high.get(&place)));
+            let key = (name.to_owned(), partition);
+            let (low, high) = (number(low.get(&key)), number(high.get(&key)));
             let element = committed.find_partition(name, partition);
             waiting += match element.as_ref().map(|e| (e.offset(), e.metadata())) {
                 Some((Offset::Offset(at), metadata)) => {
@@ -168,10 +167,10 @@ fn behind<'a>(
             };
         }
         if ever {
-            behind.insert(name, waiting);
+            lag.insert(name, waiting);
         }
     }
-    Ok(behind)
+    Ok(lag)
 }
 
 /// How many members of the group consume each inbox.
@@ -181,7 +180,7 @@ fn members<'a>(
     inboxes: &[(&'a str, i32)],
     ours: impl Fn(&str) -> bool,
 ) -> Result<HashMap<&'a str, u64>, KafkaError> {
-    let groups = core.asker.fetch_group_list(Some(group), ANSWER_MAX)?;
+    let groups = core.inspector.fetch_group_list(Some(group), ANSWER_MAX)?;
     let mut counts = HashMap::new();
     let members = groups.groups().iter().filter(|g| g.name() == group);
     for member in members.flat_map(|group| group.members()) {

@@ -99,10 +99,10 @@ pub(super) fn note(correlation: Option<&str>, body: Bytes) -> KafkaRecord {
     }
 }
 
-pub(super) fn decode(parcel: &KafkaRecord) -> Result<Arc<Envelope>, ForeignMessage> {
-    let body = parcel.body.clone().unwrap_or_default();
+pub(super) fn decode(record: &KafkaRecord) -> Result<Arc<Envelope>, ForeignMessage> {
+    let body = record.body.clone().unwrap_or_default();
     let look_up = |wanted: &str| {
-        let found = parcel.headers.iter().rev().find(|(name, _)| {
+        let found = record.headers.iter().rev().find(|(name, _)| {
             attribute(name).is_some_and(|name| name.eq_ignore_ascii_case(wanted))
         })?;
         std::str::from_utf8(found.1.as_deref()?).ok()
@@ -110,17 +110,17 @@ pub(super) fn decode(parcel: &KafkaRecord) -> Result<Arc<Envelope>, ForeignMessa
     Envelope::decode(look_up, &body)
         .map(Arc::new)
         .map_err(|error| ForeignMessage {
-            headers: header_texts(parcel),
+            headers: header_texts(record),
             body,
             reason: error.to_string(),
         })
 }
 
-pub(super) fn header_texts(parcel: &KafkaRecord) -> Vec<(String, String)> {
+pub(super) fn header_texts(record: &KafkaRecord) -> Vec<(String, String)> {
     let text = |value: &Option<Vec<u8>>| {
         String::from_utf8_lossy(value.as_deref().unwrap_or_default()).into_owned()
     };
-    let headers = parcel.headers.iter();
+    let headers = record.headers.iter();
     headers
         .map(|(name, value)| (name.clone(), text(value)))
         .collect()
@@ -150,26 +150,26 @@ mod tests {
     }
 
     fn renamed(rename: impl Fn(&str) -> String) -> KafkaRecord {
-        let mut parcel = encode(&envelope(), "k".to_owned());
-        for (name, _) in &mut parcel.headers {
+        let mut record = encode(&envelope(), "k".to_owned());
+        for (name, _) in &mut record.headers {
             *name = rename(name);
         }
-        parcel
+        record
     }
 
     #[test]
     fn an_envelope_survives_the_wire() {
-        let parcel = encode(&envelope(), "k".to_owned());
-        assert_eq!(decode(&parcel), Ok(Arc::new(envelope())));
-        assert_eq!(parcel.text("ce_specversion"), Some("1.0"));
-        assert_eq!(parcel.text("content-type"), Some("application/json"));
+        let record = encode(&envelope(), "k".to_owned());
+        assert_eq!(decode(&record), Ok(Arc::new(envelope())));
+        assert_eq!(record.text("ce_specversion"), Some("1.0"));
+        assert_eq!(record.text("content-type"), Some("application/json"));
     }
 
     #[test]
     fn other_prefixes_and_cases_are_understood() {
         for prefix in ["ce-", "CE_", "cloudEvents_", "CLOUDEVENTS:"] {
-            let parcel = renamed(|name| name.replace(PREFIX, prefix));
-            assert_eq!(decode(&parcel), Ok(Arc::new(envelope())), "{prefix}");
+            let record = renamed(|name| name.replace(PREFIX, prefix));
+            assert_eq!(decode(&record), Ok(Arc::new(envelope())), "{prefix}");
         }
     }
 

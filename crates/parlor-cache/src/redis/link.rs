@@ -1,7 +1,7 @@
 //! The connection: opened on demand and discarded when it fails.
 //!
 //! Callers must not wait for an unavailable server. A call returns within [`CALL_TIME_MAX`], and after a failure all
-//! calls fail immediately for [`SHUT`].
+//! calls fail immediately for [`FAIL_FAST_FOR`].
 
 use super::server::{RedisAddress, RedisConnection};
 use parking_lot::Mutex;
@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
 /// How long calls fail immediately after a failure.
-const SHUT: Duration = Duration::from_millis(250);
+const FAIL_FAST_FOR: Duration = Duration::from_millis(250);
 /// Timeout for connecting. The caller gives up sooner, but later calls can use the connection.
 const CONNECT_TIME_MAX: Duration = Duration::from_secs(5);
 /// Maximum length of the cause in an error message.
@@ -33,9 +33,9 @@ struct LinkState {
     connection: Option<RedisConnection>,
     /// Numbers the connections, so that a failure on an old one does not discard its successor.
     epoch: u64,
-    shut_until: Option<Instant>,
+    fail_fast_until: Option<Instant>,
     /// Whether the current outage has already been logged.
-    is_away: bool,
+    is_down: bool,
 }
 
 impl RedisLink {
@@ -48,7 +48,7 @@ impl RedisLink {
     }
 
     /// How many sessions one request may cover. In a cluster each may be on a different node.
-    pub(super) async fn together(&self, what: &str) -> PortResult<usize> {
+    pub(super) async fn batch_size(&self, what: &str) -> PortResult<usize> {
         if self.connected().is_none() {
             self.call::<()>(what, &redis::cmd("PING")).await?;
         }
@@ -68,7 +68,7 @@ impl RedisLink {
             let cause: String = cause.to_string().chars().take(CAUSE_CHARS_MAX).collect();
             PortError::retryable(&format!("the cache can't {what}"), cause)
         };
-        if self.is_shut() {
+        if self.is_failing_fast() {
             return Err(failed(&"it was unavailable a moment ago"));
         }
         let mut used = None;
@@ -80,7 +80,7 @@ impl RedisLink {
         .await;
         let error = match called {
             Ok(Ok(value)) => {
-                self.is_back();
+                self.note_success();
                 return Ok(value);
             }
             // The server is up but refused: it is loading, full or read-only.
@@ -88,7 +88,7 @@ impl RedisLink {
             Ok(Err(error)) => failed(&error),
             Err(_) => failed(&"it does not answer"),
         };
-        self.shut(used, &error);
+        self.note_failure(used, &error);
         Err(error)
     }
 
@@ -121,27 +121,27 @@ impl RedisLink {
         Some((state.connection.clone()?, state.epoch))
     }
 
-    fn is_shut(&self) -> bool {
-        let shut_until = self.state.lock().shut_until;
-        shut_until.is_some_and(|until| Instant::now() < until)
+    fn is_failing_fast(&self) -> bool {
+        let fail_fast_until = self.state.lock().fail_fast_until;
+        fail_fast_until.is_some_and(|until| Instant::now() < until)
     }
 
     /// Handles a failure of connection `used`. `None` means that connecting itself failed.
-    fn shut(&self, used: Option<u64>, error: &PortError) {
+    fn note_failure(&self, used: Option<u64>, error: &PortError) {
         let mut state = self.state.lock();
         if used.is_some_and(|used| used != state.epoch) {
             return;
         }
         state.connection = None;
-        state.shut_until = Some(Instant::now() + SHUT);
-        if !std::mem::replace(&mut state.is_away, true) {
+        state.fail_fast_until = Some(Instant::now() + FAIL_FAST_FOR);
+        if !std::mem::replace(&mut state.is_down, true) {
             tracing::warn!(%error, "the cache is unavailable; using the store instead");
         }
     }
 
-    fn is_back(&self) {
+    fn note_success(&self) {
         let mut state = self.state.lock();
-        if std::mem::replace(&mut state.is_away, false) {
+        if std::mem::replace(&mut state.is_down, false) {
             tracing::info!("the cache is back");
         }
     }

@@ -46,16 +46,19 @@ impl RedisAddress {
         };
         // The library's error may contain the address, and with it the password.
         let info = address.into_connection_info().map_err(|_| {
-            let mend = "use redis://user:password@host:6379/0, or rediss://.. with TLS";
-            PortError::terminal("cache", format!("the address can't be understood: {mend}"))
+            let remedy = "use redis://user:password@host:6379/0, or rediss://.. with TLS";
+            PortError::terminal(
+                "cache",
+                format!("the address can't be understood: {remedy}"),
+            )
         })?;
         let certificates = authorities.as_deref().map(certificates_in).transpose()?;
         if start.starts_with("rediss:") {
             // A provider that is already installed is kept.
             let _ = rustls::crypto::ring::default_provider().install_default();
         } else if certificates.is_some() {
-            let mend = "sslrootcert is for an address that begins with rediss://";
-            return Err(PortError::terminal("cache", mend));
+            let remedy = "sslrootcert is for an address that begins with rediss://";
+            return Err(PortError::terminal("cache", remedy));
         }
         let server = Self { info, certificates };
         Ok((server, prefix))
@@ -67,7 +70,7 @@ impl RedisAddress {
             None => Client::open(self.info.clone())?,
         };
         let mut one = client.get_multiplexed_async_connection().await?;
-        if !is_of_cluster(&mut one).await {
+        if !is_in_cluster(&mut one).await {
             return Ok(RedisConnection::One(one));
         }
         let mut cluster = ClusterClientBuilder::new([self.info.clone()])
@@ -105,7 +108,7 @@ pub(super) fn hello() -> Cmd {
 }
 
 /// Whether the node reports being in a cluster. One that refuses `HELLO` counts as standalone.
-async fn is_of_cluster(connection: &mut MultiplexedConnection) -> bool {
+async fn is_in_cluster(connection: &mut MultiplexedConnection) -> bool {
     let reply: RedisResult<HashMap<String, Value>> = hello().query_async(connection).await;
     let mode = reply.ok().and_then(|mut reply| reply.remove("mode"));
     matches!(mode, Some(Value::BulkString(mode)) if mode == b"cluster")

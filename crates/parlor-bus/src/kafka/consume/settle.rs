@@ -14,36 +14,36 @@ pub(super) struct KafkaSettler {
 
 #[async_trait]
 impl Settler for KafkaSettler {
-    async fn settle(&self, ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
-        let mut doomed = Vec::new();
+    async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
+        let mut rejected = Vec::new();
         {
-            let mut lanes = self.shared.lanes.lock();
-            for (delivery, verdict) in ends {
+            let mut assignments = self.shared.assignments.lock();
+            for (delivery, verdict) in verdicts {
                 match verdict {
-                    Verdict::Ack => lanes.acknowledge(delivery.token),
-                    Verdict::Release => lanes.release(delivery.token),
+                    Verdict::Ack => assignments.acknowledge(delivery.token),
+                    Verdict::Release => assignments.release(delivery.token),
                     Verdict::DeadLetter(reason) => {
-                        if let Some(parcel) = lanes.parcel(delivery.token) {
-                            doomed.push((delivery, parcel, reason));
+                        if let Some(record) = assignments.record(delivery.token) {
+                            rejected.push((delivery, record, reason));
                         }
                     }
                 }
             }
         }
         self.notify();
-        if doomed.is_empty() {
+        if rejected.is_empty() {
             return Ok(());
         }
-        let tokens: Vec<DeliveryToken> = doomed.iter().map(|(d, ..)| d.token).collect();
-        let kept = dead::keep(&self.shared.core, doomed).await;
+        let tokens: Vec<DeliveryToken> = rejected.iter().map(|(d, ..)| d.token).collect();
+        let kept = dead::keep(&self.shared.core, rejected).await;
         let mut outcome = Ok(());
         {
-            let mut lanes = self.shared.lanes.lock();
+            let mut assignments = self.shared.assignments.lock();
             for (token, kept) in tokens.into_iter().zip(kept) {
                 match kept {
-                    Ok(()) => lanes.acknowledge(token),
+                    Ok(()) => assignments.acknowledge(token),
                     Err(error) => {
-                        lanes.release(token);
+                        assignments.release(token);
                         outcome = Err(error);
                     }
                 }
@@ -56,7 +56,7 @@ impl Settler for KafkaSettler {
 
 impl KafkaSettler {
     fn notify(&self) {
-        self.shared.came.notify_one();
-        self.shared.moved.notify_all();
+        self.shared.records_ready.notify_one();
+        self.shared.progress.notify_all();
     }
 }

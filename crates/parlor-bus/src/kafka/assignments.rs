@@ -1,0 +1,232 @@
+//! What a subscription has received and not settled, partition by partition.
+
+use super::offsets::Offsets;
+use super::wire::{self, KafkaRecord};
+use parlor_ports::bus::{Delivery, DeliveryToken};
+use std::collections::{HashMap, VecDeque};
+use std::sync::Arc;
+
+pub(super) type TopicPartition = (Arc<str>, i32);
+
+#[derive(Debug)]
+pub(super) struct UnsettledRecord {
+    pub(super) record: KafkaRecord,
+    /// True if handed out to the caller, false if still buffered here.
+    pub(super) out: bool,
+}
+
+/// A partition from its assignment to its revocation. If it is assigned again, it gets a new number.
+#[derive(Debug)]
+struct AssignedPartition {
+    partition: TopicPartition,
+    offsets: Offsets<UnsettledRecord>,
+}
+
+/// The offset and metadata to commit for a partition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Commit {
+    pub(super) partition: TopicPartition,
+    pub(super) offset: i64,
+    pub(super) metadata: String,
+}
+
+/// The partitions that are assigned to a subscription, by assignment number.
+#[derive(Debug, Default)]
+pub(super) struct Assignments {
+    epoch: u64,
+    by_number: HashMap<u32, AssignedPartition>,
+    numbers: HashMap<TopicPartition, u32>,
+    next_number: u32,
+    /// Assignment number, offset, and whether the record was delivered before.
+    waiting: VecDeque<(u32, i64, bool)>,
+    waiting_bytes: usize,
+    out: usize,
+    prefetch: usize,
+}
+
+impl Assignments {
+    pub(super) fn new(epoch: u64, prefetch: u16) -> Self {
+        Self {
+            epoch,
+            prefetch: usize::from(prefetch.max(1)),
+            ..Self::default()
+        }
+    }
+
+    /// Adds a newly assigned partition. `metadata` comes from its last commit.
+    pub(super) fn assign(&mut self, partition: TopicPartition, metadata: &str) {
+        self.revoke(&partition);
+        let number = self.next_number;
+        self.next_number = self.next_number.wrapping_add(1);
+        self.numbers.insert(partition.clone(), number);
+        let offsets = Offsets::new(metadata);
+        self.by_number
+            .insert(number, AssignedPartition { partition, offsets });
+    }
+
+    /// Drops a revoked partition. Its unsettled records are redelivered to the next owner.
+    pub(super) fn revoke(&mut self, partition: &TopicPartition) {
+        let Some(number) = self.numbers.remove(partition) else {
+            return;
+        };
+        if let Some(assigned) = self.by_number.remove(&number) {
+            self.out -= assigned.offsets.values().filter(|held| held.out).count();
+            let here = assigned.offsets.values().filter(|held| !held.out);
+            self.waiting_bytes -= here.map(|held| held.record.bytes()).sum::<usize>();
+        }
+        self.waiting.retain(|(other, ..)| *other != number);
+    }
+
+    pub(super) fn revoke_all(&mut self) {
+        self.by_number.clear();
+        self.numbers.clear();
+        self.waiting.clear();
+        self.waiting_bytes = 0;
+        self.out = 0;
+    }
+
+    pub(super) fn receive(&mut self, partition: &TopicPartition, offset: i64, record: KafkaRecord) {
+        // A record for a revoked partition was already in flight. The new owner will receive it.
+        let Some(&number) = self.numbers.get(partition) else {
+            return;
+        };
+        let Some(assigned) = self.by_number.get_mut(&number) else {
+            return;
+        };
+        let bytes = record.bytes();
+        let held = UnsettledRecord { record, out: false };
+        if assigned.offsets.receive(offset, held) {
+            self.waiting.push_back((number, offset, false));
+            self.waiting_bytes += bytes;
+        }
+    }
+
+    pub(super) fn waiting(&self) -> (usize, usize) {
+        (self.waiting.len(), self.waiting_bytes)
+    }
+
+    /// How many records of these partitions are handed out and unsettled.
+    pub(super) fn out_of(&self, partitions: &[TopicPartition]) -> usize {
+        let all = partitions
+            .iter()
+            .filter_map(|partition| self.numbers.get(partition));
+        let all = all.filter_map(|number| self.by_number.get(number));
+        all.map(|assigned| assigned.offsets.values().filter(|held| held.out).count())
+            .sum()
+    }
+
+    /// Hands out up to `max` records, within the prefetch limit.
+    pub(super) fn hand_out(&mut self, max: usize) -> Vec<Delivery> {
+        let room = self.prefetch.saturating_sub(self.out).min(max);
+        let mut deliveries = Vec::with_capacity(room.min(self.waiting.len()));
+        while deliveries.len() < room {
+            let Some((number, offset, redelivered)) = self.waiting.pop_front() else {
+                break;
+            };
+            let Some(assigned) = self.by_number.get_mut(&number) else {
+                continue;
+            };
+            let Some(held) = assigned.offsets.get_mut(offset) else {
+                continue;
+            };
+            held.out = true;
+            self.out += 1;
+            self.waiting_bytes -= held.record.bytes();
+            deliveries.push(Delivery {
+                token: DeliveryToken {
+                    epoch: self.epoch,
+                    tag: u64::try_from(offset).unwrap_or_default(),
+                    lane: number,
+                },
+                inbox: assigned.partition.0.to_string(),
+                content: wire::decode(&held.record),
+                redelivered,
+            });
+        }
+        deliveries
+    }
+
+    fn partition_of(&mut self, token: DeliveryToken) -> Option<(&mut AssignedPartition, i64)> {
+        if token.epoch != self.epoch {
+            return None;
+        }
+        let offset = i64::try_from(token.tag).ok()?;
+        let assigned = self.by_number.get_mut(&token.lane)?;
+        assigned
+            .offsets
+            .get(offset)?
+            .out
+            .then_some((assigned, offset))
+    }
+
+    pub(super) fn acknowledge(&mut self, token: DeliveryToken) {
+        if let Some((assigned, offset)) = self.partition_of(token) {
+            assigned.offsets.settle(offset);
+            self.out -= 1;
+        }
+    }
+
+    pub(super) fn release(&mut self, token: DeliveryToken) {
+        let Some((assigned, offset)) = self.partition_of(token) else {
+            return;
+        };
+        if let Some(held) = assigned.offsets.get_mut(offset) {
+            held.out = false;
+            let bytes = held.record.bytes();
+            self.out -= 1;
+            self.waiting_bytes += bytes;
+            self.waiting.push_front((token.lane, offset, true));
+        }
+    }
+
+    pub(super) fn record(&mut self, token: DeliveryToken) -> Option<KafkaRecord> {
+        let (assigned, offset) = self.partition_of(token)?;
+        assigned.offsets.get(offset).map(|held| held.record.clone())
+    }
+
+    /// Takes the pending commits, of all partitions or only the given ones.
+    pub(super) fn take_commits(&mut self, of: Option<&[TopicPartition]>) -> Vec<Commit> {
+        let all = self.by_number.values_mut();
+        let all = all.filter(|assigned| {
+            of.is_none_or(|partitions| partitions.contains(&assigned.partition))
+        });
+        all.filter_map(|assigned| {
+            let (offset, metadata) = assigned.offsets.take_commit()?;
+            let partition = assigned.partition.clone();
+            Some(Commit {
+                partition,
+                offset,
+                metadata,
+            })
+        })
+        .collect()
+    }
+
+    /// Every partition's current offset, even if already committed. Used for the final commit.
+    pub(super) fn last_commits(&mut self) -> Vec<Commit> {
+        for assigned in self.by_number.values_mut() {
+            assigned.offsets.commit_again();
+        }
+        self.take_commits(None)
+    }
+
+    /// Stops handing out records of these partitions. Those already handed out can still be settled.
+    pub(super) fn withhold(&mut self, partitions: &[TopicPartition]) {
+        let numbers: Vec<u32> = partitions
+            .iter()
+            .filter_map(|partition| self.numbers.get(partition).copied())
+            .collect();
+        self.waiting
+            .retain(|(number, ..)| !numbers.contains(number));
+    }
+
+    /// Marks these partitions to be committed again, because their commit may have failed.
+    pub(super) fn commit_again<'a>(&mut self, partitions: impl Iterator<Item = (&'a str, i32)>) {
+        for (topic, partition) in partitions {
+            let number = self.numbers.get(&(Arc::from(topic), partition));
+            if let Some(assigned) = number.and_then(|number| self.by_number.get_mut(number)) {
+                assigned.offsets.commit_again();
+            }
+        }
+    }
+}
