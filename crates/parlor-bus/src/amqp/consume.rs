@@ -162,7 +162,7 @@ impl AmqpSubscription {
             match self.begin(Arc::clone(&connection)).await {
                 Err(_) if core.closing.is_cancelled() => return Err(fault::closed()),
                 Err(error) if error.is_retryable() || connection.is_connected() => {
-                    tracing::debug!(bus = "amqp", error = %error, "can't consume yet");
+                    tracing::debug!(bus = "amqp", %error, "can't consume yet");
                     core.pause(&mut backoff).await;
                 }
                 done => return done,

@@ -359,9 +359,9 @@ impl AmqpState {
                 Ok(connection) => return Some(connection),
                 Err(error) => {
                     if error.is_retryable() || has_warned {
-                        tracing::debug!(bus = "amqp", error = %error, "still no connection");
+                        tracing::debug!(bus = "amqp", %error, "still no connection");
                     } else {
-                        tracing::warn!(bus = "amqp", error = %error, "refused; trying again");
+                        tracing::warn!(bus = "amqp", %error, "refused; trying again");
                         has_warned = true;
                     }
                     self.link
@@ -379,7 +379,7 @@ impl AmqpState {
             match topology::declare(connection, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),
                 Err(error) => {
-                    tracing::error!(bus = "amqp", world = %topology.world, error = %error, "can't declare again");
+                    tracing::error!(bus = "amqp", world = %topology.world, %error, "can't declare again");
                 }
                 Ok(()) => {}
             }
@@ -404,7 +404,7 @@ impl AmqpState {
         }
         let closing = timeout(CONNECT_MAX, connection.client.close(200, short("bye"))).await;
         if let Ok(Err(error)) = closing {
-            tracing::debug!(bus = "amqp", error = %error, "the connection was gone already");
+            tracing::debug!(bus = "amqp", %error, "the connection was gone already");
         }
         self.link
             .send_replace(ConnectionState::Down("closed".into()));
@@ -419,7 +419,7 @@ async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
             () = core.closing.cancelled() => return,
             reason = connection.lost() => reason,
         };
-        tracing::warn!(bus = "amqp", address = %core.address, reason = %reason, "connection lost");
+        tracing::warn!(bus = "amqp", address = %core.address, %reason, "connection lost");
         core.link.send_replace(ConnectionState::Down(reason.into()));
         connection.give_up();
         // Close in the background: a half-open connection would block until its heartbeat times out.

@@ -168,14 +168,14 @@ impl<'a> DeadLetterBrowser<'a> {
         if self.renewing
             && let Err(error) = self.renew_all().await
         {
-            tracing::warn!(bus = "amqp", queue = %self.queue, error = %error,
+            tracing::warn!(bus = "amqp", queue = %self.queue, %error,
                 "dead letters can't be renewed: the broker may delete them if they are listed repeatedly");
         }
         if !self.held.is_empty() {
             self.requeue().await;
         }
         if let Err(error) = self.channel.close(200, short("seen")).await {
-            tracing::debug!(bus = "amqp", error = %error, "browsing the dead letters ended early");
+            tracing::debug!(bus = "amqp", %error, "browsing the dead letters ended early");
         }
     }
 

@@ -133,7 +133,7 @@ impl ChannelSlot {
         runtime.spawn(async move {
             // If the channel is gone, the broker has already requeued everything.
             if let Ok(Err(error)) = timeout(CANCEL_TIME_MAX, requeuing).await {
-                tracing::debug!(bus = "amqp", error = %error, "a consumer ended with its channel");
+                tracing::debug!(bus = "amqp", %error, "a consumer ended with its channel");
             }
         });
     }

@@ -225,11 +225,11 @@ fn handle_error(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) ->
     let group = &shared.group;
     match error.rdkafka_error_code() {
         Some(Code::UnknownTopic | Code::UnknownTopicOrPartition) => {
-            tracing::warn!(bus = "kafka", group, error = %error, "a topic is gone: creating it again");
+            tracing::warn!(bus = "kafka", group, %error, "a topic is gone: creating it again");
             let topologies = shared.core.topics.lock().consumed(group);
             for topology in topologies {
                 if let Err(error) = runtime.block_on(topics::declare(&shared.core, &topology)) {
-                    tracing::warn!(bus = "kafka", group, error = %error, "can't create the topic");
+                    tracing::warn!(bus = "kafka", group, %error, "can't create the topic");
                 }
             }
             Ok(())
@@ -240,7 +240,7 @@ fn handle_error(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) ->
             | Code::SaslAuthenticationFailed,
         ) => Err(fault::of(&format!("can't consume as '{group}'"), error)),
         _ => {
-            tracing::debug!(bus = "kafka", group, error = %error, "consuming continues");
+            tracing::debug!(bus = "kafka", group, %error, "consuming continues");
             Ok(())
         }
     }
@@ -255,7 +255,7 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
         let (topic, partition) = &commit.partition;
         let mut element = list.add_partition(topic, *partition);
         if let Err(error) = element.set_offset(Offset::Offset(commit.offset)) {
-            tracing::error!(bus = "kafka", error = %error, "an offset can't be committed");
+            tracing::error!(bus = "kafka", %error, "an offset can't be committed");
             continue;
         }
         if !commit.metadata.is_empty() {
@@ -263,7 +263,7 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
         }
     }
     if let Err(error) = consumer.commit(&list, mode) {
-        tracing::debug!(bus = "kafka", error = %error, "a commit failed: some records will be redelivered");
+        tracing::debug!(bus = "kafka", %error, "a commit failed: some records will be redelivered");
     }
 }
 
@@ -284,7 +284,7 @@ impl ClientContext for RebalanceListener {
     }
 
     fn error(&self, error: KafkaError, reason: &str) {
-        tracing::debug!(bus = "kafka", error = %error, reason, "the client library reports");
+        tracing::debug!(bus = "kafka", %error, reason, "the client library reports");
     }
 }
 
@@ -333,12 +333,10 @@ impl ConsumerContext for RebalanceListener {
 
     /// On assignment, loads the offsets that each partition's previous owner settled out of order.
     fn post_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
-        let held = consumer
-            .assignment()
-            .map(|list| partitions(&list))
-            .unwrap_or_default();
+        let held = consumer.assignment().map(|list| partitions(&list));
         let held: Vec<_> = held
             .iter()
+            .flatten()
             .map(|(topic, partition)| format!("{topic}/{partition}"))
             .collect();
         tracing::info!(bus = "kafka", group = %self.0.group, "has {} partitions now: {}", held.len(), held.join(" "));
@@ -351,7 +349,7 @@ impl ConsumerContext for RebalanceListener {
         }
         let asked = consumer.committed_offsets((*list).clone(), ANSWER_MAX);
         if let Err(error) = &asked {
-            tracing::warn!(bus = "kafka", error = %error, "some records may come twice");
+            tracing::warn!(bus = "kafka", %error, "some records may come twice");
         }
         let mut assignments = self.0.assignments.lock();
         if self.0.stop.is_cancelled() {

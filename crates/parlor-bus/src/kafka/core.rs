@@ -59,7 +59,7 @@ impl ClientContext for Watcher {
         ) {
             *self.refusal.lock() = Some(reason.to_owned());
         }
-        tracing::debug!(bus = "kafka", error = %error, reason, "the client library reports");
+        tracing::debug!(bus = "kafka", %error, reason, "the client library reports");
     }
 
     fn log(&self, level: RDKafkaLogLevel, facility: &str, message: &str) {
@@ -117,7 +117,7 @@ impl KafkaState {
                 *current = next;
             }
             Err(error) => {
-                tracing::error!(bus = "kafka", error = %error, "can't create a new producer");
+                tracing::error!(bus = "kafka", %error, "can't create a new producer");
             }
         }
     }
@@ -185,7 +185,7 @@ impl KafkaState {
         let producer = self.producer();
         let flushed = tokio::task::spawn_blocking(move || producer.flush(ANSWER_MAX)).await;
         if let Ok(Err(error)) = flushed {
-            tracing::warn!(bus = "kafka", error = %error, "some records were not confirmed before closing");
+            tracing::warn!(bus = "kafka", %error, "some records were not confirmed before closing");
         }
     }
 }

@@ -13,7 +13,7 @@ use parlor_model::Slug;
 use parlor_ports::bus::{DeadLetter, Delivery, dead_letter_id};
 use parlor_ports::{PortError, PortResult};
 use rdkafka::consumer::BaseConsumer;
-use rdkafka::error::KafkaError;
+use rdkafka::error::KafkaResult;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The record's original key.
@@ -117,7 +117,7 @@ async fn load(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRe
     Ok((topic, found.map_err(|error| fault::of(&context, &error))?))
 }
 
-fn read(reader: &BaseConsumer, topic: &str) -> Result<Vec<DeadRecord>, KafkaError> {
+fn read(reader: &BaseConsumer, topic: &str) -> KafkaResult<Vec<DeadRecord>> {
     // Letters by their latest offset, and each key's offset.
     let mut letters: BTreeMap<i64, DeadRecord> = BTreeMap::new();
     let mut by_key: HashMap<Vec<u8>, i64> = HashMap::new();

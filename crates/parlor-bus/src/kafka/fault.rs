@@ -2,7 +2,7 @@
 
 use super::config::ANSWER_MAX;
 use parlor_ports::PortError;
-use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
+use rdkafka::error::{KafkaError, KafkaResult, RDKafkaErrorCode as Code};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -50,22 +50,20 @@ pub(super) fn is_gone(code: Code) -> bool {
 }
 
 /// Retries a request for a few seconds while a partition or group has no leader or coordinator. Blocks.
-pub(super) fn until_led<T>(ask: impl FnMut() -> Result<T, KafkaError>) -> Result<T, KafkaError> {
+pub(super) fn until_led<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
     again_while(is_leaderless, ask)
 }
 
 /// Like [`until_led`], for a request that lists the topics first. If a topic is removed after the listing, the retry
 /// no longer finds it.
-pub(super) fn until_settled<T>(
-    ask: impl FnMut() -> Result<T, KafkaError>,
-) -> Result<T, KafkaError> {
+pub(super) fn until_settled<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
     again_while(|code| is_leaderless(code) || is_gone(code), ask)
 }
 
 fn again_while<T>(
     is_temporary: impl Fn(Code) -> bool,
-    mut ask: impl FnMut() -> Result<T, KafkaError>,
-) -> Result<T, KafkaError> {
+    mut ask: impl FnMut() -> KafkaResult<T>,
+) -> KafkaResult<T> {
     let until = Instant::now() + ANSWER_MAX;
     loop {
         let asked = ask();
@@ -107,14 +105,10 @@ pub(super) fn creating(error: &KafkaError) -> PortError {
                  page for names and values"
             ),
         ),
-        other => PortError::terminal(context, plain(other)),
-    }
-}
-
-fn plain(error: &KafkaError) -> String {
-    match error.rdkafka_error_code() {
-        Some(code) => code.to_string(),
-        None => error.to_string(),
+        other => match other.rdkafka_error_code() {
+            Some(code) => PortError::terminal(context, code),
+            None => PortError::terminal(context, other),
+        },
     }
 }
 

@@ -3,7 +3,7 @@
 use super::config::KafkaSettings;
 use parking_lot::Mutex;
 use rdkafka::consumer::BaseConsumer;
-use rdkafka::error::KafkaError;
+use rdkafka::error::KafkaResult;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ impl Observers {
         &self,
         settings: &KafkaSettings,
         group: &str,
-    ) -> Result<Arc<BaseConsumer>, KafkaError> {
+    ) -> KafkaResult<Arc<BaseConsumer>> {
         let mut all = self.0.lock();
         if let Some(observer) = all.get(group) {
             return Ok(Arc::clone(observer));

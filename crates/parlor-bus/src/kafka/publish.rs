@@ -92,7 +92,7 @@ pub(super) async fn send(
     for topic in missing {
         tracing::warn!(bus = "kafka", topic, "the topic is gone: creating it again");
         if let Err(error) = topics::declare_again(core, topic).await {
-            tracing::warn!(bus = "kafka", topic, error = %error, "can't create the topic");
+            tracing::warn!(bus = "kafka", topic, %error, "can't create the topic");
         }
     }
     results

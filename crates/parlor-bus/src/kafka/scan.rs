@@ -4,7 +4,7 @@ use super::config::ANSWER_MAX;
 use super::fault;
 use super::wire::KafkaRecord;
 use rdkafka::consumer::{BaseConsumer, Consumer};
-use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
+use rdkafka::error::{KafkaError, KafkaResult, RDKafkaErrorCode as Code};
 use rdkafka::message::Message;
 use rdkafka::{Offset, TopicPartitionList};
 
@@ -14,7 +14,7 @@ pub(super) fn scan(
     reader: &BaseConsumer,
     topic: &str,
     mut see: impl FnMut(i64, KafkaRecord),
-) -> Result<(), KafkaError> {
+) -> KafkaResult<()> {
     let (low, end) = match fault::until_led(|| reader.fetch_watermarks(topic, 0, ANSWER_MAX)) {
         Ok(marks) => marks,
         Err(error) if error.rdkafka_error_code().is_some_and(fault::is_gone) => return Ok(()),

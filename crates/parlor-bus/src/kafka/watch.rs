@@ -8,7 +8,7 @@ use super::offsets::settled_above;
 use parlor_ports::PortResult;
 use parlor_ports::bus::InboxStatus;
 use rdkafka::consumer::Consumer;
-use rdkafka::error::KafkaError;
+use rdkafka::error::KafkaResult;
 use rdkafka::metadata::MetadataTopic;
 use rdkafka::{Offset, TopicPartitionList};
 use std::collections::HashMap;
@@ -16,6 +16,9 @@ use std::sync::Arc;
 
 /// Above this many names, one request for all topics is cheaper than one request per topic.
 const SINGLY_MAX: usize = 8;
+
+/// An offset for each topic and partition.
+type OffsetMap = HashMap<(String, i32), Offset>;
 
 /// [`parlor_ports::bus::Bus::inboxes`].
 pub(super) async fn inboxes(
@@ -28,9 +31,9 @@ pub(super) async fn inboxes(
     asked.map_err(|error| fault::of("can't ask about inboxes", &error))
 }
 
-fn statuses_of(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaError> {
+fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStatus>> {
     let partitions = partitions(core, names)?;
-    let all = |offset: Offset| -> Result<HashMap<(String, i32), Offset>, KafkaError> {
+    let all = |offset: Offset| -> KafkaResult<OffsetMap> {
         let inboxes = partitions.iter().map(|(name, n)| (name.as_str(), *n));
         let list = list(inboxes, offset)?;
         if list.count() == 0 {
@@ -89,7 +92,7 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, 
 }
 
 /// Groups whose names suggest that they may consume an inbox not declared through this bus.
-fn groups_like_ours(core: &KafkaState) -> Result<Vec<String>, KafkaError> {
+fn groups_like_ours(core: &KafkaState) -> KafkaResult<Vec<String>> {
     let all = core.inspector.fetch_group_list(None, ANSWER_MAX)?;
     let names = all.groups().iter().map(|group| group.name().to_owned());
     let ours = names.filter(|name| name.ends_with("-cast") || name.ends_with("-group"));
@@ -102,7 +105,7 @@ fn number(offset: Option<&Offset>) -> u64 {
 }
 
 /// The partition count of each topic. Missing topics are omitted.
-fn partitions(core: &KafkaState, names: &[String]) -> Result<HashMap<String, i32>, KafkaError> {
+fn partitions(core: &KafkaState, names: &[String]) -> KafkaResult<HashMap<String, i32>> {
     let mut found = HashMap::new();
     let mut note = |topic: &MetadataTopic| {
         let count = i32::try_from(topic.partitions().len()).unwrap_or(i32::MAX);
@@ -126,7 +129,7 @@ fn partitions(core: &KafkaState, names: &[String]) -> Result<HashMap<String, i32
 fn list<'a>(
     inboxes: impl Iterator<Item = (&'a str, i32)>,
     offset: Offset,
-) -> Result<TopicPartitionList, KafkaError> {
+) -> KafkaResult<TopicPartitionList> {
     let mut list = TopicPartitionList::new();
     for (name, count) in inboxes {
         for partition in 0..count {
@@ -141,9 +144,9 @@ fn lag<'a>(
     core: &KafkaState,
     group: &str,
     inboxes: &[(&'a str, i32)],
-    low: &HashMap<(String, i32), Offset>,
-    high: &HashMap<(String, i32), Offset>,
-) -> Result<HashMap<&'a str, u64>, KafkaError> {
+    low: &OffsetMap,
+    high: &OffsetMap,
+) -> KafkaResult<HashMap<&'a str, u64>> {
     let observer = core.observers.of(&core.settings, group)?;
     // Serves the client's pending events. It consumes no records.
     drop(observer.poll(std::time::Duration::ZERO));
@@ -179,7 +182,7 @@ fn members<'a>(
     group: &str,
     inboxes: &[(&'a str, i32)],
     ours: impl Fn(&str) -> bool,
-) -> Result<HashMap<&'a str, u64>, KafkaError> {
+) -> KafkaResult<HashMap<&'a str, u64>> {
     let groups = core.inspector.fetch_group_list(Some(group), ANSWER_MAX)?;
     let mut counts = HashMap::new();
     let members = groups.groups().iter().filter(|g| g.name() == group);
