@@ -18,11 +18,10 @@
 //! Worlds with `access = "session"` are entered as a whole by administrators alone. What people have there is
 //! theirs, and has routes of its own that take a [`Person`].
 
-use crate::auth::{Auth, Person, invalid_token};
+use crate::auth::{Auth, Person, invalid_token, sign_in_required};
 use crate::operator::{self, Ops};
 use crate::problem::{Problem, unknown_character};
 use axum::http::request::Parts;
-use axum::http::{HeaderValue, StatusCode, header};
 use parlor_model::account::AccountRole;
 use parlor_model::world::Access;
 use parlor_model::{Character, Slug, World};
@@ -199,8 +198,7 @@ impl Viewer {
         if !character.is_some_and(|character| self.may_list(character)) {
             return Err(unknown_character(world, kept.address.as_str()));
         }
-        Err(Problem::new(
-            StatusCode::FORBIDDEN,
+        Err(Problem::forbidden(
             "not_admin",
             format!(
                 "'{}' belongs to somebody: only an administrator may remove them here; their owner can do so \
@@ -276,18 +274,12 @@ impl Viewer {
         let name = &world.name;
         match &self.who {
             Identity::Nobody(Some(problem)) => problem.clone(),
-            Identity::Nobody(None) | Identity::Key(_) => Problem::new(
-                StatusCode::UNAUTHORIZED,
-                "sign_in_required",
-                format!(
-                    "the world '{name}' is for signed-in people (access = \"session\"), and all of it for \
+            Identity::Nobody(None) | Identity::Key(_) => sign_in_required(&format!(
+                "the world '{name}' is for signed-in people (access = \"session\"), and all of it for \
                      administrators: send the access token of one as 'Authorization: Bearer ..' (POST /login \
                      gives it)"
-                ),
-            )
-            .with_header(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer")),
-            Identity::Person { .. } => Problem::new(
-                StatusCode::FORBIDDEN,
+            )),
+            Identity::Person { .. } => Problem::forbidden(
                 "not_admin",
                 format!(
                     "this shows all of the world '{name}', which is for administrators; what is yours there \

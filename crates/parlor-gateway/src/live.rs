@@ -103,7 +103,7 @@ impl LiveView {
                 }
                 Err(error) => {
                     if !retry.is_failing() {
-                        tracing::warn!(error = %error, "live events are waiting for the store");
+                        tracing::warn!(%error, "live events are waiting for the store");
                     }
                     retry.failed().await;
                 }

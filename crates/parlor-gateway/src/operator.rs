@@ -4,7 +4,7 @@ use crate::middleware::guard::host_of;
 use crate::problem::Problem;
 use axum::extract::{ConnectInfo, FromRequestParts};
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderName, StatusCode, Version, header};
+use axum::http::{HeaderMap, HeaderName, Version, header};
 use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 
@@ -59,7 +59,7 @@ pub(crate) async fn check(
         Ops::Open => Ok(()),
         Ops::Loopback if is_admin || is_from_here(parts).await => Ok(()),
         Ops::Loopback => Err(not_operator()),
-        Ops::Off => Err(forbidden(
+        Ops::Off => Err(Problem::forbidden(
             "ops_off",
             "this server allows nobody to do this: start it with --ops loopback or --ops open",
         )),
@@ -68,7 +68,7 @@ pub(crate) async fn check(
 
 /// The error for a caller who is neither on this machine nor an administrator.
 pub(crate) fn not_operator() -> Problem {
-    forbidden(
+    Problem::forbidden(
         "not_operator",
         "only a caller on the server's own machine (as 'localhost', without a proxy), or a signed-in \
          administrator, may do this: start the server with --ops open to allow everybody",
@@ -134,12 +134,8 @@ fn check_page(headers: &HeaderMap, allowed_hosts: &[String]) -> Result<(), Probl
     if own {
         return Ok(());
     }
-    Err(forbidden(
+    Err(Problem::forbidden(
         "cross_site",
         "only this server's own pages may operate it: call from there or from outside a browser",
     ))
-}
-
-fn forbidden(code: &'static str, detail: &str) -> Problem {
-    Problem::new(StatusCode::FORBIDDEN, code, detail)
 }

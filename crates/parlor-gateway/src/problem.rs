@@ -117,6 +117,11 @@ impl Problem {
             .with_header(header::RETRY_AFTER, HeaderValue::from_static("1"))
     }
 
+    /// [`Problem::unavailable`], where the caller need not know which service it is.
+    pub(crate) fn service_down() -> Self {
+        Self::unavailable("a service that this request needs is unavailable: try again in a moment")
+    }
+
     /// A plain HTTP request was made to a WebSocket route.
     #[must_use]
     pub fn websocket_required() -> Self {
@@ -189,12 +194,10 @@ impl IntoResponse for Problem {
 impl From<PortError> for Problem {
     fn from(error: PortError) -> Self {
         if error.is_retryable() {
-            tracing::warn!(error = %error, "a port is unavailable");
-            Self::unavailable(
-                "a service that this request needs is unavailable: try again in a moment",
-            )
+            tracing::warn!(%error, "a port is unavailable");
+            Self::service_down()
         } else {
-            tracing::error!(error = %error, "a port failed permanently");
+            tracing::error!(%error, "a port failed permanently");
             Self::internal()
         }
     }

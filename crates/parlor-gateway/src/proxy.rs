@@ -121,9 +121,7 @@ impl HttpProxy {
         asked.send().await.map_err(|error| {
             let error = error.without_url();
             tracing::warn!(role = self.role, %error, "a role does not answer");
-            Problem::unavailable(
-                "a service that this request needs is unavailable: try again in a moment",
-            )
+            Problem::service_down()
         })
     }
 }

@@ -8,7 +8,7 @@ use crate::limits::RequestLimits;
 use crate::live::LiveView;
 use crate::operator::Operator;
 use crate::options::{AuthMode, GatewayOptions};
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parking_lot::Mutex;
@@ -128,7 +128,7 @@ impl AppState {
         }
         let names: Vec<_> = worlds.iter().map(|world| world.name.as_str()).collect();
         let names = names.join(", ");
-        let name: String = name.chars().take(80).collect();
+        let name = excerpt(name);
         let detail = format!("there is no world '{name}' on this server; it has: {names}");
         Err(Problem::not_found("unknown_world", detail))
     }

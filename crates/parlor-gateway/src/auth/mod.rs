@@ -45,7 +45,7 @@ pub use token::{AUDIENCE, ISSUER, Signer, TokenError, VerifiedToken, Verifier, k
 
 pub(crate) use api_key::invalid_key;
 pub(crate) use ended::SignInWatch;
-pub(crate) use person::{NamedPerson, PresentedCredential, bearer};
+pub(crate) use person::{NamedPerson, PresentedCredential, bearer, sign_in_required};
 pub(crate) use service::{Credentials, SignUpRequest, TokenPair, forget_silent_guests, no_guests};
 pub(crate) use submitted::{ClientAddress, FormOrJson};
 

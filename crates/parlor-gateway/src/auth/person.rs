@@ -79,7 +79,9 @@ where
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let auth = Auth::from_ref(state);
         let person = auth.person_of(&parts.method, &parts.headers).await?;
-        person.ok_or_else(sign_in_required)
+        let detail = "this is for signed-in people: send an access token as 'Authorization: Bearer ..' \
+                      (POST /login gives one)";
+        person.ok_or_else(|| sign_in_required(detail))
     }
 }
 
@@ -126,8 +128,7 @@ where
         if account.role == AccountRole::Admin {
             return Ok(Self(person));
         }
-        Err(Problem::new(
-            StatusCode::FORBIDDEN,
+        Err(Problem::forbidden(
             "not_admin",
             "only an administrator may do this: 'parlor account promote' makes one",
         ))
@@ -187,8 +188,7 @@ fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Resu
     if is_fine {
         return Ok(());
     }
-    Err(Problem::new(
-        StatusCode::FORBIDDEN,
+    Err(Problem::forbidden(
         "csrf",
         "only a page of this server may do this with a cookie: send 'x-parlor-csrf' as GET /session \
          returns it, or an access token instead of the cookie",
@@ -214,13 +214,8 @@ fn cookie(headers: &HeaderMap) -> Option<GrantToken> {
 }
 
 /// The error for a caller who is not signed in.
-pub(crate) fn sign_in_required() -> Problem {
-    unauthorized(
-        "sign_in_required",
-        "this is for signed-in people: send an access token as 'Authorization: Bearer ..' (POST /login \
-         gives one)",
-        "Bearer",
-    )
+pub(crate) fn sign_in_required(detail: &str) -> Problem {
+    unauthorized("sign_in_required", detail, "Bearer")
 }
 
 pub(crate) fn unauthorized(code: &'static str, detail: &str, challenge: &'static str) -> Problem {

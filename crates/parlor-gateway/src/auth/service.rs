@@ -173,8 +173,7 @@ impl AuthService {
             .await?
         {
             CreateResult::Created => Ok(account),
-            CreateResult::Taken => Err(Problem::new(
-                StatusCode::CONFLICT,
+            CreateResult::Taken => Err(Problem::conflict(
                 "username_taken",
                 "somebody has this username: choose another one",
             )),
@@ -263,11 +262,9 @@ impl AuthService {
             Ok((account, _)) if account.id == person.account => Ok(()),
             // The account was deleted, and somebody else now has the username.
             Ok(_) => Err(signed_out()),
-            Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => Err(Problem::new(
-                StatusCode::FORBIDDEN,
-                "wrong_password",
-                "this is not your password",
-            )),
+            Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => Err(
+                Problem::forbidden("wrong_password", "this is not your password"),
+            ),
             Err(problem) => Err(problem),
         }
     }

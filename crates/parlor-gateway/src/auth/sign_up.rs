@@ -2,7 +2,6 @@
 
 use super::Auth;
 use crate::problem::Problem;
-use axum::http::StatusCode;
 use parlor_model::account::Account;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::invitations;
@@ -26,8 +25,7 @@ impl SignUp {
     /// Refuses early if sign-up is closed, or if a required invitation is missing.
     pub(super) fn check(self, invitation: &str) -> Result<(), Problem> {
         match self {
-            Self::Closed => Err(Problem::new(
-                StatusCode::FORBIDDEN,
+            Self::Closed => Err(Problem::forbidden(
                 "sign_up_closed",
                 "nobody can sign up here: ask whoever runs this server for an account",
             )),
@@ -68,5 +66,5 @@ impl SignUp {
 }
 
 fn uninvited(detail: &str) -> Problem {
-    Problem::new(StatusCode::FORBIDDEN, "invitation_required", detail).with("field", "invitation")
+    Problem::forbidden("invitation_required", detail).with("field", "invitation")
 }

@@ -8,7 +8,7 @@
 //!   So any request that starts or changes something is refused if it comes from a foreign page.
 
 use crate::middleware::cors::Origins;
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::Next;
@@ -73,7 +73,7 @@ impl HostGuard {
         if self.is_ours(host) {
             return Ok(());
         }
-        let host: String = host.chars().take(80).collect();
+        let host = excerpt(host);
         Err(Problem::new(
             StatusCode::MISDIRECTED_REQUEST,
             "unknown_host",
@@ -102,8 +102,7 @@ impl HostGuard {
         if !strange {
             return Ok(());
         }
-        Err(Problem::new(
-            StatusCode::FORBIDDEN,
+        Err(Problem::forbidden(
             "cross_site",
             "a page of another site may not start or change anything here: call from this \
              server's own pages or from outside a browser",

@@ -3,7 +3,7 @@
 use super::{AuthService, too_many};
 use crate::auth::{GrantToken, PresentedCredential, SignUp, device, new_account};
 use crate::problem::Problem;
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::HeaderMap;
 use chrono::TimeDelta;
 use parlor_model::account::{Account, Username};
 use parlor_model::{AccountId, Clock};
@@ -90,7 +90,7 @@ impl AuthService {
 
 pub(crate) fn no_guests() -> Problem {
     let detail = "there are no guests here: sign in, or sign up";
-    Problem::new(StatusCode::FORBIDDEN, "no_guests", detail)
+    Problem::forbidden("no_guests", detail)
 }
 
 /// Periodically deletes guests who have not come back; never returns. Safe to run in several processes.
