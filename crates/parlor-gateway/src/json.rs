@@ -236,14 +236,9 @@ pub enum Stage {
 impl Stage {
     /// The stage named in the world's file, or else the one that fits its mechanics.
     fn of(world: &model::World) -> Self {
-        use model::world::WorldStage;
         let has = |mechanic| world.mechanics.contains_key(mechanic);
         match world.visiting.stage {
-            Some(WorldStage::Table) => Self::Table,
-            Some(WorldStage::Map) => Self::Map,
-            Some(WorldStage::Nest) => Self::Nest,
-            Some(WorldStage::Street) => Self::Street,
-            Some(WorldStage::Wall) => Self::Wall,
+            Some(stage) => stage.into(),
             None if has("travel") => Self::Map,
             None if has("group") => Self::Nest,
             None if has("feed") => Self::Street,
@@ -348,16 +343,6 @@ pub enum Origin {
     Registered,
 }
 
-impl From<parlor_model::Origin> for Origin {
-    fn from(origin: parlor_model::Origin) -> Self {
-        match origin {
-            parlor_model::Origin::World => Self::World,
-            parlor_model::Origin::Catalogue => Self::Catalogue,
-            parlor_model::Origin::Registered => Self::Registered,
-        }
-    }
-}
-
 /// A conversation was started.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
@@ -428,49 +413,27 @@ pub struct WorldChanged {
     pub pace: String,
 }
 
-impl From<model::ConversationKind> for ConversationKind {
-    fn from(kind: model::ConversationKind) -> Self {
-        match kind {
-            model::ConversationKind::Duet => Self::Duet,
-            model::ConversationKind::Side => Self::Side,
-            model::ConversationKind::Group => Self::Group,
-            model::ConversationKind::Scene => Self::Scene,
-            model::ConversationKind::Feed => Self::Feed,
-            model::ConversationKind::Session => Self::Session,
+/// Converts between two enums whose variants have the same names.
+macro_rules! same_variants {
+    ($from:ty => $to:ty: $($variant:ident),+) => {
+        impl From<$from> for $to {
+            fn from(value: $from) -> Self {
+                match value {
+                    $(<$from>::$variant => Self::$variant,)+
+                }
+            }
         }
-    }
+    };
 }
 
-impl From<ConversationKind> for model::ConversationKind {
-    fn from(kind: ConversationKind) -> Self {
-        match kind {
-            ConversationKind::Duet => Self::Duet,
-            ConversationKind::Side => Self::Side,
-            ConversationKind::Group => Self::Group,
-            ConversationKind::Scene => Self::Scene,
-            ConversationKind::Feed => Self::Feed,
-            ConversationKind::Session => Self::Session,
-        }
-    }
-}
-
-impl From<model::ConversationStatus> for ConversationStatus {
-    fn from(status: model::ConversationStatus) -> Self {
-        match status {
-            model::ConversationStatus::Active => Self::Active,
-            model::ConversationStatus::Closed => Self::Closed,
-        }
-    }
-}
-
-impl From<ConversationStatus> for model::ConversationStatus {
-    fn from(status: ConversationStatus) -> Self {
-        match status {
-            ConversationStatus::Active => Self::Active,
-            ConversationStatus::Closed => Self::Closed,
-        }
-    }
-}
+same_variants!(model::ConversationKind => ConversationKind: Duet, Side, Group, Scene, Feed, Session);
+same_variants!(ConversationKind => model::ConversationKind: Duet, Side, Group, Scene, Feed, Session);
+same_variants!(model::ConversationStatus => ConversationStatus: Active, Closed);
+same_variants!(ConversationStatus => model::ConversationStatus: Active, Closed);
+same_variants!(model::MessageKind => MessageKind: Line, Aside, Scene);
+same_variants!(model::SpeakerRole => SpeakerRole: Ai, User);
+same_variants!(model::Origin => Origin: World, Catalogue, Registered);
+same_variants!(model::world::WorldStage => Stage: Table, Map, Nest, Street, Wall);
 
 impl From<model::Conversation> for Conversation {
     fn from(conversation: model::Conversation) -> Self {
@@ -500,15 +463,8 @@ impl From<model::Message> for Message {
             from: message.from.into(),
             to: strings(message.to),
             text: message.text,
-            kind: match message.kind {
-                model::MessageKind::Line => MessageKind::Line,
-                model::MessageKind::Aside => MessageKind::Aside,
-                model::MessageKind::Scene => MessageKind::Scene,
-            },
-            role: match message.role {
-                model::SpeakerRole::Ai => SpeakerRole::Ai,
-                model::SpeakerRole::User => SpeakerRole::User,
-            },
+            kind: message.kind.into(),
+            role: message.role.into(),
             sentiment: message.sentiment,
             heard_from: strings(message.heard_from),
             fallback: message.fallback,
