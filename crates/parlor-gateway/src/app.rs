@@ -27,7 +27,7 @@ use axum::Router;
 use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
 use parlor_model::World;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::sync::Arc;
 use tower_http::catch_panic::CatchPanicLayer;
 use tower_http::timeout::TimeoutLayer;
@@ -167,8 +167,8 @@ pub fn document(worlds: &[Arc<World>]) -> OpenApi {
     document.merge(sign_in::router().into_openapi());
     document.merge(guests::router().into_openapi());
     document.merge(health::routes().into_openapi());
-    let aliases: BTreeSet<_> = worlds.iter().flat_map(|w| &w.trigger.aliases).collect();
-    openapi::complete(&mut document, aliases.into_iter());
+    let aliases = worlds.iter().flat_map(|w| &w.trigger.aliases);
+    openapi::complete(&mut document, aliases.collect());
     document
 }
 

@@ -5,12 +5,13 @@ pub(crate) mod errors;
 use crate::auth::COOKIE;
 use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};
+use std::collections::BTreeSet;
 use utoipa::OpenApi as _;
 use utoipa::openapi::path::{HttpMethod, Operation, OperationBuilder, PathItem};
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::openapi::{
-    Content, ContentBuilder, KnownFormat, ObjectBuilder, OpenApi, Ref, RefOr, Required, Response,
-    ResponseBuilder, Schema, SchemaFormat, Type,
+    Content, KnownFormat, ObjectBuilder, OpenApi, Ref, RefOr, Required, Response, ResponseBuilder,
+    Schema, SchemaFormat, Type,
 };
 use utoipa_axum::router::UtoipaMethodRouter;
 
@@ -82,24 +83,20 @@ pub(crate) fn also_at<S>(
 }
 
 /// Adds the worlds' aliases, and adds the errors common to all requests to every operation.
-pub(crate) fn complete<'a>(document: &mut OpenApi, aliases: impl Iterator<Item = &'a String>) {
-    let mut aliases: Vec<_> = aliases.collect();
-    aliases.sort();
+pub(crate) fn complete(document: &mut OpenApi, aliases: BTreeSet<&String>) {
+    let paths = &mut document.paths.paths;
     for alias in aliases {
-        let taken = document.paths.paths.contains_key(alias);
-        if taken {
+        if paths.contains_key(alias) {
             tracing::warn!(
                 alias,
                 "a route of the server has the path of this alias; it is not reachable"
             );
         } else {
-            document.paths.paths.insert(
-                alias.clone(),
-                PathItem::new(HttpMethod::Get, trigger(alias)),
-            );
+            let item = PathItem::new(HttpMethod::Get, trigger(alias));
+            paths.insert(alias.clone(), item);
         }
     }
-    for item in document.paths.paths.values_mut() {
+    for item in paths.values_mut() {
         let reads = item.get.iter_mut().map(|operation| (operation, false));
         let writes = [
             &mut item.post,
@@ -172,15 +169,7 @@ fn drop_defaults(schema: &mut RefOr<Schema>) {
 }
 
 fn trigger(alias: &str) -> Operation {
-    let accepted = ResponseBuilder::new()
-        .description("Started.")
-        .content(
-            "application/json",
-            ContentBuilder::new()
-                .schema(Some(Ref::from_schema_name("Started")))
-                .build(),
-        )
-        .build();
+    let accepted = response("Started.", "application/json", "Started");
     OperationBuilder::new()
         .tag("conversations")
         .operation_id(Some(format!("trigger{}", alias.replace('/', "-"))))
@@ -204,6 +193,7 @@ fn add_problem_bodies(operation: &mut Operation) {
 }
 
 fn add_common(operation: &mut Operation) {
+    let responses = &mut operation.responses.responses;
     for (status, description) in [
         (
             "421",
@@ -215,22 +205,18 @@ fn add_common(operation: &mut Operation) {
             "`unavailable`: a service behind the server is down; `retry-after` says when to try again",
         ),
     ] {
-        operation
-            .responses
-            .responses
-            .entry(status.to_owned())
-            .or_insert_with(|| problem(description).into());
+        let entry = responses.entry(status.to_owned());
+        entry.or_insert_with(|| problem(description).into());
     }
 }
 
 fn problem(description: &str) -> Response {
-    ResponseBuilder::new()
-        .description(description)
-        .content(
-            PROBLEM_JSON,
-            ContentBuilder::new()
-                .schema(Some(Ref::from_schema_name("Problem")))
-                .build(),
-        )
-        .build()
+    response(description, PROBLEM_JSON, "Problem")
+}
+
+/// A response whose body has the schema with this name.
+fn response(description: &str, media: &str, schema: &str) -> Response {
+    let content = Content::new(Some(Ref::from_schema_name(schema)));
+    let response = ResponseBuilder::new().description(description);
+    response.content(media, content).build()
 }

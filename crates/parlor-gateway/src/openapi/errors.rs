@@ -101,12 +101,8 @@ fn implied(operation: &Operation) -> Vec<&'static str> {
         }
     }
     let cookie = SecurityRequirement::new("cookie", Vec::<String>::new());
-    if operation
-        .security
-        .iter()
-        .flatten()
-        .any(|way| *way == cookie)
-    {
+    let security = operation.security.as_deref().unwrap_or_default();
+    if security.contains(&cookie) {
         errors.extend(SIGN_IN);
     }
     errors
