@@ -4,6 +4,7 @@ use crate::limits::RequestLimits;
 use crate::problem::{Problem, excerpt};
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{FromRef, FromRequest, FromRequestParts, Request};
+use axum::http::header::AsHeaderName;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use futures::StreamExt;
@@ -21,7 +22,7 @@ where
     type Rejection = Problem;
 
     async fn from_request(request: Request, state: &S) -> Result<Self, Self::Rejection> {
-        let is_json = is_json(request.headers());
+        let is_json = is_json(&media_type(request.headers()));
         let bytes = read_body(request, RequestLimits::from_ref(state)).await?;
         if bytes.iter().all(u8::is_ascii_whitespace) {
             return parse_object(Value::Object(serde_json::Map::new())).map(Self);
@@ -33,23 +34,30 @@ where
                 "the body must be JSON: send it with 'content-type: application/json'",
             ));
         }
-        let value = serde_json::from_slice(&bytes).map_err(|e| {
-            Problem::malformed("invalid_json", format!("the body is not JSON: {e}"))
-        })?;
-        parse_object(value).map(Self)
+        parse_object(parse_json(&bytes)?).map(Self)
     }
 }
 
-pub(crate) fn is_json(headers: &HeaderMap) -> bool {
-    let essence = headers
-        .get(header::CONTENT_TYPE)
-        .and_then(|value| value.to_str().ok())
-        .and_then(|value| value.split(';').next())
-        .unwrap_or_default()
-        .trim()
-        .to_ascii_lowercase();
-    essence == "application/json"
-        || (essence.starts_with("application/") && essence.ends_with("+json"))
+/// The media type of a request's body, in lower case and without parameters; empty if there is none.
+pub(crate) fn media_type(headers: &HeaderMap) -> String {
+    let value = header_text(headers, header::CONTENT_TYPE).unwrap_or_default();
+    let essence = value.split(';').next().unwrap_or_default();
+    essence.trim().to_ascii_lowercase()
+}
+
+pub(crate) fn is_json(media_type: &str) -> bool {
+    media_type == "application/json"
+        || (media_type.starts_with("application/") && media_type.ends_with("+json"))
+}
+
+/// A header's first value, if it is visible ASCII.
+pub(crate) fn header_text(headers: &HeaderMap, name: impl AsHeaderName) -> Option<&str> {
+    headers.get(name)?.to_str().ok()
+}
+
+pub(crate) fn parse_json(bytes: &[u8]) -> Result<Value, Problem> {
+    serde_json::from_slice(bytes)
+        .map_err(|e| Problem::malformed("invalid_json", format!("the body is not JSON: {e}")))
 }
 
 /// Reads the body, failing if it is too large.
@@ -151,7 +159,6 @@ impl<T: FromStr + Send, S: Send + Sync> FromRequestParts<S> for Id<T> {
     }
 }
 
-/// Reads an id.
 pub(crate) fn parse_id<T: FromStr>(text: &str) -> Result<T, Problem> {
     text.parse().map_err(|_| {
         let detail = format!("'{}' is not an id: expected a UUID", excerpt(text));

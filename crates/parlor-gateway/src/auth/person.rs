@@ -2,6 +2,7 @@
 
 use super::secret::{GrantToken, is_same};
 use super::{Auth, signed_out};
+use crate::extract::header_text;
 use crate::problem::Problem;
 use axum::extract::{FromRef, FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
@@ -176,7 +177,7 @@ impl Auth {
 /// of this machine. So a request that changes something needs the token that only our page knows. A WebSocket must
 /// have our page as its origin instead, because scripts can't add headers to one.
 fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Result<(), Problem> {
-    let text = |name: &HeaderName| headers.get(name).and_then(|value| value.to_str().ok());
+    let text = |name: &HeaderName| header_text(headers, name);
     let is_fine = if headers.contains_key(header::UPGRADE) {
         let origin = text(&header::ORIGIN).and_then(|origin| origin.split_once("://"));
         origin.is_some_and(|(_, authority)| Some(authority) == text(&header::HOST))
@@ -197,7 +198,7 @@ fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Resu
 
 /// The token of `Authorization: Bearer`.
 pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
-    let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    let value = header_text(headers, header::AUTHORIZATION)?;
     let (scheme, token) = value.trim().split_once(' ')?;
     let token = token.trim();
     (scheme.eq_ignore_ascii_case("bearer") && !token.is_empty()).then_some(token)

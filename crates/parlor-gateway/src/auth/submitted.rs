@@ -1,6 +1,6 @@
 //! Extractors for small JSON or form bodies, and for the client's address.
 
-use crate::extract::{is_json, parse_object, read_body};
+use crate::extract::{is_json, media_type, parse_json, parse_object, read_body};
 use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use axum::body::Body;
@@ -28,15 +28,13 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
             body_bytes_max: BODY_BYTES_MAX,
             ..RequestLimits::default()
         };
-        let (is_json, is_form) = (is_json(request.headers()), is_form(request.headers()));
+        let media_type = media_type(request.headers());
         let bytes = read_body(request, limits).await?;
         let value = if bytes.iter().all(u8::is_ascii_whitespace) {
             Value::Object(Map::new())
-        } else if is_json {
-            serde_json::from_slice(&bytes).map_err(|error| {
-                Problem::malformed("invalid_json", format!("the body is not JSON: {error}"))
-            })?
-        } else if is_form {
+        } else if is_json(&media_type) {
+            parse_json(&bytes)?
+        } else if media_type == FORM {
             form(bytes).await?
         } else {
             return Err(Problem::new(
@@ -66,13 +64,6 @@ async fn form(bytes: Vec<u8>) -> Result<Value, Problem> {
         }
     }
     Ok(Value::Object(fields))
-}
-
-fn is_form(headers: &HeaderMap) -> bool {
-    let value = headers.get(header::CONTENT_TYPE);
-    let value = value.and_then(|value| value.to_str().ok());
-    let essence = value.and_then(|value| value.split(';').next());
-    essence.is_some_and(|essence| essence.trim().eq_ignore_ascii_case(FORM))
 }
 
 /// The client's address, if known.

@@ -1,6 +1,7 @@
 //! Request metrics, and a uniform format for errors.
 
 use crate::access_log;
+use crate::extract::header_text;
 use crate::middleware::request_span::RequestSpan;
 use crate::problem::Problem;
 use axum::Json;
@@ -64,11 +65,9 @@ fn as_problem(response: Response) -> Response {
     if route.is_some_and(|route| route.0 == PAGE_ROUTE) {
         return response;
     }
-    let formed = response
-        .headers()
-        .get(header::CONTENT_TYPE)
-        .is_some_and(|value| value.to_str().is_ok_and(|value| value.contains("json")));
-    if formed || !(status.is_client_error() || status.is_server_error()) {
+    let content_type = header_text(response.headers(), header::CONTENT_TYPE);
+    let is_json = content_type.is_some_and(|value| value.contains("json"));
+    if is_json || !(status.is_client_error() || status.is_server_error()) {
         return response;
     }
     let problem = match status {

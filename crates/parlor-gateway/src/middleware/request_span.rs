@@ -1,7 +1,8 @@
 //! Records a request as a span, if tracing is enabled.
 
+use crate::extract::header_text;
 use axum::extract::Request;
-use axum::http::{HeaderName, Method, StatusCode};
+use axum::http::{HeaderMap, HeaderName, Method, StatusCode};
 use chrono::{DateTime, Utc};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use std::time::Duration;
@@ -27,10 +28,9 @@ pub(crate) struct RequestSpan {
 }
 
 /// The scheme that the client used to reach the proxy in front of us.
-fn scheme(request: &Request) -> &'static str {
-    let forwarded = request.headers().get("x-forwarded-proto");
-    match forwarded {
-        Some(scheme) if scheme.as_bytes() == b"https" => "https",
+pub(crate) fn scheme(headers: &HeaderMap) -> &'static str {
+    match header_text(headers, "x-forwarded-proto") {
+        Some("https") => "https",
         _ => "http",
     }
 }
@@ -42,8 +42,7 @@ impl RequestSpan {
         if UNTRACED.contains(&request.uri().path()) {
             return None;
         }
-        let header = request.headers().get(TRACEPARENT);
-        let caller = header.and_then(|value| SpanContext::parse(value.to_str().ok()?));
+        let caller = header_text(request.headers(), TRACEPARENT).and_then(SpanContext::parse);
         let fresh = tracer.fresh();
         let here = match caller {
             Some(caller) => ActiveSpan::at(SpanContext {
@@ -59,7 +58,7 @@ impl RequestSpan {
             caller,
             method: request.method().clone(),
             path: request.uri().path().to_owned(),
-            scheme: scheme(request),
+            scheme: scheme(request.headers()),
         })
     }
 

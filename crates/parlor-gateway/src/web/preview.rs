@@ -2,7 +2,9 @@
 
 use crate::access::Viewer;
 use crate::api::chat::characters::picture_of;
+use crate::extract::header_text;
 use crate::json;
+use crate::middleware::request_span::scheme;
 use crate::state::AppState;
 use crate::ws::endpoint::find;
 use axum::http::HeaderMap;
@@ -23,11 +25,8 @@ pub(super) struct Preview {
 
 /// The scheme and host that the client used. The host has already passed the guard.
 pub(super) fn origin(headers: &HeaderMap) -> String {
-    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
-    let scheme = text("x-forwarded-proto").filter(|scheme| *scheme == "https");
-    text("host").map_or_else(String::new, |host| {
-        format!("{}://{host}", scheme.unwrap_or("http"))
-    })
+    let host = header_text(headers, "host");
+    host.map_or_else(String::new, |host| format!("{}://{host}", scheme(headers)))
 }
 
 /// The preview for one of the page's paths; `None` if it has none of its own.
