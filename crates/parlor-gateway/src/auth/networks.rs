@@ -1,13 +1,13 @@
 //! The networks that people have signed in from before, where they aren't throttled for other people's guesses. Only
 //! digests are stored, which can be compared but don't reveal where somebody was.
 
+use super::secret::digest_of;
 use super::throttle::network;
 use parking_lot::Mutex;
 use parlor_model::account::Username;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::KeyDigest;
 use parlor_ports::store::Store;
-use sha2::{Digest, Sha256};
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -69,5 +69,5 @@ impl KnownNetworks {
 /// The stored digest of an address's network, which differs for each person.
 pub(super) fn digest(username: &Username, address: IpAddr) -> KeyDigest {
     let text = format!("network\0{}\0{}", username.folded(), network(address));
-    KeyDigest(Sha256::digest(text.as_bytes()).into())
+    digest_of(&text)
 }

@@ -50,7 +50,7 @@ impl GrantToken {
     /// The digest of the secret, which is all that the store keeps.
     #[must_use]
     pub fn digest(&self) -> KeyDigest {
-        KeyDigest(Sha256::digest(self.secret.as_bytes()).into())
+        digest_of(&self.secret)
     }
 
     /// The CSRF token that a page sends along with its cookie to change anything. It can't be computed without the
@@ -79,8 +79,11 @@ impl fmt::Debug for GrantToken {
 
 /// Compares two strings in constant time, wherever they differ.
 pub(crate) fn is_same(one: &str, other: &str) -> bool {
-    let digest = |text: &str| KeyDigest(Sha256::digest(text.as_bytes()).into());
-    digest(one).matches(&digest(other))
+    digest_of(one).matches(&digest_of(other))
+}
+
+pub(super) fn digest_of(text: &str) -> KeyDigest {
+    KeyDigest(Sha256::digest(text.as_bytes()).into())
 }
 
 #[cfg(test)]

@@ -108,9 +108,8 @@ impl AuthService {
     /// Sets whether the server listens only on its own machine, where somebody trying it out may use a weak
     /// password.
     #[must_use]
-    pub fn on_own_machine(mut self, is_private: bool) -> Self {
-        self.is_private = is_private;
-        self
+    pub fn on_own_machine(self, is_private: bool) -> Self {
+        Self { is_private, ..self }
     }
 
     #[must_use]
@@ -167,11 +166,8 @@ impl AuthService {
             None => new_account(AccountId((self.ids)()), username, name, now),
         };
         let who = (&account, newcomer.guest.is_some());
-        match self
-            .sign_up
-            .create(&self.auth, who, &hash, invitation)
-            .await?
-        {
+        let created = self.sign_up.create(&self.auth, who, &hash, invitation);
+        match created.await? {
             CreateResult::Created => Ok(account),
             CreateResult::Taken => Err(Problem::conflict(
                 "username_taken",

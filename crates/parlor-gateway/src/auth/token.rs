@@ -142,15 +142,7 @@ impl Verifier {
         }
     }
 
-    /// Verifies that a token is valid at `now`, and returns the person it belongs to.
-    ///
-    /// # Errors
-    /// Returns the reason why the token is invalid.
-    pub fn verify(&self, token: &str, now: DateTime<Utc>) -> Result<Person, TokenError> {
-        self.read(token, now).map(|read| read.person)
-    }
-
-    /// Like `verify`, but returns all of the token's contents.
+    /// Verifies that a token is valid at `now`, and returns its contents.
     ///
     /// # Errors
     /// Returns the reason why the token is invalid.

@@ -358,9 +358,9 @@ async fn a_token_is_checked_by_the_published_keys_alone() {
         .decode(x)
         .unwrap();
     let verifier = Verifier::of(&[PublicKey(x.try_into().unwrap())]);
-    let person = verifier.verify(token, crate::house::noon()).unwrap();
+    let person = verifier.read(token, crate::house::noon()).unwrap().person;
     assert_eq!(person.username.as_str(), "marla");
-    let nobodys = Verifier::of(&[]).verify(token, crate::house::noon());
+    let nobodys = Verifier::of(&[]).read(token, crate::house::noon());
     assert_eq!(nobodys, Err(TokenError::UnknownKey));
 }
 

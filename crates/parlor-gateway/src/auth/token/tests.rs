@@ -50,14 +50,14 @@ fn head() -> Value {
 
 #[test]
 fn a_token_tells_whose_it_is_until_it_expires() {
-    let person = verifier().verify(&token(), now()).unwrap();
+    let person = verifier().read(&token(), now()).unwrap().person;
     assert_eq!(person.account, account().id);
     assert_eq!(person.username.as_str(), "tom");
     assert_eq!(person.role, AccountRole::Admin);
     let last = now() + TimeDelta::minutes(15) - TimeDelta::seconds(1);
-    assert!(verifier().verify(&token(), last).is_ok());
+    assert!(verifier().read(&token(), last).is_ok());
     let over = now() + TimeDelta::minutes(15);
-    assert_eq!(verifier().verify(&token(), over), Err(TokenError::Expired));
+    assert_eq!(verifier().read(&token(), over), Err(TokenError::Expired));
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn other_algorithms_are_refused_and_so_is_none() {
         let head = json!({"alg": alg, "kid": kid});
         let token = forged(&key(1), &head, |_| {});
         assert_eq!(
-            verifier().verify(&token, now()),
+            verifier().read(&token, now()),
             Err(TokenError::WrongAlgorithm),
             "{alg}"
         );
@@ -78,14 +78,14 @@ fn other_algorithms_are_refused_and_so_is_none() {
     let unsigned = unsigned.rsplit_once('.').unwrap().0;
     let unsigned = format!("{unsigned}.");
     assert_eq!(
-        verifier().verify(&unsigned, now()),
+        verifier().read(&unsigned, now()),
         Err(TokenError::WrongSignature)
     );
     let mut critical = head();
     critical["crit"] = json!(["exp"]);
     let critical = forged(&key(1), &critical, |_| {});
     assert_eq!(
-        verifier().verify(&critical, now()),
+        verifier().read(&critical, now()),
         Err(TokenError::WrongAlgorithm)
     );
 }
@@ -95,7 +95,7 @@ fn the_algorithm_may_go_by_its_exact_name() {
     let kid = key_id(key(1).public());
     let token = forged(&key(1), &json!({"alg": "Ed25519", "kid": kid}), |_| {});
     assert_eq!(
-        verifier().verify(&token, now()).unwrap().account,
+        verifier().read(&token, now()).unwrap().person.account,
         account().id
     );
 }
@@ -105,17 +105,17 @@ fn a_token_of_another_key_is_refused() {
     let unknown = Signer::new(key(3), TimeDelta::minutes(15));
     let unknown = unknown.sign(&account(), Uuid::nil(), Uuid::nil(), now());
     assert_eq!(
-        verifier().verify(&unknown, now()),
+        verifier().read(&unknown, now()),
         Err(TokenError::UnknownKey)
     );
     let nameless = forged(&key(1), &json!({"alg": "EdDSA"}), |_| {});
     assert_eq!(
-        verifier().verify(&nameless, now()),
+        verifier().read(&nameless, now()),
         Err(TokenError::UnknownKey)
     );
     let false_name = forged(&key(3), &head(), |_| {});
     assert_eq!(
-        verifier().verify(&false_name, now()),
+        verifier().read(&false_name, now()),
         Err(TokenError::WrongSignature)
     );
 }
@@ -128,7 +128,7 @@ fn a_token_that_was_changed_is_refused() {
     let (signed, _) = other.rsplit_once('.').unwrap();
     let mixed = format!("{signed}.{signature}");
     assert_eq!(
-        verifier().verify(&mixed, now()),
+        verifier().read(&mixed, now()),
         Err(TokenError::WrongSignature)
     );
 }
@@ -145,7 +145,7 @@ fn a_token_for_others_or_of_the_future_is_refused() {
     for (name, value) in wrong {
         let token = forged(&key(1), &head(), |claims| claims[name] = value.clone());
         assert_eq!(
-            verifier().verify(&token, now()),
+            verifier().read(&token, now()),
             Err(TokenError::NotForUs),
             "{name}"
         );
@@ -153,7 +153,7 @@ fn a_token_for_others_or_of_the_future_is_refused() {
     let early = forged(&key(1), &head(), |claims| {
         claims["iat"] = json!(now().timestamp() + 30);
     });
-    assert!(verifier().verify(&early, now()).is_ok());
+    assert!(verifier().read(&early, now()).is_ok());
     for (name, value) in [
         ("sub", json!("root")),
         ("role", json!("owner")),
@@ -161,7 +161,7 @@ fn a_token_for_others_or_of_the_future_is_refused() {
     ] {
         let token = forged(&key(1), &head(), |claims| claims[name] = value.clone());
         assert_eq!(
-            verifier().verify(&token, now()),
+            verifier().read(&token, now()),
             Err(TokenError::Malformed),
             "{name}"
         );
@@ -182,7 +182,7 @@ fn what_is_no_token_is_refused() {
         &format!("{}.x", token()),
         &long,
     ] {
-        let refused = verifier().verify(text, now());
+        let refused = verifier().read(text, now());
         assert_eq!(refused, Err(TokenError::Malformed), "{text}");
     }
 }
