@@ -1,4 +1,4 @@
-//! Random ids, which a gateway is handed.
+//! The source of random ids, which is passed to a gateway.
 
 use std::sync::Arc;
 use uuid::Uuid;

@@ -143,7 +143,7 @@ impl LiveView {
         *self.0.readers.borrow()
     }
 
-    fn take_seat(&self) -> Result<ReaderSlot, Problem> {
+    fn take_slot(&self) -> Result<ReaderSlot, Problem> {
         let max = self.0.readers_max;
         let taken = self.0.readers.send_if_modified(|count| {
             let free = *count < max;

@@ -18,7 +18,7 @@ use std::time::Duration;
 /// The read timeout for the other role: from the start of a request to its response, and within a response.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// The request headers that are forwarded.
-const ASKED: [HeaderName; 11] = [
+const REQUEST_HEADERS: [HeaderName; 11] = [
     HeaderName::from_static("last-event-id"),
     header::HOST,
     header::ORIGIN,
@@ -35,7 +35,7 @@ const ASKED: [HeaderName; 11] = [
 const FORWARDED_FOR: &str = "x-forwarded-for";
 const FORWARDED_PROTO: &str = "x-forwarded-proto";
 /// The response headers that are passed back.
-const ANSWERED: [HeaderName; 11] = [
+const RESPONSE_HEADERS: [HeaderName; 11] = [
     HeaderName::from_static("x-accel-buffering"),
     header::ALLOW,
     header::CONTENT_TYPE,
@@ -99,7 +99,7 @@ impl HttpProxy {
         let address = self.proxies.origin(&mut parts).await;
         let path = parts.uri.path_and_query().map_or("/", |path| path.as_str());
         let url = format!("{}{path}", self.base);
-        let mut headers = copied(&parts.headers, &ASKED);
+        let mut headers = copied(&parts.headers, &REQUEST_HEADERS);
         headers.extend(more);
         if let Some(here) = ActiveSpan::now()
             && let Ok(place) = HeaderValue::from_str(&here.place().to_string())
@@ -114,11 +114,11 @@ impl HttpProxy {
         {
             headers.insert(FORWARDED_FOR, address);
         }
-        let mut asked = self.client.request(parts.method, url).headers(headers);
+        let mut upstream = self.client.request(parts.method, url).headers(headers);
         if !body.is_end_stream() {
-            asked = asked.body(reqwest::Body::wrap_stream(body.into_data_stream()));
+            upstream = upstream.body(reqwest::Body::wrap_stream(body.into_data_stream()));
         }
-        asked.send().await.map_err(|error| {
+        upstream.send().await.map_err(|error| {
             let error = error.without_url();
             tracing::warn!(role = self.role, %error, "a role does not answer");
             Problem::service_down()
@@ -128,7 +128,7 @@ impl HttpProxy {
 
 /// Streams a role's response back to the caller.
 pub(crate) fn hand_back(answer: reqwest::Response) -> Response {
-    let (status, headers) = (answer.status(), copied(answer.headers(), &ANSWERED));
+    let (status, headers) = (answer.status(), copied(answer.headers(), &RESPONSE_HEADERS));
     let mut response = Response::new(Body::new(reqwest::Body::from(answer)));
     *response.status_mut() = status;
     *response.headers_mut() = headers;

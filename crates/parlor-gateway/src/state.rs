@@ -25,11 +25,11 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Most roles read.
+/// Maximum number of roles read from the store.
 pub(crate) const ROLES_MAX: u32 = 1_000;
 
 /// The cached inboxes, and the worlds they were listed from.
-type Listed = Option<(WorldList, Arc<[InboxAddress]>)>;
+type InboxCache = Option<(WorldList, Arc<[InboxAddress]>)>;
 
 /// Shared by all handlers; cheap to clone.
 #[derive(Clone)]
@@ -37,7 +37,7 @@ pub(crate) struct AppState {
     pub(crate) options: Arc<GatewayOptions>,
     pub(crate) live: LiveView,
     pub(crate) auth: Auth,
-    inboxes: Arc<Mutex<Listed>>,
+    inboxes: Arc<Mutex<InboxCache>>,
     pub(crate) figures: Arc<StatsCache>,
 }
 
@@ -99,12 +99,12 @@ impl AppState {
     /// The inboxes of all worlds; recomputed when a cast has changed.
     pub(crate) fn inboxes(&self) -> Arc<[InboxAddress]> {
         let worlds = self.options.worlds.all();
-        let mut listed = self.inboxes.lock();
-        match &*listed {
+        let mut cache = self.inboxes.lock();
+        match &*cache {
             Some((of, addresses)) if Arc::ptr_eq(of, &worlds) => addresses.clone(),
             _ => {
                 let addresses: Arc<[_]> = worlds.iter().flat_map(|w| inboxes::of(w)).collect();
-                *listed = Some((worlds, addresses.clone()));
+                *cache = Some((worlds, addresses.clone()));
                 addresses
             }
         }
@@ -255,7 +255,7 @@ impl AppState {
 /// How long cached statistics stay valid.
 const FRESH: Duration = Duration::from_secs(1);
 
-/// Figures that were asked for a moment ago, by what they are of.
+/// Statistics that were computed a moment ago, by their scope.
 #[derive(Debug, Default)]
 pub(crate) struct StatsCache(Mutex<HashMap<String, (Instant, json::Stats)>>);
 

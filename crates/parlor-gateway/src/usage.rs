@@ -146,14 +146,14 @@ pub(crate) fn money(micros: u64) -> f64 {
 pub async fn report(
     store: &(dyn UsageStore + '_),
     worlds: &[(Slug, DailyLimits)],
-    wanted: UsageFilter<'_>,
+    filter: UsageFilter<'_>,
 ) -> PortResult<UsageReport> {
-    let from = first_day(wanted.today, wanted.days);
-    let entries = store.usage(wanted.world, from).await?;
+    let from = first_day(filter.today, filter.days);
+    let entries = store.usage(filter.world, from).await?;
     let mut budgets = Vec::new();
     for (world, limits) in worlds {
-        if wanted.world.is_none_or(|only| only == world) {
-            budgets.push(budget(store, world, *limits, wanted.today).await?);
+        if filter.world.is_none_or(|only| only == world) {
+            budgets.push(budget(store, world, *limits, filter.today).await?);
         }
     }
     let (models, others): (Vec<_>, Vec<_>) = entries

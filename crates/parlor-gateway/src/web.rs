@@ -32,7 +32,7 @@ const PAGE: &str = "/index.html";
 /// Files under this path have a content hash in their names.
 const HASHED: &str = "/assets/";
 /// Paths for programs, which a page would only mislead.
-const NEVER: [&str; 6] = [
+const API_PATHS: [&str; 6] = [
     "/api",
     "/docs",
     "/openapi.json",
@@ -72,8 +72,8 @@ const VIEWS: [&str; 26] = [
 ];
 /// The length of a UUID with its hyphens.
 const UUID_CHARS: usize = 36;
-const KEPT: &str = "public, max-age=31536000, immutable";
-const ASKED_EACH_TIME: &str = "no-cache";
+const CACHE_FOREVER: &str = "public, max-age=31536000, immutable";
+const REVALIDATE: &str = "no-cache";
 /// Only this origin's resources may be run, shown or fetched. Scripts insert markup through one named policy, that
 /// of the library which builds the page, and start their worker through another. Faces are drawn as `data:` images.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
@@ -87,14 +87,14 @@ pub(crate) async fn page_beneath(
     request: Request,
     next: Next,
 ) -> Response {
-    let wanted = AssetRequest::of(&request);
+    let asset = AssetRequest::of(&request);
     let response = next.run(request).await;
     let taken = response.status() != StatusCode::NOT_FOUND
         || response.extensions().get::<RouteLabel>().is_some();
-    let Some(wanted) = wanted.filter(|_| !taken) else {
+    let Some(asset) = asset.filter(|_| !taken) else {
         return response;
     };
-    let Some((mut found, route)) = wanted.answer(&app).await else {
+    let Some((mut found, route)) = asset.answer(&app).await else {
         return response;
     };
     found.extensions_mut().insert(RouteLabel(route));
@@ -126,14 +126,14 @@ impl AssetRequest {
         let headers = request.headers();
         let path = request.uri().path();
         let is_view = is_view(path);
-        let is_browser = holds(headers, &header::ACCEPT, |kind| kind == "text/html");
+        let is_browser = lists(headers, &header::ACCEPT, |kind| kind == "text/html");
         Some(Self {
             path: path.to_owned(),
             origin: preview::origin(headers),
             is_head,
             is_view,
-            takes_page: is_browser || is_view && !holds(headers, &header::ACCEPT, is_json),
-            accepts_gzip: holds(headers, &header::ACCEPT_ENCODING, |name| name == "gzip"),
+            takes_page: is_browser || is_view && !lists(headers, &header::ACCEPT, is_json),
+            accepts_gzip: lists(headers, &header::ACCEPT_ENCODING, |name| name == "gzip"),
             if_none_match: headers.get(header::IF_NONE_MATCH).cloned(),
         })
     }
@@ -163,9 +163,9 @@ impl AssetRequest {
 
     fn file(&self, entry: &PageAsset) -> Response {
         let caching = if entry.path.starts_with(HASHED) {
-            KEPT
+            CACHE_FOREVER
         } else {
-            ASKED_EACH_TIME
+            REVALIDATE
         };
         let headers = [
             (header::CACHE_CONTROL, caching),
@@ -187,7 +187,7 @@ impl AssetRequest {
 
 fn is_for_programs(uri: &Uri) -> bool {
     let path = uri.path();
-    NEVER.iter().any(|prefix| {
+    API_PATHS.iter().any(|prefix| {
         path.strip_prefix(prefix)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     })
@@ -214,7 +214,7 @@ fn is_json(kind: &str) -> bool {
 }
 
 /// Whether a list header contains a matching value whose weight is not zero.
-fn holds(headers: &HeaderMap, name: &header::HeaderName, is_it: impl Fn(&str) -> bool) -> bool {
+fn lists(headers: &HeaderMap, name: &header::HeaderName, is_it: impl Fn(&str) -> bool) -> bool {
     headers
         .get_all(name)
         .iter()
@@ -351,7 +351,7 @@ mod tests {
             header::ACCEPT_ENCODING,
             HeaderValue::from_static("gzip;q=0.8, br;q=0, zstd"),
         );
-        let accepts = |wanted| holds(&headers, &header::ACCEPT_ENCODING, |name| name == wanted);
+        let accepts = |asset| lists(&headers, &header::ACCEPT_ENCODING, |name| name == asset);
         assert!(accepts("gzip"));
         assert!(!accepts("br"));
         assert!(!accepts("deflate"));

@@ -3,7 +3,7 @@
 
 use axum::http::{HeaderMap, header};
 
-/// Most characters of a program that is not known.
+/// Maximum length of an unknown program's name.
 const PROGRAM_CHARS_MAX: usize = 40;
 /// `User-Agent` substrings and the browsers they identify. Many browsers also name others, so the first match wins.
 const BROWSERS: [(&str, &str); 9] = [

@@ -15,7 +15,7 @@ use uuid::Uuid;
 /// How long the cached list counts as up to date.
 const KNOWN_FOR: Duration = Duration::from_millis(500);
 /// How often the list is read while somebody is connected.
-const FOLLOWED_EVERY: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_secs(1);
 /// How long a token check waits for the store before falling back on the cached list.
 const READ_TIME_MAX: Duration = Duration::from_secs(2);
 /// How long an ended sign-in is remembered. By then all its access tokens have expired.
@@ -43,7 +43,7 @@ struct SignInSet {
     /// The cursor into the list; `None` before the first read.
     next: Option<u64>,
     /// When it was last asked for.
-    asked_at: Option<Instant>,
+    read_at: Option<Instant>,
     /// Whether a task is polling the list, as one does while anybody is connected.
     is_followed: bool,
 }
@@ -56,14 +56,14 @@ struct SignInConnections {
 
 impl SignInSet {
     fn is_fresh(&self) -> bool {
-        self.asked_at.is_some_and(|at| at.elapsed() < KNOWN_FOR)
+        self.read_at.is_some_and(|at| at.elapsed() < KNOWN_FOR)
     }
 
     fn add(&mut self, ids: Vec<Uuid>, next: u64) {
         let now = Instant::now();
         if self.ended.len() >= REMEMBERED_MIN {
             self.ended
-                .retain(|_, heard_at| now - *heard_at < REMEMBERED_FOR);
+                .retain(|_, learned_at| now - *learned_at < REMEMBERED_FOR);
         }
         for id in ids {
             self.ended.entry(id).or_insert(now);
@@ -147,7 +147,7 @@ impl EndedSignInsState {
             Err(error) if next.is_none() => return Err(error),
             Err(error) => tracing::debug!(%error, "using the last known list of ended sign-ins"),
         }
-        known.asked_at = Some(Instant::now());
+        known.read_at = Some(Instant::now());
         Ok(())
     }
 }
@@ -165,7 +165,7 @@ async fn follow(shared: Weak<EndedSignInsState>) {
             }
         }
         drop(shared);
-        sleep(FOLLOWED_EVERY).await;
+        sleep(POLL_EVERY).await;
     }
 }
 

@@ -17,8 +17,8 @@ const TOKEN_BYTES_MAX: usize = 16 << 10;
 const DOCUMENT_BYTES_MAX: usize = 1 << 20;
 const FETCH_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long keys are cached, and the minimum interval between fetches for an unknown key.
-const KEYS_TRUSTED: Duration = Duration::from_secs(600);
-const KEYS_ASKED_EVERY: Duration = Duration::from_secs(2);
+const KEYS_CACHED_FOR: Duration = Duration::from_secs(600);
+const KEY_FETCH_INTERVAL: Duration = Duration::from_secs(2);
 /// How far ahead the issuer's clock may be.
 const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
 
@@ -43,7 +43,7 @@ struct IssuerState {
     client: reqwest::Client,
     keys: Mutex<Option<(Instant, Arc<[Jwk]>)>>,
     /// Locked while keys are fetched; holds the time of the last attempt.
-    asked_at: tokio::sync::Mutex<Option<Instant>>,
+    fetched_at: tokio::sync::Mutex<Option<Instant>>,
 }
 
 /// The claims of a valid token.
@@ -69,13 +69,13 @@ impl Issuer {
     /// # Errors
     /// Fails if an address is not a URL; the message names the setting.
     pub fn new(options: IssuerOptions) -> Result<Self, String> {
-        let (setting, asked) = match &options.jwks_url {
+        let (setting, url) = match &options.jwks_url {
             Some(url) => ("jwks_url", url),
             None => ("url", &options.url),
         };
-        if !reqwest::Url::parse(asked).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
+        if !reqwest::Url::parse(url).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
             return Err(format!(
-                "setting 'issuer.{setting}': '{asked}' is not a URL: write https://host/path"
+                "setting 'issuer.{setting}': '{url}' is not a URL: write https://host/path"
             ));
         }
         if options.url == super::ISSUER {
@@ -94,7 +94,7 @@ impl Issuer {
             options,
             client,
             keys: Mutex::default(),
-            asked_at: tokio::sync::Mutex::default(),
+            fetched_at: tokio::sync::Mutex::default(),
         })))
     }
 
@@ -158,13 +158,13 @@ impl Issuer {
     async fn keys(&self, id: Option<&str>) -> Result<Arc<[Jwk]>, Problem> {
         let known = || self.0.keys.lock().clone();
         let usable = known().filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
-        let mut asked_at = match (usable, self.0.asked_at.try_lock()) {
-            (Some((read_at, keys)), _) if read_at.elapsed() < KEYS_TRUSTED => return Ok(keys),
+        let mut fetched_at = match (usable, self.0.fetched_at.try_lock()) {
+            (Some((read_at, keys)), _) if read_at.elapsed() < KEYS_CACHED_FOR => return Ok(keys),
             (Some((_, keys)), Err(_)) => return Ok(keys),
-            (_, Ok(asked_at)) => asked_at,
-            (None, Err(_)) => self.0.asked_at.lock().await,
+            (_, Ok(fetched_at)) => fetched_at,
+            (None, Err(_)) => self.0.fetched_at.lock().await,
         };
-        if asked_at.is_none_or(|at| at.elapsed() >= KEYS_ASKED_EVERY) {
+        if fetched_at.is_none_or(|at| at.elapsed() >= KEY_FETCH_INTERVAL) {
             match self.fetch_keys().await {
                 Ok(keys) => *self.0.keys.lock() = Some((Instant::now(), keys)),
                 Err(error) => tracing::warn!(
@@ -172,7 +172,7 @@ impl Issuer {
                     "the issuer's keys can't be read: look at the settings of [issuer]"
                 ),
             }
-            *asked_at = Some(Instant::now());
+            *fetched_at = Some(Instant::now());
         }
         let detail = "the keys of the token's issuer can't be read; the server's log says why";
         let (_, keys) = known().ok_or_else(|| Problem::unavailable(detail))?;

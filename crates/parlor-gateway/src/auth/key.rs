@@ -55,9 +55,9 @@ impl SigningKey {
         der.and_then(|der| Ed25519KeyPair::from_pkcs8(&der).ok())
             .map(Self)
             .ok_or_else(|| {
-                let mend = "it holds no Ed25519 key: remove it, and a new one is made (everybody has \
+                let remedy = "it holds no Ed25519 key: remove it, and a new one is made (everybody has \
                             to renew their access token)";
-                refused(path, mend)
+                refused(path, remedy)
             })
     }
 
@@ -107,12 +107,12 @@ fn make(directory: &Path, path: &Path) -> io::Result<()> {
     let der = new_key()?;
     let mut name = [0; 16];
     getrandom::fill(&mut name).map_err(|_| io::Error::other("the system gives no random bytes"))?;
-    let beside = directory.join(format!("{FILE}.{}", Uuid::from_bytes(name).simple()));
-    let mut file = private::open(&beside, OpenOptions::new().write(true).create_new(true))?;
+    let temporary = directory.join(format!("{FILE}.{}", Uuid::from_bytes(name).simple()));
+    let mut file = private::open(&temporary, OpenOptions::new().write(true).create_new(true))?;
     let written = writeln!(file, "{BEGIN}\n{}\n{END}", STANDARD.encode(der.as_ref()))
         .and_then(|()| file.sync_all())
-        .and_then(|()| std::fs::hard_link(&beside, path));
-    std::fs::remove_file(&beside)?;
+        .and_then(|()| std::fs::hard_link(&temporary, path));
+    std::fs::remove_file(&temporary)?;
     match written {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
         other => other,

@@ -1,19 +1,19 @@
-//! Who asks: people who have signed in.
+//! Authentication: who the caller is.
 //!
-//! A program shows an access token (`Authorization: Bearer ..`): a JWT of a few minutes, signed with
-//! Ed25519 and checked with the public key alone, so that only who signs people in holds the private
-//! one. A browser shows a cookie that no script can read, and, to change anything, a token beside it
-//! that only a page of this server knows. An operator's own users come with the token of their [`Issuer`].
+//! A program sends an access token (`Authorization: Bearer ..`): a short-lived JWT, signed with Ed25519 and verified
+//! with the public key alone, so that only the process that signs people in holds the private key. A browser sends a
+//! cookie that no script can read and, to change anything, a CSRF token that only a page of this server knows. An
+//! operator's own users send a token from their [`Issuer`].
 //!
-//! A route that needs somebody takes a [`Person`] (or an `Option<Person>`, or an [`Admin`]):
+//! A route that needs a signed-in caller takes a [`Person`] (or an `Option<Person>`, or an [`Admin`]):
 //!
 //! ```text
 //! async fn mine(person: Person, State(app): State<AppState>) -> Result<Json<..>, Problem> {
 //!     app.options.store.things_of(person.account)
 //! ```
 //!
-//! What to notice: what belongs to somebody else is answered like what is not there (404); an error
-//! never says which part of a token was wrong; a secret has no `Display`.
+//! Invariants: anything that belongs to somebody else is reported as missing (404); an error never says which part of
+//! a token was wrong; a secret has no `Display`.
 
 mod api_key;
 mod device;
@@ -62,9 +62,9 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// The minimum interval between store lookups for unknown keys.
-const KEYS_ASKED_EVERY: Duration = Duration::from_secs(1);
+const KEY_FETCH_INTERVAL: Duration = Duration::from_secs(1);
 /// How long known keys are cached.
-const KEYS_TRUSTED: Duration = Duration::from_secs(600);
+const KEYS_CACHED_FOR: Duration = Duration::from_secs(600);
 
 /// Authenticates callers. Cheap to clone; clones share their caches of keys and of ended sign-ins.
 #[derive(Clone)]
@@ -73,8 +73,8 @@ pub struct Auth {
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) ended: EndedSignIns,
     issuer: Option<Issuer>,
-    known: Arc<Mutex<AuthCache>>,
-    asked: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
+    cache: Arc<Mutex<AuthCache>>,
+    last_fetch: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
 }
 
 /// When keys were last requested from the store, and the outcome.
@@ -95,8 +95,8 @@ impl Auth {
             store,
             clock,
             issuer: None,
-            known: Arc::default(),
-            asked: Arc::default(),
+            cache: Arc::default(),
+            last_fetch: Arc::default(),
         }
     }
 
@@ -162,31 +162,33 @@ impl Auth {
 
     /// A verifier with the currently known keys.
     fn verifier(&self) -> Verifier {
-        let known = self.known.lock();
-        let is_old = known.read_at.is_none_or(|at| at.elapsed() > KEYS_TRUSTED);
+        let cache = self.cache.lock();
+        let is_old = cache
+            .read_at
+            .is_none_or(|at| at.elapsed() > KEYS_CACHED_FOR);
         if is_old {
             Verifier::default()
         } else {
-            known.verifier.clone()
+            cache.verifier.clone()
         }
     }
 
     /// Reloads the keys, unless that was just done. Concurrent callers wait for the same read, because many requests
     /// tend to present a new key at once.
     async fn read_keys(&self) -> PortResult<()> {
-        let mut asked = self.asked.lock().await;
-        if let Some((at, outcome)) = &*asked
-            && at.elapsed() < KEYS_ASKED_EVERY
+        let mut last_fetch = self.last_fetch.lock().await;
+        if let Some((at, outcome)) = &*last_fetch
+            && at.elapsed() < KEY_FETCH_INTERVAL
         {
             return outcome.clone();
         }
         let outcome = self.store.public_keys().await.map(|keys| {
-            *self.known.lock() = AuthCache {
+            *self.cache.lock() = AuthCache {
                 verifier: Verifier::of(&keys),
                 read_at: Some(Instant::now()),
             };
         });
-        *asked = Some((Instant::now(), outcome.clone()));
+        *last_fetch = Some((Instant::now(), outcome.clone()));
         outcome
     }
 }

@@ -19,21 +19,21 @@ const KNOWN_FOR: Duration = Duration::from_secs(30);
 const USERNAMES_MAX: usize = 10_000;
 
 /// A cached lookup, with its time.
-type Read = (Instant, Arc<[KeyDigest]>);
+type CachedLookup = (Instant, Arc<[KeyDigest]>);
 
 /// Networks from which people have signed in. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct KnownNetworks {
     store: Arc<dyn Store>,
     /// By folded username.
-    read: Arc<Mutex<HashMap<String, Read>>>,
+    cache: Arc<Mutex<HashMap<String, CachedLookup>>>,
 }
 
 impl KnownNetworks {
     pub(super) fn new(store: Arc<dyn Store>) -> Self {
         Self {
             store,
-            read: Arc::default(),
+            cache: Arc::default(),
         }
     }
 
@@ -43,16 +43,16 @@ impl KnownNetworks {
     /// Fails if the store is unavailable.
     pub(super) async fn has(&self, username: &Username, address: IpAddr) -> PortResult<bool> {
         let folded = username.folded();
-        let read = self.read.lock().get(&folded).cloned();
-        let networks = match read {
+        let cached = self.cache.lock().get(&folded).cloned();
+        let networks = match cached {
             Some((at, networks)) if at.elapsed() < KNOWN_FOR => networks,
             _ => {
                 let networks: Arc<[_]> = self.store.networks(username).await?.into();
-                let mut read = self.read.lock();
-                if read.len() >= USERNAMES_MAX {
-                    read.clear();
+                let mut cache = self.cache.lock();
+                if cache.len() >= USERNAMES_MAX {
+                    cache.clear();
                 }
-                read.insert(folded, (Instant::now(), networks.clone()));
+                cache.insert(folded, (Instant::now(), networks.clone()));
                 networks
             }
         };
@@ -62,7 +62,7 @@ impl KnownNetworks {
 
     /// Drops a username's cache entry, which a new sign-in makes stale.
     pub(super) fn forget(&self, username: &Username) {
-        self.read.lock().remove(&username.folded());
+        self.cache.lock().remove(&username.folded());
     }
 }
 

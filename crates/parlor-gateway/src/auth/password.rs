@@ -94,7 +94,7 @@ impl Passwords {
             .expect("constants that are within the limits of the algorithm");
         let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
         let processors = available_parallelism().map_or(1, usize::from);
-        let (hashing, checking) = places(processors, memory_bytes());
+        let (hashing, checking) = concurrency(processors, memory_bytes());
         Self {
             argon2,
             hashing: HashQueue::new(hashing),
@@ -146,7 +146,7 @@ impl Passwords {
 }
 
 /// How many passwords may be hashed, and how many checked, at a time. At least one of each.
-fn places(processors: usize, memory_bytes: Option<u64>) -> (usize, usize) {
+fn concurrency(processors: usize, memory_bytes: Option<u64>) -> (usize, usize) {
     let fit = memory_bytes.map_or(u64::MAX, |bytes| {
         bytes / MEMORY_SHARE / (u64::from(MEMORY_KIB) << 10)
     });
@@ -171,15 +171,15 @@ impl HashQueue {
     ) -> Result<T, Problem> {
         let busy =
             |_| Problem::unavailable("too many people are signing up or in: try again in a moment");
-        let place = Arc::clone(&self.waiting).try_acquire_owned();
-        let place = place.map_err(busy)?;
+        let slot = Arc::clone(&self.waiting).try_acquire_owned();
+        let slot = slot.map_err(busy)?;
         let turn = Arc::clone(&self.working).acquire_owned().await;
         let turn = turn.map_err(|_| Problem::internal())?;
         may()?;
         // The thread releases the permits, even if the caller has gone away.
         let task = tokio::task::spawn_blocking(move || {
             let done = work();
-            drop((turn, place));
+            drop((turn, slot));
             done
         });
         task.await.map_err(|_| Problem::internal())
@@ -225,11 +225,11 @@ mod tests {
     #[test]
     fn passwords_take_no_more_memory_than_a_container_can_spare() {
         const MIB: u64 = 1 << 20;
-        assert_eq!(places(16, None), (8, 16));
-        assert_eq!(places(16, Some(64 << 30)), (8, 16));
-        assert_eq!(places(16, Some(256 * MIB)), (1, 2));
-        assert_eq!(places(16, Some(1_024 * MIB)), (4, 9));
-        assert_eq!(places(1, Some(16 * MIB)), (1, 1));
+        assert_eq!(concurrency(16, None), (8, 16));
+        assert_eq!(concurrency(16, Some(64 << 30)), (8, 16));
+        assert_eq!(concurrency(16, Some(256 * MIB)), (1, 2));
+        assert_eq!(concurrency(16, Some(1_024 * MIB)), (4, 9));
+        assert_eq!(concurrency(1, Some(16 * MIB)), (1, 1));
     }
 
     #[test]
@@ -293,12 +293,14 @@ mod tests {
         );
     }
 
-    /// Every place of the queue, taken.
+    /// Takes every slot in the queue.
     fn filled(queue: &HashQueue) -> Vec<tokio::sync::OwnedSemaphorePermit> {
         let all = [&queue.working, &queue.waiting].into_iter();
-        all.map(|places| {
-            let count = u32::try_from(places.available_permits()).unwrap();
-            Arc::clone(places).try_acquire_many_owned(count).unwrap()
+        all.map(|concurrency| {
+            let count = u32::try_from(concurrency.available_permits()).unwrap();
+            Arc::clone(concurrency)
+                .try_acquire_many_owned(count)
+                .unwrap()
         })
         .collect()
     }

@@ -132,21 +132,21 @@ impl AuthService {
     }
 
     /// Creates an ordinary user account.
-    pub(crate) async fn register(&self, newcomer: SignUpRequest) -> Result<Account, Problem> {
-        let (password, invitation) = (newcomer.password, &newcomer.invitation);
+    pub(crate) async fn register(&self, request: SignUpRequest) -> Result<Account, Problem> {
+        let (password, invitation) = (request.password, &request.invitation);
         self.sign_up.check(invitation)?;
-        let username = Username::new(newcomer.username)
+        let username = Username::new(request.username)
             .map_err(|error| Problem::refused("invalid_username", error.to_string()))?;
         if username.is_guest() {
             let detail = "usernames of this form are for guests: choose another one";
             return Err(Problem::refused("invalid_username", detail));
         }
-        let name = newcomer.name.trim().to_owned();
+        let name = request.name.trim().to_owned();
         if !is_person_name(&name) {
             return Err(Problem::refused("invalid_name", NAME_RULE));
         }
         if let Some(why) = objection(&password, username.as_str()) {
-            if !(self.is_private && newcomer.is_here && has_usual_length(&password)) {
+            if !(self.is_private && request.is_here && has_usual_length(&password)) {
                 return Err(Problem::refused("weak_password", why));
             }
             tracing::warn!(
@@ -156,16 +156,16 @@ impl AuthService {
         }
         let now = self.auth.clock.now();
         // A caller on the server's own machine is its operator, and is not throttled.
-        let address = newcomer.address.filter(|address| !address.is_loopback());
+        let address = request.address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.newcomer(address, now)) {
             return Err(too_many("too many sign-ups from your address", wait));
         }
         let hash = self.passwords.hash(password).await?;
-        let account = match &newcomer.guest {
+        let account = match &request.guest {
             Some(guest) => new_account(guest.id, username, name, guest.created_at),
             None => new_account(AccountId((self.ids)()), username, name, now),
         };
-        let who = (&account, newcomer.guest.is_some());
+        let who = (&account, request.guest.is_some());
         let created = self.sign_up.create(&self.auth, who, &hash, invitation);
         match created.await? {
             CreateResult::Created => Ok(account),
@@ -185,7 +185,7 @@ impl AuthService {
         headers: &HeaderMap,
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
-        let (mut account, hash) = self.known(credentials).await?;
+        let (mut account, hash) = self.verify_password(credentials).await?;
         let now = self.auth.clock.now();
         let network = address.map(|address| digest(&account.username, address));
         let token = self
@@ -206,7 +206,10 @@ impl AuthService {
     }
 
     /// Verifies credentials, and returns the account and the hash they were checked against.
-    async fn known(&self, credentials: Credentials) -> Result<(Account, PasswordHash), Problem> {
+    async fn verify_password(
+        &self,
+        credentials: Credentials,
+    ) -> Result<(Account, PasswordHash), Problem> {
         let (name, address) = (credentials.username, credentials.address);
         let username = Username::new(name.as_str()).ok();
         let is_known = match (&username, address) {
@@ -254,7 +257,7 @@ impl AuthService {
             password,
             address,
         };
-        match self.known(credentials).await {
+        match self.verify_password(credentials).await {
             Ok((account, _)) if account.id == person.account => Ok(()),
             // The account was deleted, and somebody else now has the username.
             Ok(_) => Err(signed_out()),

@@ -171,7 +171,7 @@ mod tests {
         for nothing in [&["nonsense"][..], &[]] {
             assert_eq!(origin(&[], near, nothing).await, Some(IpAddr::from(near)));
         }
-        // Who is on a private network themselves can't name somebody else.
+        // A client on a private network can't pose as somebody else.
         let neighbour = Some(IpAddr::from([10, 1, 2, 9]));
         assert_eq!(origin(&[], near, &["1.1.1.1, 10.1.2.9"]).await, neighbour);
     }

@@ -1,7 +1,7 @@
 //! The client side, which sends pushes.
 
 use super::message::{DeliverReply, DeliverRequest, WirePush};
-use super::{CALL_BYTES_MAX, DELIVER, NEWS_MAX};
+use super::{CALL_BYTES_MAX, DELIVER, PUSHES_MAX};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_ports::cache::{CALL_TIME_MAX, SessionHolder};
@@ -18,7 +18,7 @@ use tonic_prost::ProstCodec;
 /// Maximum number of processes that connections are kept to.
 const CHANNELS_MAX: usize = 256;
 /// How long a process is skipped after a timeout, so that it doesn't hold up the others every time.
-const LEFT_ALONE: Duration = Duration::from_secs(2);
+const SKIPPED_FOR: Duration = Duration::from_secs(2);
 
 /// How every error of a delivery begins.
 const UNDELIVERED: &str = "lines can't be delivered to another process";
@@ -51,25 +51,7 @@ impl GrpcCourier {
         channels.insert(address.to_owned(), channel.clone());
         Ok(channel)
     }
-}
 
-#[async_trait]
-impl Courier for GrpcCourier {
-    async fn hand(&self, to: &SessionHolder, news: Vec<SessionPush>) -> PortResult<()> {
-        if self.is_silent(&to.address) {
-            return Err(failed("it did not answer a moment ago"));
-        }
-        // The timeout covers connecting too, because other processes are waiting for their pushes.
-        let handed = tokio::time::timeout(CALL_TIME_MAX, self.call(to, news)).await;
-        handed.unwrap_or_else(|_| {
-            let until = Instant::now() + LEFT_ALONE;
-            self.silent.lock().insert(to.address.clone(), until);
-            Err(failed("it does not answer"))
-        })
-    }
-}
-
-impl GrpcCourier {
     fn is_silent(&self, address: &str) -> bool {
         let mut silent = self.silent.lock();
         if !silent.is_empty() {
@@ -100,18 +82,34 @@ impl GrpcCourier {
             .max_encoding_message_size(CALL_BYTES_MAX))
     }
 
-    async fn call(&self, to: &SessionHolder, news: Vec<SessionPush>) -> PortResult<()> {
+    async fn call(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
         let mut client = self.client(&to.address)?;
-        let mut news = news.into_iter().map(WirePush::from).peekable();
-        while news.peek().is_some() {
+        let mut pushes = pushes.into_iter().map(WirePush::from).peekable();
+        while pushes.peek().is_some() {
             let request = DeliverRequest {
                 instance: to.instance.to_string(),
-                news: news.by_ref().take(NEWS_MAX).collect(),
+                news: pushes.by_ref().take(PUSHES_MAX).collect(),
             };
             let delivered = deliver(&mut client, request).await;
             delivered.map_err(|status| failed(status.to_string()))?;
         }
         Ok(())
+    }
+}
+
+#[async_trait]
+impl Courier for GrpcCourier {
+    async fn hand(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
+        if self.is_silent(&to.address) {
+            return Err(failed("it did not answer a moment ago"));
+        }
+        // The timeout covers connecting too, because other processes are waiting for their pushes.
+        let delivered = tokio::time::timeout(CALL_TIME_MAX, self.call(to, pushes)).await;
+        delivered.unwrap_or_else(|_| {
+            let until = Instant::now() + SKIPPED_FOR;
+            self.silent.lock().insert(to.address.clone(), until);
+            Err(failed("it does not answer"))
+        })
     }
 }
 

@@ -63,8 +63,8 @@ struct WirePiece {
 struct WireGone {}
 
 impl From<SessionPush> for WirePush {
-    fn from(news: SessionPush) -> Self {
-        let (session, what) = match news {
+    fn from(push: SessionPush) -> Self {
+        let (session, what) = match push {
             SessionPush::Line(session, line) => {
                 let line = WireLine {
                     message_id: line.id.to_string(),
@@ -98,7 +98,7 @@ impl From<SessionPush> for WirePush {
 
 impl WirePush {
     /// Decodes the push; `None` if it is malformed.
-    pub(super) fn news(self) -> Option<SessionPush> {
+    pub(super) fn into_push(self) -> Option<SessionPush> {
         let session: ConversationId = self.session_id.parse().ok()?;
         Some(match self.what? {
             PushKind::Line(line) => {
@@ -147,7 +147,7 @@ mod tests {
             at: DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
             changes: LineChanges::default(),
         };
-        for news in [
+        for push in [
             SessionPush::Notice(
                 session,
                 parlor_ports::chat::SessionNotice::Changed(line.clone()),
@@ -156,10 +156,10 @@ mod tests {
             SessionPush::Piece(session, MessageId(Uuid::from_u128(4)), "a piece".to_owned()),
             SessionPush::Gone(session),
         ] {
-            let bytes = WirePush::from(news.clone()).encode_to_vec();
+            let bytes = WirePush::from(push.clone()).encode_to_vec();
             let read = WirePush::decode(bytes.as_slice()).unwrap();
-            assert_eq!(read.news(), Some(news));
+            assert_eq!(read.into_push(), Some(push));
         }
-        assert_eq!(WirePush::default().news(), None);
+        assert_eq!(WirePush::default().into_push(), None);
     }
 }

@@ -11,5 +11,5 @@ const SERVICE: &str = "parlor.chat.v1.Delivery";
 /// The path of its only method.
 const DELIVER: &str = "/parlor.chat.v1.Delivery/Deliver";
 /// Maximum number of pushes in one call.
-const NEWS_MAX: usize = 4_096;
+const PUSHES_MAX: usize = 4_096;
 const CALL_BYTES_MAX: usize = 64 << 20;

@@ -1,7 +1,7 @@
 //! The server side, which receives pushes.
 
-use super::message::{DeliverReply, DeliverRequest};
-use super::{CALL_BYTES_MAX, DELIVER, NEWS_MAX, SERVICE};
+use super::message::{DeliverReply, DeliverRequest, WirePush};
+use super::{CALL_BYTES_MAX, DELIVER, PUSHES_MAX, SERVICE};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::Courier;
 use std::convert::Infallible;
@@ -54,13 +54,14 @@ impl DeliveryService {
         if request.instance != self.here.instance.to_string() {
             return Err(Status::permission_denied("this is another process"));
         }
-        if request.news.len() > NEWS_MAX {
+        if request.news.len() > PUSHES_MAX {
             return Err(Status::invalid_argument("too many pushes in one call"));
         }
-        let news: Option<Vec<_>> = request.news.into_iter().map(|news| news.news()).collect();
-        let news = news.ok_or_else(|| Status::invalid_argument("a push is malformed"))?;
-        let handed = self.courier.hand(&self.here, news).await;
-        handed.map_err(|error| Status::unavailable(error.to_string()))?;
+        let pushes = request.news.into_iter().map(WirePush::into_push);
+        let pushes: Option<Vec<_>> = pushes.collect();
+        let pushes = pushes.ok_or_else(|| Status::invalid_argument("a push is malformed"))?;
+        let delivered = self.courier.hand(&self.here, pushes).await;
+        delivered.map_err(|error| Status::unavailable(error.to_string()))?;
         Ok(DeliverReply {})
     }
 }

@@ -23,7 +23,7 @@ impl EventFilter {
         self.world.is_none() && self.conversation.is_none()
     }
 
-    fn holds(&self, frame: &EventFrame) -> bool {
+    fn matches(&self, frame: &EventFrame) -> bool {
         let world = self.world.as_ref();
         (self.closed || frame.is_open)
             && world.is_none_or(|world| *world == frame.world)
@@ -91,15 +91,15 @@ impl FrameBatch {
         }
     }
 
-    /// The bytes of the frames after `after` that match `interest`.
-    pub(crate) fn select(&self, interest: &EventFilter, after: Cursor) -> Bytes {
-        let is_whole = interest.is_everything() && (interest.closed || self.is_open);
+    /// The bytes of the frames after `after` that match `filter`.
+    pub(crate) fn select(&self, filter: &EventFilter, after: Cursor) -> Bytes {
+        let is_whole = filter.is_everything() && (filter.closed || self.is_open);
         if is_whole && after <= self.from {
             return self.bytes.clone();
         }
         let mut buffer = BytesMut::new();
         for frame in &self.frames {
-            if frame.cursor > after && interest.holds(frame) {
+            if frame.cursor > after && filter.matches(frame) {
                 buffer.extend_from_slice(&self.bytes[frame.range.clone()]);
             }
         }
@@ -140,6 +140,6 @@ fn write(buffer: &mut BytesMut, change: Change) {
     }
 }
 
-fn to_json(shape: &impl serde::Serialize) -> String {
-    serde_json::to_string(shape).expect("a shape has only string keys and nothing that fails")
+fn to_json(value: &impl serde::Serialize) -> String {
+    serde_json::to_string(value).expect("these types have only string keys")
 }

@@ -13,7 +13,7 @@ use tokio::sync::broadcast::error::RecvError;
 /// Follows the log from its own cursor.
 pub(crate) struct EventReader {
     view: LiveView,
-    interest: EventFilter,
+    filter: EventFilter,
     /// Everything up to here has been sent or filtered out.
     cursor: Cursor,
     batches: broadcast::Receiver<Arc<FrameBatch>>,
@@ -21,29 +21,29 @@ pub(crate) struct EventReader {
     caught_up: bool,
     greeted: bool,
     retry: Retry,
-    _seat: ReaderSlot,
+    _slot: ReaderSlot,
 }
 
 impl LiveView {
-    /// Creates a reader for the changes after `after` (by default, from now on) that match `interest`.
+    /// Creates a reader for the changes after `after` (by default, from now on) that match `filter`.
     pub(crate) async fn join(
         &self,
-        interest: EventFilter,
+        filter: EventFilter,
         after: Option<Cursor>,
     ) -> Result<EventReader, Problem> {
-        let seat = self.take_seat()?;
+        let slot = self.take_slot()?;
         let batches = self.0.batches.subscribe();
         let now = self.0.store.latest_change().await?;
         Ok(EventReader {
             view: self.clone(),
-            interest,
+            filter,
             // A cursor beyond the end comes from another database, whose events will never arrive.
             cursor: after.filter(|after| *after <= now).unwrap_or(now),
             batches,
             caught_up: false,
             greeted: false,
             retry: Retry::default(),
-            _seat: seat,
+            _slot: slot,
         })
     }
 }
@@ -111,7 +111,7 @@ impl EventReader {
     }
 
     fn take(&mut self, batch: &FrameBatch) -> Bytes {
-        let bytes = batch.select(&self.interest, self.cursor);
+        let bytes = batch.select(&self.filter, self.cursor);
         self.cursor = self.cursor.max(batch.to);
         bytes
     }

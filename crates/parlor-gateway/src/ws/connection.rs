@@ -5,6 +5,7 @@ use super::encoder::FrameEncoder;
 use super::frame::ServerFrame;
 use super::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use crate::auth::SignInWatch;
+use crate::ids::Ids;
 use crate::limits::ChatLimits;
 use axum::extract::ws::{Utf8Bytes, WebSocket};
 use parlor_model::{ConversationId, CrisisHelp, MessageId, SessionLine};
@@ -13,7 +14,6 @@ use parlor_ports::chat::{
 };
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
-use uuid::Uuid;
 
 pub(crate) struct Connection {
     pub(crate) chat: Arc<dyn Chat>,
@@ -23,7 +23,7 @@ pub(crate) struct Connection {
     pub(crate) may_meet: Box<dyn Fn() -> bool + Send + Sync>,
     pub(crate) limits: ChatLimits,
     pub(crate) text_bytes_max: usize,
-    pub(crate) ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    pub(crate) ids: Ids,
     /// For people who speak of killing or harming themselves.
     pub(crate) crisis: Option<Arc<CrisisHelp>>,
     /// The client asked for version 2 of the frames, which adds commands and notices.
@@ -109,10 +109,8 @@ impl Connection {
             Ok(_) if !(self.may_meet)() => return Err(Some(CloseReason::UNKNOWN)),
             Ok(frame) => frame,
             Err(mistake) => {
-                return client
-                    .socket
-                    .refuse(ServerFrame::from(mistake).text())
-                    .await;
+                let error = ServerFrame::from(mistake).text();
+                return client.socket.refuse(error).await;
             }
         };
         client.socket.understood();
@@ -121,10 +119,10 @@ impl Connection {
                 let id = id.unwrap_or_else(|| MessageId((self.ids)()));
                 answer(slot.session, self.say(slot, id, content).await, client.last)
             }
-            ClientFrame::Command(command) => self
-                .command(slot.session, command)
-                .await
-                .map(|frame| frame.text()),
+            ClientFrame::Command(command) => {
+                let frame = self.command(slot.session, command).await;
+                frame.map(|frame| frame.text())
+            }
         };
         match answer {
             Some(frame) => client.socket.send(frame).await,
@@ -152,11 +150,8 @@ impl Connection {
         session: ConversationId,
         command: SessionCommand,
     ) -> Option<ServerFrame<'static>> {
-        match self
-            .chat
-            .command(&self.visitor, session, (self.ids)(), command)
-            .await
-        {
+        let id = (self.ids)();
+        match self.chat.command(&self.visitor, session, id, command).await {
             Ok(CommandResult::Branched(branch)) => Some(ServerFrame::Branched {
                 session_id: session,
                 branch: branch.id,

@@ -1,4 +1,4 @@
-//! Talking with characters over a WebSocket: who comes in ([`endpoint`]), what is sent and taken
+//! Talking with characters over a WebSocket: who may connect ([`endpoint`]), what is sent and received
 //! ([`frame`], [`client_frame`]), and how long a connection lives ([`connection`], [`socket`]). Rooms use the same
 //! parts in `api/rooms/connection/`.
 

@@ -285,7 +285,7 @@ mod tests {
     use super::*;
     use tokio::io::duplex;
 
-    /// A frame of a server: a text of this length.
+    /// A server's text frame of this length.
     fn frame(length: usize) -> Vec<u8> {
         let mut frame = vec![0x81];
         match length {
@@ -326,7 +326,7 @@ mod tests {
         let mut frames = FrameBoundaries::default();
         frames.pass(&close(CloseReason::LATER));
         assert!(frames.closed && frames.is_between());
-        // One of a client has a mask.
+        // A client's frame has a mask.
         frames.pass(&[0x81, 0x82, 1, 2, 3, 4, b'a']);
         assert!(!frames.is_between());
         frames.pass(b"b");
@@ -388,7 +388,7 @@ mod tests {
         for (said, expected) in [
             (Vec::new(), close(CloseReason::LATER)),
             (close(CloseReason::LEAVING), close(CloseReason::LEAVING)),
-            // In the middle of a frame there is nothing that could be said.
+            // No close frame can be sent in the middle of another frame.
             (vec![0x81, 5, b'h'], vec![0x81, 5, b'h']),
         ] {
             let (mut person, client) = duplex(1 << 20);
