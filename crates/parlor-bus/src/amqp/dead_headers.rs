@@ -96,9 +96,8 @@ pub(super) fn returns(message: &AmqpMessage) -> u64 {
 pub(super) fn name_of(message: &AmqpMessage, is_envelope: bool) -> Option<String> {
     copied_from(message).or_else(|| {
         let is_ours = message.text(AT).is_some();
-        let mark =
-            DeadMark::of(message, DateTime::UNIX_EPOCH).filter(|_| is_ours || is_envelope)?;
-        Some(format!("{} {}", mark.at.timestamp_micros(), mark.inbox))
+        let mark = DeadMark::of(message, DateTime::UNIX_EPOCH)?;
+        (is_ours || is_envelope).then(|| format!("{} {}", mark.at.timestamp_micros(), mark.inbox))
     })
 }
 

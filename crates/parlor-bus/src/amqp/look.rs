@@ -216,10 +216,8 @@ impl<'a> DeadLetterBrowser<'a> {
             // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
             let name = letter.name().filter(|name| names.get(name) == Some(&1));
             let name = name.as_ref().map(|(_, name)| name.as_str());
-            OutgoingMessage::to_queue(
-                self.queue.clone(),
-                dead_headers::copy(&letter.message, name),
-            )
+            let message = dead_headers::copy(&letter.message, name);
+            OutgoingMessage::to_queue(self.queue.clone(), message)
         };
         let copies: Vec<_> = self.held.iter().map(copy).collect();
         for sent in publish::send(self.connection, &copies).await {

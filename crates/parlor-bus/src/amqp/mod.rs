@@ -195,9 +195,8 @@ impl Bus for AmqpBus {
         let connection = self.core.connection_within(Some(PING_MAX)).await?;
         let context = "RabbitMQ does not answer";
         // Needs no permissions, and has no effect on a channel without consumers.
-        let asking = connection
-            .ping_channel
-            .basic_qos(1, BasicQosOptions::default());
+        let options = BasicQosOptions::default();
+        let asking = connection.ping_channel.basic_qos(1, options);
         match tokio::time::timeout(PING_MAX, asking).await {
             Ok(answer) => answer.map_err(|error| PortError::retryable(context, error))?,
             Err(late) => return Err(PortError::retryable(context, late)),

@@ -6,13 +6,13 @@ use super::topology::QueueRoute;
 use super::wire::{self, AmqpMessage};
 use crate::texts::undeclared;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use lapin::PublisherConfirm;
 use lapin::options::BasicPublishOptions;
 use lapin::types::ShortString;
 use parlor_ports::bus::OutgoingEnvelope;
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashSet;
-use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -175,8 +175,7 @@ async fn send_part(
     Ok(outcomes)
 }
 
-type PendingPublish<'a> =
-    Pin<Box<dyn Future<Output = lapin::Result<PublisherConfirm>> + Send + 'a>>;
+type PendingPublish<'a> = BoxFuture<'a, lapin::Result<PublisherConfirm>>;
 
 /// Queues all messages in the client library, in order. The futures resolve when they are written.
 ///

@@ -190,11 +190,8 @@ impl Queues {
 
     /// Adds the inbox to the ready list of each of its consumers, unless it is already there.
     fn announce(&mut self, inbox: usize) {
-        for attached in self.inboxes[inbox]
-            .consumers
-            .iter_mut()
-            .filter(|a| !a.listed)
-        {
+        let consumers = self.inboxes[inbox].consumers.iter_mut();
+        for attached in consumers.filter(|attached| !attached.listed) {
             if let Some(consumer) = self.consumers.get_mut(&attached.consumer) {
                 attached.listed = true;
                 consumer.ready.push_back(inbox);

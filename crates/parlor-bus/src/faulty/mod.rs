@@ -105,10 +105,8 @@ impl Bus for FaultyBus {
     }
 
     async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>> {
-        Ok(Box::new(FaultySubscription::new(
-            self.inner.subscribe(options).await?,
-            self.link.clone(),
-        )))
+        let inner = self.inner.subscribe(options).await?;
+        Ok(Box::new(FaultySubscription::new(inner, self.link.clone())))
     }
 
     async fn ping(&self) -> PortResult<()> {

@@ -110,9 +110,9 @@ impl Settler for FaultySettler {
     /// An unavailable broker misses the acknowledgement and redelivers the message.
     async fn settle(&self, mut verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         if self.link.reach().await.is_err() {
-            verdicts
-                .iter_mut()
-                .for_each(|(_, verdict)| *verdict = Verdict::Release);
+            for (_, verdict) in &mut verdicts {
+                *verdict = Verdict::Release;
+            }
         }
         self.inner.settle(verdicts).await
     }

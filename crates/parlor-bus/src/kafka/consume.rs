@@ -204,9 +204,8 @@ fn wait_for_room(shared: &ConsumerState) -> bool {
         if shared.stop.is_cancelled() || !is_full(shared, 1) {
             return true;
         }
-        shared
-            .progress
-            .wait_for(&mut shared.assignments.lock(), PAUSE);
+        let mut assignments = shared.assignments.lock();
+        shared.progress.wait_for(&mut assignments, PAUSE);
     }
     false
 }

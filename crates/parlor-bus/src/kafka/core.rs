@@ -173,10 +173,8 @@ impl KafkaState {
     pub(super) async fn close(&self) {
         self.closing.cancel();
         self.consuming.close();
-        if tokio::time::timeout(ANSWER_MAX, self.consuming.wait())
-            .await
-            .is_err()
-        {
+        let stopped = tokio::time::timeout(ANSWER_MAX, self.consuming.wait()).await;
+        if stopped.is_err() {
             tracing::warn!(
                 bus = "kafka",
                 "a consumer did not stop in time: its group will notice later"

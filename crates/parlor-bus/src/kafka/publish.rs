@@ -131,7 +131,7 @@ mod tests {
     use rdkafka::types::{RDKafkaApiKey, RDKafkaRespErr};
     use std::sync::Arc;
 
-    /// The library's own broker says what a real one says after it forgot who sent what.
+    /// The library's mock broker answers like a real one that has lost track of its producers.
     #[tokio::test]
     async fn a_producer_that_gave_up_for_good_is_replaced() {
         let broker = MockCluster::new(1).unwrap();

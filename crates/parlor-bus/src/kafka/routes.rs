@@ -42,10 +42,8 @@ impl Topics {
             Some(known) => {
                 let had: HashSet<&str> = known.inboxes.iter().map(|b| b.inbox.as_str()).collect();
                 let new = topology.inboxes.iter();
-                let new: Vec<_> = new
-                    .filter(|b| !had.contains(b.inbox.as_str()))
-                    .cloned()
-                    .collect();
+                let new = new.filter(|b| !had.contains(b.inbox.as_str()));
+                let new: Vec<_> = new.cloned().collect();
                 known.inboxes.extend(new);
             }
             None => {

@@ -46,11 +46,9 @@ impl RedisAddress {
         };
         // The library's error may contain the address, and with it the password.
         let info = address.into_connection_info().map_err(|_| {
-            let remedy = "use redis://user:password@host:6379/0, or rediss://.. with TLS";
-            PortError::terminal(
-                "cache",
-                format!("the address can't be understood: {remedy}"),
-            )
+            let why = "the address can't be understood: use redis://user:password@host:6379/0, or \
+                       rediss://.. with TLS";
+            PortError::terminal("cache", why)
         })?;
         let certificates = authorities.as_deref().map(certificates_in).transpose()?;
         if start.starts_with("rediss:") {
