@@ -30,28 +30,28 @@ impl CloseReason {
         }
     }
 
-    pub(crate) const LEAVING: Self = Self(1001, "the server shuts down: connect again");
-    const BINARY: Self = Self(1003, "frames are JSON texts");
-    const MALFORMED: Self = Self(1008, "too many frames that can't be read");
+    pub(crate) const LEAVING: Self = Self(1001, "the server is shutting down: connect again");
+    const BINARY: Self = Self(1003, "binary frames are not supported: send JSON as text");
+    const MALFORMED: Self = Self(1008, "too many malformed frames");
     const TOO_BIG: Self = Self(1009, "the frame is too large");
-    pub(crate) const INTERNAL: Self = Self(1011, "the server made a mistake");
+    pub(crate) const INTERNAL: Self = Self(1011, "internal server error");
     pub(crate) const LATER: Self = Self(1013, "try again in a moment");
     pub(crate) const NOBODY: Self = Self(4401, "sign in: the token is missing, wrong or expired");
     pub(crate) const SIGNED_OUT: Self = Self(4401, "you are signed out: sign in again");
-    pub(crate) const FORBIDDEN: Self = Self(4403, "this page may not connect");
+    pub(crate) const FORBIDDEN: Self = Self(4403, "a page on another site may not connect");
     pub(crate) const UNKNOWN: Self = Self(4404, "there is no such character or session");
     pub(crate) const LEFT: Self = Self(
         4404,
-        "the character is gone: what was said can be read, but not gone on with",
+        "the character is gone: you can read this chat, but not continue it",
     );
     pub(crate) const ROOM_GONE: Self =
-        Self(4410, "the room was deleted, or your seat was taken away");
+        Self(4410, "the room was deleted, or you were removed from it");
     pub(crate) const NO_ROOM: Self = Self(
         4404,
-        "you have no seat in such a room, or its world has no rooms",
+        "you are not a member of this room, or its world has no rooms",
     );
-    const IDLE: Self = Self(4408, "nothing was said for a long time");
-    pub(crate) const SLOW: Self = Self(4409, "frames were not read: resume with after");
+    const IDLE: Self = Self(4408, "the connection was idle for too long");
+    pub(crate) const SLOW: Self = Self(4409, "frames were read too slowly: reconnect with 'after'");
     pub(crate) const GONE: Self = Self(4410, "the session was deleted");
     pub(crate) const FULL: Self = Self(4429, "too many connections");
 
