@@ -275,14 +275,14 @@ impl Viewer {
         match &self.who {
             Identity::Nobody(Some(problem)) => problem.clone(),
             Identity::Nobody(None) | Identity::Key(_) => sign_in_required(&format!(
-                "the world '{name}' is for signed-in people (access = \"session\"), and all of it for \
-                     administrators: send the access token of one as 'Authorization: Bearer ..' (POST /login \
-                     gives it)"
+                "the world '{name}' is for signed-in people (access = \"session\"), and only administrators \
+                     see all of it: send an administrator's access token as 'Authorization: Bearer ..' (POST /login \
+                     gives one)"
             )),
             Identity::Person { .. } => Problem::forbidden(
                 "not_admin",
                 format!(
-                    "this shows all of the world '{name}', which is for administrators; what is yours there \
+                    "only administrators may see all of the world '{name}'; your own data there \
                      is at /characters, /me/sessions and /api/chatroom/conversations"
                 ),
             ),

@@ -154,7 +154,7 @@ impl LiveView {
             return Err(Problem::new(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "too_many_readers",
-                format!("{max} readers follow the live events already, which is the limit"),
+                format!("the live events already have {max} readers, which is the limit"),
             )
             .with("limit", max)
             .with_header(header::RETRY_AFTER, HeaderValue::from_static("10")));

@@ -89,7 +89,7 @@ pub(crate) fn complete(document: &mut OpenApi, aliases: BTreeSet<&String>) {
         if paths.contains_key(alias) {
             tracing::warn!(
                 alias,
-                "a route of the server has the path of this alias; it is not reachable"
+                "this alias is unreachable, because one of the server's routes has the same path"
             );
         } else {
             let item = PathItem::new(HttpMethod::Get, trigger(alias));

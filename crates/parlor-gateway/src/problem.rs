@@ -139,7 +139,7 @@ impl Problem {
         Self::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "internal",
-            "the server made a mistake; its log says more",
+            "internal server error: see the server's log",
         )
     }
 

@@ -71,7 +71,7 @@ impl HttpProxy {
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy()
             .build()
-            .map_err(|error| format!("no client for the role {role}: {error}"))?;
+            .map_err(|error| format!("can't create an HTTP client for the role {role}: {error}"))?;
         Ok(Self {
             client,
             base: base.into(),

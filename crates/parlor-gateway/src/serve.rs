@@ -39,7 +39,7 @@ pub async fn serve(
     tokio::select! {
         ended = server => ended,
         () = deadline => {
-            tracing::warn!(seconds = DRAIN.as_secs(), "requests under way were cut off");
+            tracing::warn!(seconds = DRAIN.as_secs(), "requests in progress were cut off");
             Ok(())
         }
     }

@@ -107,7 +107,7 @@ impl AmqpSubscription {
         })?;
         self.refused = 0;
         if core.stalled.clear(self.number) {
-            tracing::info!(bus = "amqp", group = %self.options.group, "messages are received again");
+            tracing::info!(bus = "amqp", group = %self.options.group, "receiving messages again");
         }
         let channel = ConsumerChannel::new(consuming.epoch, channel, consuming.slot.is_some());
         *self.settler.channel.lock() = Some(channel);

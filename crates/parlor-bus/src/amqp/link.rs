@@ -334,7 +334,7 @@ impl AmqpState {
         for (mark, store) in &claims {
             if owner::claim(connection, mark, store).await? == Ownership::Theirs {
                 let why = format!("'{mark}' shows that its queues now belong to another store");
-                return Err(PortError::terminal("can't go on", why));
+                return Err(PortError::terminal("can't reconnect", why));
             }
         }
         Ok(())
@@ -379,7 +379,7 @@ impl AmqpState {
             match topology::declare(connection, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),
                 Err(error) => {
-                    tracing::error!(bus = "amqp", world = %topology.world, %error, "can't declare again");
+                    tracing::error!(bus = "amqp", world = %topology.world, %error, "can't redeclare the queues");
                 }
                 Ok(()) => {}
             }

@@ -13,7 +13,7 @@ impl StalledConsumers {
     pub(super) fn note(&self, subscription: u64, why: PortError) {
         let before = self.0.lock().insert(subscription, why.clone());
         if before.is_none() {
-            tracing::warn!(bus = "amqp", error = %why, "nothing is received; trying again");
+            tracing::warn!(bus = "amqp", error = %why, "not receiving messages; trying again");
         }
     }
 

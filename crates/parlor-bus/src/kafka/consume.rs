@@ -325,7 +325,7 @@ impl ConsumerContext for RebalanceListener {
             partitions = revoked.len(),
             given_up,
             lost,
-            "partitions go to another member"
+            "partitions are moving to another member"
         );
         shared.records_ready.notify_one();
     }
@@ -348,7 +348,7 @@ impl ConsumerContext for RebalanceListener {
         }
         let asked = consumer.committed_offsets((*list).clone(), ANSWER_MAX);
         if let Err(error) = &asked {
-            tracing::warn!(bus = "kafka", %error, "some records may come twice");
+            tracing::warn!(bus = "kafka", %error, "some records may be delivered twice");
         }
         let mut assignments = self.0.assignments.lock();
         if self.0.stop.is_cancelled() {

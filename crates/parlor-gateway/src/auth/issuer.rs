@@ -89,7 +89,7 @@ impl Issuer {
             .redirect(reqwest::redirect::Policy::none());
         let client = client
             .build()
-            .map_err(|error| format!("no client for the issuer: {error}"))?;
+            .map_err(|error| format!("can't create an HTTP client for the issuer: {error}"))?;
         Ok(Self(Arc::new(IssuerState {
             options,
             client,
@@ -141,7 +141,7 @@ impl Issuer {
             return Err(refused(why));
         }
         let subject = claims["sub"].as_str().filter(|subject| !subject.is_empty());
-        let subject = subject.ok_or_else(|| refused("has no 'sub': it must say whose it is"))?;
+        let subject = subject.ok_or_else(|| refused("has no 'sub': it must name its user"))?;
         let nested = || options.name_claim.split('.').try_fold(&claims, Value::get);
         let name = claims.get(&options.name_claim).or_else(nested);
         Ok(Some(IssuedClaims {
@@ -169,7 +169,7 @@ impl Issuer {
                 Ok(keys) => *self.0.keys.lock() = Some((Instant::now(), keys)),
                 Err(error) => tracing::warn!(
                     error,
-                    "the issuer's keys can't be read: look at the settings of [issuer]"
+                    "the issuer's keys can't be read: check the settings in [issuer]"
                 ),
             }
             *fetched_at = Some(Instant::now());

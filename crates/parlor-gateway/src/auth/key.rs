@@ -97,7 +97,7 @@ impl fmt::Debug for SigningKey {
 
 fn new_key() -> io::Result<Document> {
     Ed25519KeyPair::generate_pkcs8(&SystemRandom::new())
-        .map_err(|_| io::Error::other("the system gives no random bytes"))
+        .map_err(|_| io::Error::other("the system provides no random bytes"))
 }
 
 /// Writes a new key to a temporary file and links it into place, unless another process got there first. The file is
@@ -106,7 +106,8 @@ fn make(directory: &Path, path: &Path) -> io::Result<()> {
     private::create_dir(directory)?;
     let der = new_key()?;
     let mut name = [0; 16];
-    getrandom::fill(&mut name).map_err(|_| io::Error::other("the system gives no random bytes"))?;
+    getrandom::fill(&mut name)
+        .map_err(|_| io::Error::other("the system provides no random bytes"))?;
     let temporary = directory.join(format!("{FILE}.{}", Uuid::from_bytes(name).simple()));
     let mut file = private::open(&temporary, OpenOptions::new().write(true).create_new(true))?;
     let written = writeln!(file, "{BEGIN}\n{}\n{END}", STANDARD.encode(der.as_ref()))

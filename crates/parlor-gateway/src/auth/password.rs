@@ -33,7 +33,7 @@ const COMMON: &str = include_str!("common.txt");
 pub fn objection(password: &str, username: &str) -> Option<String> {
     if !has_usual_length(password) {
         return Some(format!(
-            "a password has {PASSWORD_CHARS_MIN} to {PASSWORD_CHARS_MAX} characters"
+            "a password must have {PASSWORD_CHARS_MIN} to {PASSWORD_CHARS_MAX} characters"
         ));
     }
     let folded = password.to_lowercase();

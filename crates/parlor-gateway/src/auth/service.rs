@@ -171,7 +171,7 @@ impl AuthService {
             CreateResult::Created => Ok(account),
             CreateResult::Taken => Err(Problem::conflict(
                 "username_taken",
-                "somebody has this username: choose another one",
+                "this username is taken: choose another one",
             )),
         }
     }
@@ -240,7 +240,7 @@ impl AuthService {
 
     fn throttled(&self, attempt: &SignInAttempt) -> Result<(), Problem> {
         match self.throttle.wait(attempt, self.auth.clock.now()) {
-            Some(wait) => Err(too_many("too many tries failed", wait)),
+            Some(wait) => Err(too_many("too many failed attempts", wait)),
             None => Ok(()),
         }
     }

@@ -73,12 +73,12 @@ fn as_problem(response: Response) -> Response {
     let problem = match status {
         StatusCode::NOT_FOUND => Problem::not_found(
             "unknown_route",
-            "there is nothing at this path: /docs lists what there is",
+            "there is nothing at this path: /docs lists the routes",
         ),
         StatusCode::METHOD_NOT_ALLOWED => Problem::new(
             status,
             "wrong_method",
-            "this path does not answer to that method: the 'allow' header lists those that it does",
+            "this path does not support that method: the 'allow' header lists those that it does",
         ),
         StatusCode::SERVICE_UNAVAILABLE => {
             Problem::unavailable("the answer took too long: try again in a moment")

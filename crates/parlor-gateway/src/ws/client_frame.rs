@@ -59,7 +59,12 @@ pub(crate) fn read(
         Some("choose") => {
             let version = sent.get("version").and_then(Value::as_u64);
             let version = version.and_then(|version| usize::try_from(version).ok());
-            let wrong = || mistake("invalid_version", "'version' must be a number, from 0");
+            let wrong = || {
+                mistake(
+                    "invalid_version",
+                    "'version' must be a whole number, 0 or more",
+                )
+            };
             SessionCommand::Edit(line()?, LineEdit::Choose(version.ok_or_else(wrong)?))
         }
         Some("stop") => SessionCommand::Stop,
@@ -84,7 +89,7 @@ pub(crate) fn content(
 ) -> Result<String, FrameMistake> {
     match sent.remove("content") {
         Some(Value::String(content)) => checked(content, bytes_max),
-        _ => Err(mistake("invalid_content", "'content' must be a text")),
+        _ => Err(mistake("invalid_content", "'content' must be a string")),
     }
 }
 
@@ -92,7 +97,7 @@ pub(crate) fn content(
 pub(crate) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
     let read = |id: &Value| {
         let id = id.as_str().and_then(|id| id.parse().ok());
-        id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID of your own"))
+        id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID that you generate"))
     };
     sent.get("id")
         .filter(|id| !id.is_null())
@@ -103,7 +108,7 @@ pub(crate) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, Fra
 /// Validates the text of a line.
 pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
     if content.trim().is_empty() || content.contains('\0') {
-        let form = "'content' must say something, in characters that can be written";
+        let form = "'content' must not be blank or contain a NUL character";
         return Err(mistake("invalid_content", form));
     }
     if content.len() > bytes_max {

@@ -138,7 +138,7 @@ impl Connection {
     ) -> Result<SessionLine, ChatError> {
         let said = self.chat.say(slot, &self.visitor, id, text).await;
         if let Err(ChatError::Port(error)) = &said {
-            tracing::warn!(%error, session = %slot.session, "a line could not be kept");
+            tracing::warn!(%error, session = %slot.session, "a line could not be saved");
         }
         said
     }

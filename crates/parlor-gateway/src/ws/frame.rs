@@ -203,8 +203,7 @@ impl<'a> ServerFrame<'a> {
         let message = match error {
             // A port's error message is only for the log.
             ChatError::Port(_) => {
-                "your line may not have been kept: say it again, with the same id \
-                                   if it had one"
+                "your line may not have been saved: resend it, with the same id if it had one"
                     .to_owned()
             }
             other => other.to_string(),

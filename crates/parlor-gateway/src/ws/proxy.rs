@@ -107,7 +107,7 @@ async fn proxy_connection(
     *response.status_mut() = answer.status();
     *response.headers_mut() = copied(answer.headers(), &RESPONSE_HEADERS);
     let upstream = answer.upgrade().await.map_err(|error| {
-        tracing::warn!(error = %error.without_url(), "a chat-ws opened no connection");
+        tracing::warn!(error = %error.without_url(), "the upgrade of a connection to chat-ws failed");
         Problem::internal()
     })?;
     if access_log::may_log() {
