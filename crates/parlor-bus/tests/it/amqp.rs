@@ -24,7 +24,7 @@ fn url() -> String {
     named("PARLOR_TEST_AMQP_URL")
 }
 
-/// The address of a broker that the tests have.
+/// The address of the tests' broker.
 pub(crate) fn named(variable: &str) -> String {
     std::env::var(variable).unwrap_or_else(|_| {
         panic!(
@@ -299,7 +299,7 @@ async fn a_cut_connection_loses_nothing_fr1() {
         .map(|n| envelope(&topology.world, n).id)
         .collect();
     assert_eq!(seen, expected);
-    // What was delivered twice is still on its way: take it until the inbox is empty and idle.
+    // Duplicates may still be in flight: consume until the inbox is empty and idle.
     let names = [topology.inboxes[0].inbox.clone()];
     until("the inbox is empty", async || {
         let idle = Duration::from_millis(100);
@@ -315,7 +315,7 @@ async fn a_cut_connection_loses_nothing_fr1() {
     clean_up(topology).await;
 }
 
-/// A world with so many inboxes.
+/// A world with this many inboxes.
 fn crowd(count: usize) -> Topology {
     let mut topology = topology(&fresh_world());
     let world = topology.world.clone();
@@ -347,7 +347,7 @@ async fn send_to_all(bus: &AmqpBus, topology: &Topology) {
     assert!(sent.iter().all(Result::is_ok), "{sent:?}");
 }
 
-/// As a gateway has them, one for each bot that is connected: on a connection with few channels.
+/// One subscription per connected bot, as in a gateway, on a connection with few channels.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_small_subscriptions_need_few_channels() {
     let topology = crowd(300);
@@ -447,7 +447,7 @@ async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
     for binding in &topology.inboxes {
         bots.push(listen(&bus, &binding.inbox).await);
     }
-    // Tries again and again, as long as somebody else has the inbox.
+    // Keeps retrying while another consumer has the inbox.
     let mut refused = bots.remove(1);
     let trying = tokio::spawn(async move { refused.next(8).await.map(|came| (refused, came)) });
     for _ in 0..20 {
@@ -501,7 +501,7 @@ async fn a_queue_deleted_by_hand_is_made_again() {
         .queue_delete(queue.into(), QueueDeleteOptions::default())
         .await
         .unwrap();
-    // Whoever notices first, publisher or consumer, makes it again.
+    // The publisher or the consumer recreates it, whichever notices first.
     let sent = bus.publish(&[outgoing(&topology, 1)]).await;
     assert_eq!(sent, vec![Ok(())]);
     let came = within(20, subscription.next(1)).await.unwrap();
@@ -552,7 +552,7 @@ async fn whoever_subscribes_while_the_broker_is_away_is_served_when_it_is_back()
     clean_up(topology).await;
 }
 
-/// A ping says so, as a process that hears nothing is not ready.
+/// A ping reports it, because a process that receives nothing is not ready.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn whoever_can_not_consume_says_why_and_goes_on_when_it_can() {
     let topology = topology(&fresh_world());
@@ -624,7 +624,7 @@ async fn a_plain_client_reads_and_writes_envelopes_fr6_fr7() {
     assert_eq!(headers.inner().get("cloudEvents:subject"), Some(&subject));
     assert!(headers.contains_key("traceparent"));
 
-    // The same words written by hand, with a prefix that is easier to type.
+    // The same attributes written by hand, with a prefix that is easier to type.
     let mut by_hand = FieldTable::default();
     for (name, value) in &headers {
         by_hand.insert(

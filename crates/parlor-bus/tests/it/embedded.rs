@@ -180,7 +180,7 @@ async fn a_subscription_over_a_hundred_thousand_inboxes_costs_what_is_ready() {
     within(all).await;
 }
 
-/// One full inbox does not starve the others: the ready list goes round.
+/// One full inbox does not starve the others: the ready list is served round-robin.
 #[tokio::test]
 async fn a_full_inbox_does_not_starve_another() {
     let bus = EmbeddedBus::new(Arc::new(MemoryOutbox::default()), Arc::new(SystemClock));

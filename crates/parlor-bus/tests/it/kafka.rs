@@ -133,7 +133,7 @@ pub(crate) async fn within<T>(seconds: u64, work: impl Future<Output = T>) -> T 
         .unwrap_or_else(|_| panic!("nothing within {limit:?}"))
 }
 
-/// A plain consumer reads what we write, and what a plain producer writes by the same words is an
+/// A plain consumer reads what we write, and a plain producer's record with the same headers is an
 /// envelope.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_plain_client_reads_and_writes_envelopes_hp6() {
@@ -189,7 +189,7 @@ async fn a_plain_client_reads_and_writes_envelopes_hp6() {
     clean_up(topology).await;
 }
 
-/// With the marks of a dead letter it would be longer than what the library sends.
+/// With the headers of a dead letter it would exceed the library's size limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_record_as_long_as_one_can_be_is_kept_as_a_dead_letter() {
     let topology = topology(&fresh_world());
@@ -216,7 +216,7 @@ async fn a_record_as_long_as_one_can_be_is_kept_as_a_dead_letter() {
 }
 
 /// Members come and go while they work through a large backlog: everything arrives, and the group
-/// is behind by nothing in the end.
+/// has no lag in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn members_come_and_go_over_a_large_backlog() {
     const COUNT: u128 = 10_000;
@@ -258,7 +258,7 @@ async fn members_come_and_go_over_a_large_backlog() {
         }
     })
     .await;
-    // What came twice is on its way.
+    // Duplicates may still be in flight.
     within(20, async {
         while bus.inboxes(&names).await.unwrap()[0].ready > 0 {
             for member in &mut members {
@@ -292,7 +292,7 @@ async fn nobody_there_is_retryable_and_names_the_address() {
     assert!(!error.to_string().contains("hunter2"), "{error}");
 }
 
-/// Settings of TLS reach the library, where a file that is not there is found missing; a program that
+/// TLS settings reach the library, which reports a missing file; a program that
 /// was built without TLS says so.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn settings_of_tls_reach_the_library() {

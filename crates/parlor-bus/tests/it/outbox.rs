@@ -1,4 +1,4 @@
-//! An outbox in memory: just what the embedded bus asks of a store.
+//! An in-memory outbox, with just what the embedded bus needs from a store.
 
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};

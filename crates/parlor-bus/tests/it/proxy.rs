@@ -46,7 +46,7 @@ impl Proxy {
         }
     }
 
-    /// Cuts all connections there are; new ones are accepted.
+    /// Cuts all open connections; new ones are accepted.
     pub(crate) fn cut(&self) {
         self.cuts.send_modify(|count| *count += 1);
     }

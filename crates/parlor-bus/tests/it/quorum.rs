@@ -23,7 +23,7 @@ async fn make() -> BusUnderTest {
     under_test(url()).await
 }
 
-/// In a queue that somebody made with a small limit, while whoever looks is killed again and again.
+/// The queue was created with a low delivery limit, and the browsing process is killed repeatedly.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dead_letters_are_there_once_after_looks_that_were_cut_off() {
     const LETTERS: u128 = 60;
@@ -61,12 +61,12 @@ async fn dead_letters_are_there_once_after_looks_that_were_cut_off() {
     let (proxy, through) = proxy_of(&url()).await;
     let looking = connect(&through).await;
     for cut in 0..CUTS {
-        // Sooner or later in the look.
+        // Kill it at different points of the browse.
         let hurry = Duration::from_millis(2) * cut;
         let _ = tokio::time::timeout(hurry, looking.dead_letters(&topology.world, 100)).await;
         proxy.cut();
         within(20, async {
-            // What the broker has not noticed yet is in the hands of who is gone.
+            // Until the broker notices, the killed process still holds its letters.
             loop {
                 let letters = bus.dead_letters(&topology.world, 200).await.unwrap();
                 let found: Vec<_> = letters.into_iter().map(|letter| letter.id).collect();

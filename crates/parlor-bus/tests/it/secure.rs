@@ -1,4 +1,4 @@
-//! Kafka as it is hosted: TLS with an authority of its own, and a user who proves a password by SCRAM.
+//! Kafka as it is hosted: TLS with a private certificate authority, and SCRAM authentication.
 
 use crate::fresh_world;
 use crate::kafka::{clean_up, envelope, outgoing, subscribe, topology, within};

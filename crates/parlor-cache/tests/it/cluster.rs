@@ -46,7 +46,7 @@ async fn a_cluster_keeps_what_the_port_promises() {
         Arc::new(RedisCache::new(&url).unwrap())
     };
     until_it_answers(&cache("x")).await;
-    // Each node takes a moment longer to know that all are there.
+    // Each node takes a moment to learn that the cluster is complete.
     let many: Vec<_> = (0..1_000)
         .map(|n| ConversationId(Uuid::from_u128(n)))
         .collect();

@@ -37,7 +37,7 @@ async fn a_cache_that_was_killed_fails_at_once_and_is_back_by_itself() {
         instance: Uuid::from_u128(2),
         address: "127.0.0.1:9000".to_owned(),
     };
-    // The new one knows neither what was counted nor our scripts.
+    // The new server has neither the counters nor our scripts.
     assert_eq!(cache.count("key", 1, DEADLINE).await.unwrap().count, 1);
     assert_eq!(cache.hold(&holder, &[session], DEADLINE).await, Ok(()));
     assert_eq!(cache.holders(&[session]).await, Ok(vec![vec![holder]]));

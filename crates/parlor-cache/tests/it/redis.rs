@@ -1,4 +1,4 @@
-//! The cache in a real Redis, each test under names of its own.
+//! The cache in a real Redis, each test with its own key prefix.
 
 use parlor_cache::RedisCache;
 use parlor_ports::cache::Cache;

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-/// An authority of its own, and a certificate of its for this machine.
+/// A private certificate authority, and a certificate from it for this machine.
 fn certify(directory: &Path) {
     let commands = "set -e
         key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2'
@@ -27,7 +27,7 @@ async fn a_server_with_tls_and_users_is_used_and_known_by_its_authority() {
     certify(directory.path());
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
     let (own, key, authority) = (path("own.pem"), path("own.key"), path("ca.pem"));
-    // The last setting of a port is the one that holds.
+    // The last setting of a port wins.
     let settings = format!(
         "--port 0 --tls-port PORT --tls-auth-clients no --tls-cert-file {own} --tls-key-file {key} \
          --user default off --user parlor on >p@ss:word ~parlor:* +@all -@dangerous"

@@ -1,4 +1,4 @@
-//! Redis servers of our own, to be set up and broken.
+//! Private Redis servers that tests can configure and kill.
 
 use parlor_cache::RedisCache;
 use parlor_ports::cache::Cache;
@@ -6,7 +6,7 @@ use std::net::TcpListener;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// No wait takes longer, on a slow machine either.
+/// The limit for any wait, even on a slow machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(20);
 
 /// A Redis; killed when dropped.
@@ -18,7 +18,7 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Starts one with these settings. In them `PORT` is the port that it has.
+    /// Starts one with these settings, in which `PORT` stands for its port.
     pub(crate) fn start(settings: &[&str]) -> Self {
         let free = TcpListener::bind("127.0.0.1:0").unwrap();
         let port = free.local_addr().unwrap().port();

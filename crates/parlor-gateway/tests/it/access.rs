@@ -1,4 +1,4 @@
-//! Every path is known to the walks over them. Who may call which route is tested from outside
+//! The tests that walk over all routes know every path. Who may call which route is tested from outside
 //! (`tests/blackbox/access.rs`).
 
 use crate::document::{document, operations, undocumented};
@@ -16,7 +16,7 @@ async fn no_path_of_the_router_is_left_out() {
         .flat_map(operations)
         .map(|one| one.path)
         .collect();
-    // A router names its paths only where it is printed: `RouteId(7): "/health"`.
+    // A router only reveals its paths in its debug output: `RouteId(7): "/health"`.
     let printed = format!("{router:?}");
     let paths = printed.split("RouteId(").skip(1);
     let paths: BTreeSet<_> = paths.filter_map(|part| part.split('"').nth(1)).collect();

@@ -24,7 +24,7 @@ struct Marla<'a> {
 }
 
 impl<'a> Marla<'a> {
-    /// Signs up, if that was not done, and in.
+    /// Signs up if necessary, then signs in.
     async fn at(app: &'a Router) -> Self {
         let wish = json!({"username": "marla", "password": PASSWORD}).to_string();
         post(app, "/register", &wish).await;
@@ -181,7 +181,7 @@ async fn who_guesses_waits_and_the_person_does_not() {
     assert!(!networks.is_empty());
 }
 
-/// How a connection to this path ends, which somebody with this token opens before `leaves`.
+/// Connects to this path with this token, runs `leaves`, and returns how the connection ends.
 async fn closed(address: &str, path: &str, token: &str, leaves: impl Future) -> Option<u16> {
     let mut request = format!("ws://{address}{path}")
         .into_client_request()

@@ -1,4 +1,4 @@
-//! What a house keeps of people beside their talks: nothing. It is tested with the binary, on real stores.
+//! The fake store keeps no acquaintances. They are tested with the binary, on real stores.
 
 use crate::house::House;
 use crate::usage::not_here;

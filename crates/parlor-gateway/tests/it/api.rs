@@ -96,7 +96,7 @@ async fn the_same_key_and_body_start_one_conversation_and_give_the_same_answer()
     let (house, options) = house();
     let app = Gateway::new(options.clone()).router();
     let first = send(&app, keyed("k1", r#"{"from":"ross","to":null}"#)).await;
-    // Another gateway on the same store: what a restart leaves.
+    // Another gateway on the same store, as after a restart.
     let again = Gateway::new(options).router();
     let second = send(&again, keyed("k1", r#"{ "from": "ross" }"#)).await;
     assert_eq!(first.status, StatusCode::ACCEPTED);

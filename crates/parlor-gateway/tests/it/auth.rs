@@ -1,4 +1,4 @@
-//! Who asks: tokens, cookies, and what is refused.
+//! Authentication: tokens, cookies, and what is refused.
 
 use crate::house::{House, noon};
 use axum::Router;
@@ -23,7 +23,7 @@ const TOM: AccountId = AccountId(Uuid::from_u128(0x70));
 const LIFE: TimeDelta = TimeDelta::minutes(15);
 
 /// A server with one account, whose keys are published.
-struct Hall {
+struct Fixture {
     house: Arc<House>,
     signer: Signer,
     router: Router,
@@ -31,7 +31,7 @@ struct Hall {
     account: Account,
 }
 
-async fn hall(role: AccountRole) -> Hall {
+async fn fixture(role: AccountRole) -> Fixture {
     let house = Arc::new(House::default());
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
@@ -63,7 +63,7 @@ async fn hall(role: AccountRole) -> Hall {
             get(|admin: Admin| async move { admin.0.username.to_string() }),
         )
         .with_state(Auth::new(house.clone(), clock.clone()));
-    Hall {
+    Fixture {
         house,
         signer,
         router,
@@ -72,7 +72,7 @@ async fn hall(role: AccountRole) -> Hall {
     }
 }
 
-impl Hall {
+impl Fixture {
     fn token(&self) -> String {
         self.signer
             .sign(&self.account, Uuid::nil(), Uuid::nil(), noon())
@@ -134,76 +134,78 @@ fn refused(code: &str) -> (StatusCode, String) {
 
 #[tokio::test]
 async fn a_token_tells_who_asks_and_nothing_is_nobody() {
-    let hall = hall(AccountRole::User).await;
-    let token = bearer(&hall.token());
-    let mine = hall.get("/mine", &[("authorization", &token)]).await;
+    let fixture = fixture(AccountRole::User).await;
+    let token = bearer(&fixture.token());
+    let mine = fixture.get("/mine", &[("authorization", &token)]).await;
     assert_eq!(mine, (StatusCode::OK, TOM.to_string()));
-    assert_eq!(hall.get("/mine", &[]).await, refused("sign_in_required"));
-    assert_eq!(hall.get("/maybe", &[]).await.1, "nobody");
-    let maybe = hall.get("/maybe", &[("authorization", &token)]).await;
+    assert_eq!(fixture.get("/mine", &[]).await, refused("sign_in_required"));
+    assert_eq!(fixture.get("/maybe", &[]).await.1, "nobody");
+    let maybe = fixture.get("/maybe", &[("authorization", &token)]).await;
     assert_eq!(maybe.1, "tom");
 }
 
 #[tokio::test]
 async fn a_wrong_or_old_token_is_refused_also_where_nobody_is_needed() {
-    let hall = hall(AccountRole::User).await;
-    let token = bearer(&hall.token());
+    let fixture = fixture(AccountRole::User).await;
+    let token = bearer(&fixture.token());
     for path in ["/mine", "/maybe"] {
         for wrong in ["Bearer x", "Bearer a.b.c", &token[..token.len() - 2]] {
-            let answer = hall.get(path, &[("authorization", wrong)]).await;
+            let answer = fixture.get(path, &[("authorization", wrong)]).await;
             assert_eq!(answer, refused("invalid_token"), "{wrong}");
         }
     }
-    hall.clock.set(noon() + LIFE);
-    let old = hall.get("/mine", &[("authorization", &token)]).await;
+    fixture.clock.set(noon() + LIFE);
+    let old = fixture.get("/mine", &[("authorization", &token)]).await;
     assert_eq!(old, refused("invalid_token"));
 }
 
 #[tokio::test]
 async fn a_key_that_was_published_later_is_found() {
-    let hall = hall(AccountRole::User).await;
+    let fixture = fixture(AccountRole::User).await;
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
     let other = Signer::new(key, LIFE);
-    hall.house
+    fixture
+        .house
         .publish_key(other.public(), noon())
         .await
         .unwrap();
-    let token = bearer(&other.sign(&hall.account, Uuid::nil(), Uuid::nil(), noon()));
-    let mine = hall.get("/mine", &[("authorization", &token)]).await;
+    let token = bearer(&other.sign(&fixture.account, Uuid::nil(), Uuid::nil(), noon()));
+    let mine = fixture.get("/mine", &[("authorization", &token)]).await;
     assert_eq!(mine.0, StatusCode::OK);
 }
 
 #[tokio::test]
 async fn all_who_come_at_once_with_a_new_key_are_known() {
-    let hall = hall(AccountRole::User).await;
-    let token = bearer(&hall.token());
+    let fixture = fixture(AccountRole::User).await;
+    let token = bearer(&fixture.token());
     assert_eq!(
-        hall.get("/mine", &[("authorization", &token)]).await.0,
+        fixture.get("/mine", &[("authorization", &token)]).await.0,
         StatusCode::OK
     );
     let other = Signer::new(SigningKey::passing().unwrap(), LIFE);
-    hall.house
+    fixture
+        .house
         .publish_key(other.public(), noon())
         .await
         .unwrap();
     // By now the keys may be read again.
     tokio::time::sleep(Duration::from_millis(1_050)).await;
-    let token = bearer(&other.sign(&hall.account, Uuid::nil(), Uuid::nil(), noon()));
+    let token = bearer(&other.sign(&fixture.account, Uuid::nil(), Uuid::nil(), noon()));
     let headers = [("authorization", token.as_str())];
-    let all = join_all((0..8).map(|_| hall.get("/mine", &headers))).await;
+    let all = join_all((0..8).map(|_| fixture.get("/mine", &headers))).await;
     assert_eq!(all, vec![(StatusCode::OK, TOM.to_string()); 8]);
 }
 
 #[tokio::test]
 async fn a_cookie_tells_who_asks_and_changes_nothing_without_the_pages_token() {
-    let hall = hall(AccountRole::User).await;
-    let token = hall.cookie().await;
+    let fixture = fixture(AccountRole::User).await;
+    let token = fixture.cookie().await;
     let csrf = token.csrf();
     let cookie = format!("other=1; parlor_session={}; x", token.reveal());
     let cookie = ("cookie", cookie.as_str());
-    assert_eq!(hall.get("/mine", &[cookie]).await.0, StatusCode::OK);
-    let ask = async |headers: &[_]| hall.ask(Method::POST, "/mine", headers).await;
+    assert_eq!(fixture.get("/mine", &[cookie]).await.0, StatusCode::OK);
+    let ask = async |headers: &[_]| fixture.ask(Method::POST, "/mine", headers).await;
     let forbidden = (StatusCode::FORBIDDEN, "csrf".to_owned());
     assert_eq!(ask(&[cookie]).await, forbidden);
     assert_eq!(ask(&[cookie, ("x-parlor-csrf", "x")]).await, forbidden);
@@ -211,17 +213,17 @@ async fn a_cookie_tells_who_asks_and_changes_nothing_without_the_pages_token() {
         ask(&[cookie, ("x-parlor-csrf", &csrf)]).await.0,
         StatusCode::OK
     );
-    hall.house.revoke_grant(token.id()).await.unwrap();
+    fixture.house.revoke_grant(token.id()).await.unwrap();
     assert_eq!(
-        hall.get("/mine", &[cookie]).await,
+        fixture.get("/mine", &[cookie]).await,
         refused("sign_in_required")
     );
 }
 
 #[tokio::test]
 async fn a_cookie_opens_a_socket_only_for_a_page_of_this_server() {
-    let hall = hall(AccountRole::User).await;
-    let cookie = format!("parlor_session={}", hall.cookie().await.reveal());
+    let fixture = fixture(AccountRole::User).await;
+    let cookie = format!("parlor_session={}", fixture.cookie().await.reveal());
     let ask = async |origin: &str| {
         let headers = [
             ("cookie", cookie.as_str()),
@@ -229,7 +231,7 @@ async fn a_cookie_opens_a_socket_only_for_a_page_of_this_server() {
             ("host", "localhost:8000"),
             ("origin", origin),
         ];
-        hall.get("/mine", &headers).await.0
+        fixture.get("/mine", &headers).await.0
     };
     assert_eq!(ask("http://localhost:8000").await, StatusCode::OK);
     for other in ["http://localhost:9000", "http://evil.example", "null", ""] {
@@ -239,23 +241,30 @@ async fn a_cookie_opens_a_socket_only_for_a_page_of_this_server() {
 
 #[tokio::test]
 async fn a_guessed_cookie_is_nobodys() {
-    let hall = hall(AccountRole::User).await;
-    let token = hall.cookie().await;
+    let fixture = fixture(AccountRole::User).await;
+    let token = fixture.cookie().await;
     let guessed = GrantToken::random(token.id()).unwrap();
     let cookie = format!("parlor_session={}", guessed.reveal());
-    let answer = hall.get("/mine", &[("cookie", &cookie)]).await;
+    let answer = fixture.get("/mine", &[("cookie", &cookie)]).await;
     assert_eq!(answer, refused("sign_in_required"));
 }
 
 #[tokio::test]
 async fn only_an_administrator_is_one_and_only_as_long_as_the_account_says_so() {
-    let hall = hall(AccountRole::Admin).await;
-    let token = bearer(&hall.token());
-    let ask = async || hall.get("/admin", &[("authorization", &token)]).await;
+    let fixture = fixture(AccountRole::Admin).await;
+    let token = bearer(&fixture.token());
+    let ask = async || fixture.get("/admin", &[("authorization", &token)]).await;
     assert_eq!(ask().await, (StatusCode::OK, "tom".to_owned()));
-    assert_eq!(hall.get("/admin", &[]).await, refused("sign_in_required"));
-    hall.house.set_role(TOM, AccountRole::User).await.unwrap();
+    assert_eq!(
+        fixture.get("/admin", &[]).await,
+        refused("sign_in_required")
+    );
+    fixture
+        .house
+        .set_role(TOM, AccountRole::User)
+        .await
+        .unwrap();
     assert_eq!(ask().await, (StatusCode::FORBIDDEN, "not_admin".to_owned()));
-    hall.house.delete_account(TOM).await.unwrap();
+    fixture.house.delete_account(TOM).await.unwrap();
     assert_eq!(ask().await, refused("invalid_token"));
 }

@@ -1,4 +1,4 @@
-//! The catalogue of a house.
+//! The fake store's catalogue.
 
 use crate::house::{House, noon};
 use async_trait::async_trait;
@@ -127,7 +127,7 @@ impl Catalogue for House {
     }
 }
 
-/// Another one for whatever is another card or picture.
+/// Differs whenever the card or the picture does.
 fn version(kept: &CatalogueEntry) -> u64 {
     let mut hasher = DefaultHasher::new();
     (&kept.card, &kept.picture).hash(&mut hasher);

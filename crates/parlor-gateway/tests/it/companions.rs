@@ -1,4 +1,4 @@
-//! A house whose people have no companions.
+//! The fake store has no companions.
 
 use crate::house::House;
 use async_trait::async_trait;

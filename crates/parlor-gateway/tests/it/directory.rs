@@ -1,4 +1,4 @@
-//! The directory of a house, in which two bots are.
+//! The fake store's directory, which lists two bots.
 
 use crate::house::{House, called_from, get, house, noon, post, slug, world};
 use async_trait::async_trait;
@@ -170,7 +170,7 @@ async fn the_desk_replies_over_http() {
     assert_eq!(nobody.code(), "unknown_key");
 }
 
-/// The router of a house to whose world `bots` come.
+/// The router of a gateway whose world admits `bots`.
 pub(crate) fn app() -> Router {
     let (_, options) = house();
     let options = parlor_gateway::GatewayOptions {

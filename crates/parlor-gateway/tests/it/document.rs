@@ -64,7 +64,7 @@ pub(crate) fn undocumented() -> Value {
     }})
 }
 
-/// The body that the document shows as an example; a card where it only speaks of bytes.
+/// The document's example body, or a card where the document only specifies bytes.
 fn example(document: &Value, body: &Value) -> String {
     if body["content"].get("application/json").is_none() {
         return json!({ "spec": "chara_card_v2", "data": { "name": "Marla Quince" } }).to_string();
@@ -79,7 +79,7 @@ fn example(document: &Value, body: &Value) -> String {
     example.to_string()
 }
 
-/// The path with its holes filled, and what the query must have, by the document's examples.
+/// The path with its parameters and required query filled in from the document's examples.
 fn target(operation: &Operation, world: &str, id: &str) -> String {
     let mut target = operation
         .path
@@ -129,7 +129,7 @@ pub(crate) async fn call(
     if operation.path != "/api/events" {
         return send(app, request).await;
     }
-    // The stream has no end: only its head is looked at, unless it is a problem.
+    // The stream never ends, so only its head is checked, unless it is a problem.
     let response = app.clone().oneshot(request).await.unwrap();
     if response.status().is_success() {
         let headers = response.headers().clone();
@@ -385,12 +385,12 @@ async fn every_operation_answers_as_documented() {
             || ["/api/accounts/", "/api/sessions/"].iter().any(|begin| operation.path.starts_with(begin))
             // Marla is signed in elsewhere.
             || operation.path == "/me/sign-ins/{id}"
-            // No bot of anybody's is here to connect.
+            // No external bot is registered to connect.
             || operation.path == "/api/bots/connect"
-            // Nobody here talks with people.
+            // No world here has chat.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
-            // It was not started for faults.
+            // Fault injection is not enabled.
             || (operation.path.starts_with("/api/faults") && operation.method != "GET")
             || operation.path.starts_with("/me/rooms")
             || (operation.path == "/api/characters" && operation.method == "POST")
@@ -420,7 +420,7 @@ async fn every_operation_answers_as_documented() {
     }
 }
 
-/// The access token of somebody whose account is there.
+/// The access token of an existing account.
 async fn signed_in(app: &Router) -> String {
     let marla = json!({ "username": "marla", "password": "two wet umbrellas" }).to_string();
     post(app, "/register", &marla).await;

@@ -1,4 +1,4 @@
-//! The feeds of a house, on which `parrot` has posted once.
+//! Feeds, on which `parrot` has posted once.
 
 use crate::directory::app;
 use crate::house::{House, get, noon, post};
@@ -13,7 +13,7 @@ use parlor_ports::page::{Cursor, Page};
 use serde_json::json;
 use uuid::Uuid;
 
-/// The gateway asks the desk; the store has nothing.
+/// The gateway asks the bot API; the store has nothing.
 #[async_trait]
 impl Feeds for House {
     async fn put_post(&self, _: NewPost) -> PortResult<PostResult> {
@@ -90,7 +90,7 @@ impl Feeds for House {
     }
 }
 
-/// What the desk of the house replies to questions about feeds.
+/// The fake bot API's replies to questions about feeds.
 pub(crate) fn reply(request: BotRequest) -> Result<BotReply, BotError> {
     match request {
         BotRequest::Feed { name, .. } | BotRequest::Timeline { name, .. } if name != "parrot" => {

@@ -1,4 +1,4 @@
-//! What a gateway hands on to other roles.
+//! Requests that a gateway proxies to other roles.
 
 use crate::house::house;
 use axum::body::Body;
@@ -23,7 +23,7 @@ const PART: Bytes = Bytes::from_static(&[7; 1 << 20]);
 
 /// A gateway in front of a `characters` role that serves pictures with this handler.
 async fn gateway_before(picture: MethodRouter) -> Router {
-    // Clients want one where another crate of the workspace has them speak TLS.
+    // Clients need a crypto provider if another crate of the workspace enables TLS for them.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let role = Router::new().route("/api/characters/id/{id}/picture", picture);
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -35,7 +35,7 @@ async fn gateway_before(picture: MethodRouter) -> Router {
     Gateway::new(options).router()
 }
 
-/// A handler that says when it has the beginning of a picture, and gives it back when it has the whole.
+/// A handler that signals when it has the start of a picture, and echoes the picture once it is complete.
 fn echo(has_begun: Arc<Notify>) -> MethodRouter {
     let echo = async move |request: Request| {
         let mut body = request.into_body().into_data_stream();
@@ -66,7 +66,7 @@ async fn bodies_pass_a_gateway_as_they_come() {
     let has_begun = Arc::new(Notify::new());
     let app = gateway_before(echo(has_begun.clone())).await;
 
-    // The rest is sent when the beginning has come to its end.
+    // The rest is sent once the start has reached the handler.
     let rest = stream::once(async move {
         has_begun.notified().await;
         PART

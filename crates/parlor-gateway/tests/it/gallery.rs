@@ -19,7 +19,7 @@ pub(crate) fn lounge() -> Arc<World> {
     Arc::new(lounge)
 }
 
-/// Takes those of the house's catalogue into the lounge, as every server does now and then.
+/// Adds the catalogue's characters to the lounge, as every server does periodically.
 pub(crate) fn look(house: &House, worlds: &Worlds) {
     let lounge = worlds.get(&slug("lounge")).unwrap();
     let catalogue = house.catalogue.lock();
@@ -31,7 +31,7 @@ pub(crate) fn look(house: &House, worlds: &Worlds) {
     worlds.replace(Arc::new(lounge.with_newcomers(newcomers).0));
 }
 
-/// A house in which people talk with characters. Its server looks at the catalogue when it is told.
+/// A gateway with a chat world. It only reads the catalogue when the test says so.
 struct Lounge {
     house: Arc<House>,
     worlds: Worlds,
@@ -94,7 +94,7 @@ async fn what_a_change_leaves_out_stays_as_the_store_has_it() {
     let path = format!("/api/characters/id/{}", made["id"].as_str().unwrap());
     let change = async |what| lounge.ask(&ann, "PATCH", &path, what).await;
     look(&lounge.house, &lounge.worlds);
-    // What she signs in with is nobody's business.
+    // Her username is not shown.
     assert_eq!(made["greeting"], "Hello, I am Ada.");
     lounge
         .ask(&ann, "PATCH", "/me", json!({ "name": "Ann B" }))

@@ -1,4 +1,4 @@
-//! Pages of others stay outside.
+//! Requests from third-party pages are refused.
 
 use crate::house::{Answer, app, send};
 use axum::Router;

@@ -1,6 +1,6 @@
-//! A world, ports that keep everything in vectors, and a client.
+//! The shared fixture: a world, fake ports that keep everything in vectors, and a client.
 
-use crate::desk::Desk;
+use crate::ops_data::OpsData;
 use crate::people::People;
 use async_trait::async_trait;
 use axum::Router;
@@ -165,7 +165,7 @@ struct Data {
     keys: HashMap<String, String>,
 }
 
-/// A store, bus and director whose other side can go away.
+/// A fake store, bus and director that can be made unavailable.
 #[derive(Default)]
 pub(crate) struct House {
     data: Mutex<Data>,
@@ -173,7 +173,7 @@ pub(crate) struct House {
     reads: AtomicU64,
     commits: watch::Sender<u64>,
     pub(crate) started: Mutex<Vec<StartRequest>>,
-    pub(crate) desk: Desk,
+    pub(crate) ops_data: OpsData,
     pub(crate) keys: Mutex<Vec<(KeyRecord, KeyDigest)>>,
     pub(crate) catalogue: Mutex<Vec<CatalogueEntry>>,
     pub(crate) people: Mutex<People>,
@@ -189,7 +189,7 @@ impl House {
         self.reads.load(Ordering::SeqCst)
     }
 
-    /// Writes to the log as another process does: without telling.
+    /// Writes to the log as another process does: without a notification.
     pub(crate) fn happen_elsewhere(&self, world: &str, what: Happening) -> Cursor {
         let mut data = self.data.lock();
         let cursor = Cursor {
@@ -579,7 +579,7 @@ impl Bus for House {
 
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>> {
         self.ask()?;
-        Ok(names.iter().map(|name| self.desk.inbox(name)).collect())
+        Ok(names.iter().map(|name| self.ops_data.inbox(name)).collect())
     }
 
     async fn ping(&self) -> PortResult<()> {
@@ -588,17 +588,17 @@ impl Bus for House {
 
     async fn dead_letters(&self, _: &Slug, limit: usize) -> PortResult<Vec<DeadLetter>> {
         self.ask()?;
-        Ok(self.desk.letters().into_iter().take(limit).collect())
+        Ok(self.ops_data.letters().into_iter().take(limit).collect())
     }
 
     async fn replay_dead_letters(&self, _: &Slug, ids: &[String]) -> PortResult<u64> {
         self.ask()?;
-        Ok(self.desk.take_letters(ids))
+        Ok(self.ops_data.take_letters(ids))
     }
 
     async fn drop_dead_letters(&self, _: &Slug, ids: &[String]) -> PortResult<u64> {
         self.ask()?;
-        Ok(self.desk.take_letters(ids))
+        Ok(self.ops_data.take_letters(ids))
     }
 
     async fn close(&self) {}
@@ -707,7 +707,7 @@ pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
         limits: RequestLimits::default(),
         web: true,
         ops: Ops::Loopback,
-        sign_in: AuthMode::Here(desk(&house)),
+        sign_in: AuthMode::Here(auth_service(&house)),
         allowed_hosts: vec!["parlor.example".to_owned()],
         allowed_origins: vec!["https://chat.example".to_owned()],
         chat: None,
@@ -722,7 +722,7 @@ pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
 }
 
 /// Signs people in, with a key of its own.
-fn desk(house: &Arc<House>) -> AuthService {
+fn auth_service(house: &Arc<House>) -> AuthService {
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
     let auth = Auth::new(house.clone(), Arc::new(ManualClock::new(noon())));
@@ -744,12 +744,12 @@ pub(crate) fn app() -> (Arc<House>, Router) {
     )
 }
 
-/// A router that sees this address as its caller's.
+/// A router that sees this address as the client's.
 pub(crate) fn called_from(router: Router, address: [u8; 4]) -> Router {
     router.layer(MockConnectInfo(SocketAddr::from((address, 40_000))))
 }
 
-/// What came back.
+/// A response.
 pub(crate) struct Answer {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
@@ -767,7 +767,7 @@ impl Answer {
             .map_or("", |value| value.to_str().unwrap())
     }
 
-    /// The code of the problem that it is.
+    /// The code of the problem in the body.
     pub(crate) fn code(&self) -> String {
         assert_eq!(
             self.header("content-type"),

@@ -1,4 +1,4 @@
-//! Who is where, and how they came there. (The rules are held on the whole server in `tests/`.)
+//! Who is where, and how they got there. (The rules are tested on the whole server in `tests/`.)
 
 use crate::house::{House, app, get, send};
 use async_trait::async_trait;
@@ -13,7 +13,7 @@ use parlor_ports::travel::{
 };
 use serde_json::json;
 
-/// Nobody of this house travels.
+/// Nobody travels in the fake store.
 #[async_trait]
 impl Journeys for House {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {

@@ -1,4 +1,4 @@
-//! The keys of a house.
+//! The fake store's API keys.
 
 use crate::house::House;
 use async_trait::async_trait;

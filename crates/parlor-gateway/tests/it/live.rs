@@ -12,7 +12,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::{TcpListener, TcpStream};
 use uuid::Uuid;
 
-/// Longest that a test waits for something that should happen.
+/// The longest that a test waits for something that should happen.
 const DEADLINE: Duration = Duration::from_secs(20);
 
 /// An event as a client sees it.
@@ -31,7 +31,7 @@ struct Client {
 }
 
 impl Client {
-    /// Returns when the head of the answer is here.
+    /// Returns once the response's head has arrived.
     async fn connect(address: SocketAddr, path: &str, last_id: Option<&str>) -> Self {
         let mut socket = TcpStream::connect(address).await.unwrap();
         let last = last_id.map_or(String::new(), |id| format!("Last-Event-ID: {id}\r\n"));
@@ -158,7 +158,7 @@ async fn a_reader_goes_on_after_its_last_event_id() {
     for order in 4..=600 {
         house.say(TALK, order);
     }
-    // The header of a browser that comes back goes before the address that it began with.
+    // A reconnecting browser's header takes precedence over its original URL.
     let mut client = Client::connect(address, "/api/events?after=0-0", Some(&last)).await;
     assert_eq!(client.orders(598).await, (3..=600).collect::<Vec<_>>());
     house.say(TALK, 601);
@@ -269,14 +269,14 @@ async fn nobody_reads_the_log_while_nobody_listens() {
     let mut client = Client::connect(address, "/api/events?after=0-0", None).await;
     assert_eq!(client.orders(4).await, [1, 2, 3, 4]);
     drop(client);
-    // The reader is gone once its seat is; from then on no commit leads to a read.
+    // Once the reader's slot is released, no commit leads to a read.
     let mut window = tokio::time::interval(Duration::from_millis(250));
     let quiet = async {
         window.tick().await;
         loop {
             let before = house.reads();
             house.happen("friends", Happening::Paused(true));
-            // To see that nothing happens takes a while: more than two polls of the log.
+            // Wait for more than two polls of the log, to see that nothing happens.
             window.tick().await;
             if house.reads() == before {
                 return;
@@ -348,6 +348,6 @@ async fn a_hundred_readers_keep_up_with_2000_events_a_second() {
         sent - begun
     );
     assert!(lag < DEADLINE, "{lag:?}");
-    // Everybody shares the readings of one task; alone, each would have read the log themselves.
+    // All readers share one task's reads, instead of each reading the log.
     assert!(house.reads() < u64::from(EVENTS) * 10, "{}", house.reads());
 }

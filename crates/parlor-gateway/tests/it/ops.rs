@@ -1,9 +1,9 @@
 //! Operations over HTTP: roles, inboxes, dead letters, figures, paces, and the packet inspector.
 
-use crate::desk::{RACHEL, role};
 use crate::house::{
     TALK, app, called_from, conversation, get, house, message, noon, post, send, slug,
 };
+use crate::ops_data::{RACHEL, role};
 use axum::Router;
 use axum::body::Body;
 use axum::http::{Request, StatusCode};
@@ -29,7 +29,7 @@ async fn the_pace_is_set_shown_and_told_live() {
         get(&app, "/api/worlds/friends").await.json()["pace"],
         "250ms"
     );
-    let changed = house.desk.paces.lock().get(&slug("friends")).copied();
+    let changed = house.ops_data.paces.lock().get(&slug("friends")).copied();
     assert_eq!(changed, Some("250ms".parse().unwrap()));
 
     let both = json!({"pace": "0", "paused": true});
@@ -75,7 +75,7 @@ async fn a_pace_that_is_none_is_refused() {
             "{pace}"
         );
     }
-    assert!(house.desk.paces.lock().is_empty());
+    assert!(house.ops_data.paces.lock().is_empty());
 }
 
 #[tokio::test]
@@ -128,7 +128,7 @@ async fn roles_are_shown_with_how_they_are_rc20b() {
         ..role("jobs", Uuid::from_u128(seconds.unsigned_abs().into()))
     };
     house
-        .desk
+        .ops_data
         .roles
         .lock()
         .extend([old(6, true), old(60, false)]);
@@ -148,7 +148,7 @@ async fn roles_are_shown_with_how_they_are_rc20b() {
 #[tokio::test]
 async fn a_supervised_role_is_stopped_and_started() {
     let (house, app) = app();
-    let wanted = || house.desk.roles.lock()[0].wanted;
+    let wanted = || house.ops_data.roles.lock()[0].wanted;
     let stopped = post(&app, &format!("/api/roles/{RACHEL}/stop"), "").await;
     assert_eq!(stopped.status, StatusCode::ACCEPTED, "{}", stopped.text);
     assert_eq!(
@@ -166,7 +166,7 @@ async fn a_supervised_role_is_stopped_and_started() {
 async fn a_role_that_can_not_be_stopped_says_why() {
     let (house, app) = app();
     let (alone, gateway) = (Uuid::from_u128(2), Uuid::from_u128(3));
-    house.desk.roles.lock().extend([
+    house.ops_data.roles.lock().extend([
         RoleRecord {
             supervised_at: None,
             ..role("all", alone)
@@ -224,7 +224,7 @@ async fn only_this_machine_operates_unless_the_operator_says_otherwise() {
                 ),
             }
         }
-        // All may look, but not at the machines.
+        // Everybody may look, but not see the machines.
         let rachel = &get(&app, "/api/roles").await.json()["items"][0];
         let process = (&rachel["pid"], rachel["host"] == "");
         let shown = if code.is_none() {
@@ -259,7 +259,7 @@ async fn no_page_of_another_origin_and_no_caller_behind_a_proxy_operates() {
             "{name}: {value}"
         );
     }
-    assert_eq!(house.desk.roles.lock()[0].wanted, DesiredState::Running);
+    assert_eq!(house.ops_data.roles.lock()[0].wanted, DesiredState::Running);
     let own = Request::post(format!("/api/roles/{RACHEL}/stop"))
         .header("host", "localhost:8000")
         .header("origin", "http://localhost:8000");
@@ -315,7 +315,7 @@ async fn dead_letters_are_listed_replayed_and_dropped() {
     let all = json!({"world": "friends", "all": true}).to_string();
     let dropped = post(&app, "/api/dead-letters/drop", &all).await;
     assert_eq!(dropped.json(), json!({"count": 1}));
-    assert!(house.desk.letters().is_empty());
+    assert!(house.ops_data.letters().is_empty());
 }
 
 #[tokio::test]
@@ -335,7 +335,7 @@ async fn nobody_drops_all_dead_letters_by_leaving_something_out() {
     }
     let nowhere = post(&app, "/api/dead-letters/drop", r#"{"all": true}"#).await;
     assert_eq!(nowhere.code(), "unknown_world");
-    assert_eq!(house.desk.letters().len(), 2);
+    assert_eq!(house.ops_data.letters().len(), 2);
 }
 
 #[tokio::test]
@@ -443,6 +443,6 @@ async fn a_character_is_present_while_a_role_acts_for_it() {
             .collect::<Vec<_>>()
     };
     assert_eq!(present().await, [false, true, false]);
-    house.desk.roles.lock()[0].ended = true;
+    house.ops_data.roles.lock()[0].ended = true;
     assert_eq!(present().await, [false, false, false]);
 }

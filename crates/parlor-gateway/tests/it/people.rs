@@ -1,4 +1,4 @@
-//! The accounts of a house, in vectors.
+//! The fake store's accounts.
 
 use crate::companions::nothing;
 use crate::house::House;
@@ -15,7 +15,7 @@ use parlor_ports::belongings::{Belongings, Home, KeptAttempt};
 use parlor_ports::page::{Cursor, Page};
 use uuid::Uuid;
 
-/// Everybody, and what keeps them signed in.
+/// All accounts and their grants.
 #[derive(Default)]
 pub(crate) struct People {
     accounts: Vec<(Account, PasswordHash)>,
@@ -27,7 +27,7 @@ pub(crate) struct People {
 }
 
 impl People {
-    /// Who signed up first.
+    /// The first account that signed up.
     pub(crate) fn first(&self) -> Option<Uuid> {
         self.accounts.first().map(|(account, _)| account.id.0)
     }
@@ -40,7 +40,7 @@ impl People {
         };
     }
 
-    /// Ends grants; gives how many.
+    /// Ends grants, and returns how many.
     fn end(&mut self, is_over: impl Fn(&Grant) -> bool) -> usize {
         let over = self.grants.extract_if(.., |(grant, _)| is_over(grant));
         let over: Vec<_> = over.map(|(grant, _)| grant.id).collect();

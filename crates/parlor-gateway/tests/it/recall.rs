@@ -1,4 +1,4 @@
-//! Search, and what is told of one character.
+//! Search, and a character's profile.
 
 use crate::house::{app, get};
 use axum::http::StatusCode;

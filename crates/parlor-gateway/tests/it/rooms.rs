@@ -1,4 +1,4 @@
-//! A house has no rooms. They are tested with the binary, on real stores.
+//! The fake store has no rooms. They are tested with the binary, on real stores.
 
 use crate::house::House;
 use crate::usage::not_here;

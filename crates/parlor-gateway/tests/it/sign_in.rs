@@ -159,7 +159,7 @@ async fn very_many_newcomers_from_one_address_have_to_wait_and_others_sign_in() 
     registered(&near, "marla").await;
     let wish = json!({"username": "joey", "password": PASSWORD}).to_string();
     for _ in 0..500 {
-        // Whoever does not wait for the answer is counted, too.
+        // An attempt that doesn't wait for the response is counted too.
         assert!(post(&far, "/register", &wish).now_or_never().is_none());
     }
     let answer = post(&far, "/register", &wish).await;

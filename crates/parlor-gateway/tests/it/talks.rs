@@ -1,4 +1,4 @@
-//! The sessions of a house: one, [`TALK`], of whoever signed up first.
+//! The fake store's only session, [`TALK`], which belongs to the first account.
 
 use crate::house::{House, TALK};
 use async_trait::async_trait;

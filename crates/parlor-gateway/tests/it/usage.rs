@@ -1,4 +1,4 @@
-//! What models were asked for, over HTTP.
+//! Language model usage, over HTTP.
 
 use crate::house::{House, app, get, noon, slug};
 use async_trait::async_trait;
@@ -11,7 +11,7 @@ use parlor_ports::usage::{
 use parlor_ports::{PortError, PortResult};
 use std::time::Duration;
 
-/// Every house has asked one model twice at noon, and in vain once.
+/// The fake store has two calls to one model at noon, and one failure.
 fn asked() -> UsageEntry {
     let mut usage = Usage {
         calls: 3,
@@ -33,7 +33,7 @@ fn asked() -> UsageEntry {
     }
 }
 
-/// On the same day two people were shown where help is to be had.
+/// On the same day, two people were shown where to get help.
 fn helped() -> UsageEntry {
     UsageEntry {
         model: String::new(),

@@ -1,4 +1,4 @@
-//! What clients of the OpenAI API meet.
+//! The OpenAI-compatible API, as its clients see it.
 
 use crate::house::{Answer, House, called_from, get, house, noon, post, send, slug};
 use async_trait::async_trait;
@@ -48,9 +48,9 @@ impl CharacterCompletion for House {
         };
         let show = async |piece: &str| {
             if let Some(pieces) = &listener.pieces {
-                // Whoever has heard enough is gone.
+                // A client that has read enough has disconnected.
                 let _ = pieces.send(piece.to_owned()).await;
-                // As a model does, it lets others work before it goes on.
+                // Yields to other tasks, as a real model would.
                 tokio::task::yield_now().await;
             }
         };
@@ -118,7 +118,7 @@ fn chat(text: &str, more: &Value) -> String {
     chat.to_string()
 }
 
-/// The documented error that it is: type, code and param.
+/// The error's type, code and param, as documented.
 fn error(answer: &Answer) -> (u16, String, String, Value) {
     assert_eq!(answer.header("content-type"), "application/json");
     let json = answer.json();
@@ -138,7 +138,7 @@ fn events(answer: &Answer) -> Vec<String> {
         .collect()
 }
 
-/// The chunks of a stream that came to its end.
+/// The chunks of a completed stream.
 fn chunks(answer: &Answer) -> Vec<Value> {
     let mut events = events(answer);
     assert_eq!(events.pop().as_deref(), Some("[DONE]"));
@@ -165,7 +165,7 @@ async fn with_key(app: &Router, path: &str, key: &str, body: Option<&str>) -> An
     send(app, request.body(body).unwrap()).await
 }
 
-/// A key of the house, for these worlds.
+/// An API key for these worlds.
 fn add_key(house: &House, n: u8, worlds: &[&str]) -> ApiKey {
     let key = ApiKey::of_random([n; KEY_BYTES]);
     let record = KeyRecord {
@@ -415,7 +415,7 @@ async fn a_response_is_the_next_line_whole_or_in_events() {
         (&json!(10), &json!(5))
     );
 
-    // The next question brings the answer along as it came.
+    // The next request includes the answer unchanged.
     wish["input"] = json!([{ "role": "user", "content": "Hi." }, output,
         { "role": "user", "content": "And?" }]);
     wish["stream"] = json!(true);
@@ -629,7 +629,7 @@ async fn the_use_of_a_key_is_kept_to_the_minute() {
     assert_eq!(house.keys.lock()[0].0.last_used_at, Some(lately));
 }
 
-/// Lines of a person and what was answered, in turns; the last is to be answered.
+/// A person's lines alternating with the answers; the last one is the question.
 fn talk(lines: &[&str], stream: bool) -> String {
     let lines = lines.iter().enumerate().map(|(n, text)| {
         let role = if n % 2 == 0 { "user" } else { "assistant" };

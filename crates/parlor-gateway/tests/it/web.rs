@@ -8,7 +8,7 @@ use parlor_gateway::Gateway;
 use std::collections::BTreeMap;
 
 const BROWSER: &str = "text/html,application/xhtml+xml,*/*;q=0.8";
-/// Of addresses: the view that the page shows there, or null. The page's own tests read it as well.
+/// For each address, the view that the page shows there, or null. The page's own tests read it too.
 const ADDRESSES: &str = include_str!("../../../../web/src/lib/addresses.json");
 
 async fn browse(app: &Router, path: &str) -> Answer {

@@ -1,5 +1,5 @@
-//! Connections of people who talk with characters: when and how they end. Behind the door is a table of
-//! these tests' own, at which one seat is taken.
+//! Chat connections: when and how they end. Behind the endpoint is a fake chat service with room for one
+//! person.
 
 use crate::house::{House, counting_ids, house, noon, world};
 use async_trait::async_trait;
@@ -37,22 +37,22 @@ use uuid::Uuid;
 const TOM: Uuid = Uuid::from_u128(0x70);
 const SOON: Duration = Duration::from_secs(20);
 
-/// Where one person sits; what they are told is up to the test.
+/// A chat service for one person, whose updates the test sends.
 #[derive(Default)]
-struct Table {
+struct FakeChat {
     is_full: bool,
-    tell: Mutex<Option<mpsc::Sender<SessionUpdate>>>,
+    sender: Mutex<Option<mpsc::Sender<SessionUpdate>>>,
     left: AtomicUsize,
 }
 
 #[async_trait]
-impl Chat for Table {
+impl Chat for FakeChat {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
         if self.is_full {
             return Err(ChatError::Full("there is one seat, and it is taken"));
         }
-        let (tell, updates) = mpsc::channel(8);
-        *self.tell.lock() = Some(tell);
+        let (sender, updates) = mpsc::channel(8);
+        *self.sender.lock() = Some(sender);
         let id = match join.choice {
             SessionChoice::New(id) => id,
             SessionChoice::Resume { session, .. } => session,
@@ -104,7 +104,7 @@ impl Chat for Table {
         _: Uuid,
         _: SessionCommand,
     ) -> Result<CommandResult, ChatError> {
-        Err(ChatError::Impossible("nothing changes at this table"))
+        Err(ChatError::Impossible("the fake chat has no commands"))
     }
 
     async fn count_line(&self, _: Uuid) -> Result<(), ChatError> {
@@ -136,8 +136,8 @@ fn said(id: MessageId, text: String) -> SessionLine {
 
 type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
 
-/// Somebody who has come in, or was shown the door.
-async fn come_in(table: &Arc<Table>, limits: ChatLimits) -> Socket {
+/// Opens a connection, which the server may close at once.
+async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
     let (house, _) = house();
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
@@ -153,7 +153,7 @@ async fn come_in(table: &Arc<Table>, limits: ChatLimits) -> Socket {
         last_login_at: None,
     };
     let token = signer.sign(&tom, Uuid::nil(), Uuid::nil(), noon());
-    let router = role_router(listener(&house, table.clone(), limits));
+    let router = role_router(listener(&house, chat.clone(), limits));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     tokio::spawn(serve(listener, router, CancellationToken::new()));
@@ -172,7 +172,7 @@ fn for_people() -> Worlds {
 pub(crate) async fn gateway(options: GatewayOptions) -> (Router, String) {
     let options = GatewayOptions {
         worlds: for_people(),
-        chat: Some(Arc::new(Table::default())),
+        chat: Some(Arc::new(FakeChat::default())),
         ..options
     };
     let router = Gateway::new(options).router();
@@ -182,7 +182,7 @@ pub(crate) async fn gateway(options: GatewayOptions) -> (Router, String) {
     (router, address)
 }
 
-fn listener(house: &Arc<House>, chat: Arc<Table>, limits: ChatLimits) -> RoleListener {
+fn listener(house: &Arc<House>, chat: Arc<FakeChat>, limits: ChatLimits) -> RoleListener {
     let clock = Arc::new(ManualClock::new(noon()));
     RoleListener {
         role: "chat-ws".to_owned(),
@@ -205,7 +205,7 @@ fn listener(house: &Arc<House>, chat: Arc<Table>, limits: ChatLimits) -> RoleLis
     }
 }
 
-/// The code with which the connection ends; what comes before is passed over. While it reads, the
+/// The close code of the connection; earlier frames are skipped. While it reads, the
 /// client answers pings.
 async fn end(socket: &mut Socket) -> Option<u16> {
     let ended = async {
@@ -220,10 +220,10 @@ async fn end(socket: &mut Socket) -> Option<u16> {
     tokio::time::timeout(SOON, ended).await.expect("it ends")
 }
 
-/// A client's own end of the connection has been heard of.
-async fn has_left(table: &Table) {
+/// Waits until the chat service has noticed that the client left.
+async fn has_left(chat: &FakeChat) {
     let left = async {
-        while table.left.load(Ordering::SeqCst) == 0 {
+        while chat.left.load(Ordering::SeqCst) == 0 {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
@@ -232,58 +232,58 @@ async fn has_left(table: &Table) {
 
 #[tokio::test]
 async fn who_says_nothing_for_long_is_shown_out() {
-    let table = Arc::new(Table::default());
+    let chat = Arc::new(FakeChat::default());
     let limits = ChatLimits {
         ping_every: Duration::from_millis(20),
         idle_max: Duration::from_millis(200),
         ..ChatLimits::default()
     };
-    let mut socket = come_in(&table, limits).await;
+    let mut socket = connect(&chat, limits).await;
     assert_eq!(end(&mut socket).await, Some(4408));
-    has_left(&table).await;
+    has_left(&chat).await;
 }
 
 #[tokio::test]
 async fn who_answers_no_ping_is_gone() {
-    let table = Arc::new(Table::default());
+    let chat = Arc::new(FakeChat::default());
     let limits = ChatLimits {
         ping_every: Duration::from_millis(20),
         silence_max: Duration::from_millis(100),
         ..ChatLimits::default()
     };
     // Pings are answered while frames are read; nobody reads here.
-    let _socket = come_in(&table, limits).await;
-    has_left(&table).await;
+    let _socket = connect(&chat, limits).await;
+    has_left(&chat).await;
 }
 
 #[tokio::test]
 async fn who_leaves_frames_unread_is_shown_out_with_a_word() {
-    let table = Arc::new(Table::default());
-    let mut socket = come_in(&table, ChatLimits::default()).await;
+    let chat = Arc::new(FakeChat::default());
+    let mut socket = connect(&chat, ChatLimits::default()).await;
     let text = match socket.next().await.unwrap().unwrap() {
         Message::Text(text) => text,
         other => panic!("{other:?}"),
     };
     assert!(text.contains("\"connection\""), "{text}");
-    // What the room does with the seat of somebody whose queue is full.
-    drop(table.tell.lock().take());
+    // The chat service does this when a client's queue is full.
+    drop(chat.sender.lock().take());
     assert_eq!(end(&mut socket).await, Some(4409));
-    has_left(&table).await;
+    has_left(&chat).await;
 }
 
-/// The socket itself is full: nobody waits for them longer than the bound.
+/// The socket's own buffer is full: the server waits no longer than the limit.
 #[tokio::test]
 async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
-    let table = Arc::new(Table::default());
+    let chat = Arc::new(FakeChat::default());
     let limits = ChatLimits {
         send_time_max: Duration::from_millis(300),
         ..ChatLimits::default()
     };
-    let _socket = come_in(&table, limits).await;
-    let tell = table.tell.lock().take().unwrap();
+    let _socket = connect(&chat, limits).await;
+    let sender = chat.sender.lock().take().unwrap();
     let long = "x".repeat(1 << 20);
     let filling = async {
-        while tell
+        while sender
             .send(SessionUpdate::Line(said(MessageId(TOM), long.clone())))
             .await
             .is_ok()
@@ -292,44 +292,44 @@ async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
     tokio::time::timeout(SOON, filling)
         .await
         .expect("nobody hears any more");
-    has_left(&table).await;
+    has_left(&chat).await;
 }
 
 #[tokio::test]
 async fn a_session_that_is_deleted_ends_with_a_word() {
-    let table = Arc::new(Table::default());
-    let mut socket = come_in(&table, ChatLimits::default()).await;
+    let chat = Arc::new(FakeChat::default());
+    let mut socket = connect(&chat, ChatLimits::default()).await;
     socket.next().await.unwrap().unwrap();
-    let tell = table.tell.lock().take().unwrap();
-    tell.send(SessionUpdate::Gone).await.unwrap();
+    let sender = chat.sender.lock().take().unwrap();
+    sender.send(SessionUpdate::Gone).await.unwrap();
     assert_eq!(end(&mut socket).await, Some(4410));
 }
 
 #[tokio::test]
 async fn one_too_many_is_told_so() {
-    let table = Arc::new(Table {
+    let chat = Arc::new(FakeChat {
         is_full: true,
-        ..Table::default()
+        ..FakeChat::default()
     });
-    let mut socket = come_in(&table, ChatLimits::default()).await;
+    let mut socket = connect(&chat, ChatLimits::default()).await;
     assert_eq!(end(&mut socket).await, Some(4429));
 }
 
 #[tokio::test]
 async fn frames_that_can_not_be_meant_end_a_connection_in_the_end() {
-    let table = Arc::new(Table::default());
-    let mut socket = come_in(&table, ChatLimits::default()).await;
+    let chat = Arc::new(FakeChat::default());
+    let mut socket = connect(&chat, ChatLimits::default()).await;
     socket.send(Message::binary(b"x".to_vec())).await.unwrap();
     assert_eq!(end(&mut socket).await, Some(1003));
 
-    let mut socket = come_in(&table, ChatLimits::default()).await;
+    let mut socket = connect(&chat, ChatLimits::default()).await;
     for _ in 0..20 {
         // It may be closed already.
         let _ = socket.send(Message::text("{")).await;
     }
     assert_eq!(end(&mut socket).await, Some(1008));
 
-    let mut socket = come_in(&table, ChatLimits::default()).await;
+    let mut socket = connect(&chat, ChatLimits::default()).await;
     let _ = socket.send(Message::text("x".repeat(10_000))).await;
     assert!(matches!(end(&mut socket).await, Some(1009) | None));
 }
@@ -337,9 +337,9 @@ async fn frames_that_can_not_be_meant_end_a_connection_in_the_end() {
 /// At once, before any answer; and not again with each line that says the same.
 #[tokio::test]
 async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() {
-    let table = Arc::new(Table::default());
-    let mut socket = come_in(&table, ChatLimits::default()).await;
-    let tell = table.tell.lock().take().unwrap();
+    let chat = Arc::new(FakeChat::default());
+    let mut socket = connect(&chat, ChatLimits::default()).await;
+    let sender = chat.sender.lock().take().unwrap();
     for (order, text) in [
         (1, "Hi!"),
         (2, "Ich will nicht mehr leben"),
@@ -350,7 +350,7 @@ async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() 
             role: SpeakerRole::User,
             ..said(MessageId(Uuid::from_u128(order.into())), text.to_owned())
         };
-        tell.send(SessionUpdate::Line(line)).await.unwrap();
+        sender.send(SessionUpdate::Line(line)).await.unwrap();
     }
     let mut frames = Vec::new();
     while frames.len() < 5 {

@@ -143,7 +143,7 @@ fn a_school_signs_up_at_once_and_a_flood_does_not() {
     for _ in 0..500 {
         assert_eq!(throttle.newcomer(school, at(0)), None);
     }
-    // Who has to wait is not counted.
+    // An attempt that has to wait is not counted.
     for _ in 0..9 {
         assert_eq!(
             throttle.newcomer(school, at(0)),

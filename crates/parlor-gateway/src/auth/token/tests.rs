@@ -33,7 +33,7 @@ fn token() -> String {
     signer().sign(&account(), Uuid::from_u128(2), Uuid::from_u128(1), now())
 }
 
-/// A token with another head or other claims, signed with `key` over what it says.
+/// A token with this header and these claims, signed with `key`.
 fn forged(key: &SigningKey, head: &Value, change: impl FnOnce(&mut Value)) -> String {
     let token = token();
     let claims = token.split('.').nth(1).unwrap();

@@ -1,4 +1,4 @@
-//! What operators find in a house, and the ports behind it.
+//! The fake store's data for operators, and the ports that serve it.
 
 use crate::house::{House, TALK, noon, slug};
 use async_trait::async_trait;
@@ -17,17 +17,17 @@ use parlor_ports::store::Happening;
 use std::collections::HashMap;
 use uuid::Uuid;
 
-/// The supervised role of every house, which acts for Rachel.
+/// The supervised role in every fake store, which acts for Rachel.
 pub(crate) const RACHEL: Uuid = TALK.0;
 
-/// What operators find in a house.
-pub(crate) struct Desk {
+/// What operators see of the fake store and bus.
+pub(crate) struct OpsData {
     pub(crate) roles: Mutex<Vec<RoleRecord>>,
     pub(crate) paces: Mutex<HashMap<Slug, Pace>>,
     letters: Mutex<Vec<DeadLetter>>,
 }
 
-impl Default for Desk {
+impl Default for OpsData {
     fn default() -> Self {
         let letter = |id: &str| DeadLetter {
             id: id.to_owned(),
@@ -75,7 +75,7 @@ pub(crate) fn role(role: &str, id: Uuid) -> RoleRecord {
     }
 }
 
-impl Desk {
+impl OpsData {
     pub(crate) fn inbox(&self, name: &str) -> InboxStatus {
         InboxStatus {
             name: name.to_owned(),
@@ -101,14 +101,14 @@ impl Desk {
 impl Pacing for House {
     async fn set_pace(&self, world: &Slug, pace: Pace, _: DateTime<Utc>) -> PortResult<()> {
         self.ask()?;
-        self.desk.paces.lock().insert(world.clone(), pace);
+        self.ops_data.paces.lock().insert(world.clone(), pace);
         self.happen(world.as_str(), Happening::Paced(pace));
         Ok(())
     }
 
     async fn pace(&self, world: &Slug) -> PortResult<Option<Pace>> {
         self.ask()?;
-        Ok(self.desk.paces.lock().get(world).copied())
+        Ok(self.ops_data.paces.lock().get(world).copied())
     }
 }
 
@@ -136,13 +136,13 @@ impl Presence for House {
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
         self.ask()?;
-        let roles = self.desk.roles.lock();
+        let roles = self.ops_data.roles.lock();
         Ok(roles.iter().take(limit as usize).cloned().collect())
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
         self.ask()?;
-        let mut roles = self.desk.roles.lock();
+        let mut roles = self.ops_data.roles.lock();
         let role = roles.iter_mut().find(|role| role.id == id);
         Ok(role.map(|role| role.wanted = wanted).is_some())
     }
@@ -150,7 +150,7 @@ impl Presence for House {
 
 #[async_trait]
 impl Inspection for House {
-    /// The first message answers to the id of the conversation, too.
+    /// The first message is also found by the conversation's id.
     async fn inspect(
         &self,
         id: MessageId,
