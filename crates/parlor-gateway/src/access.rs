@@ -276,8 +276,8 @@ impl Viewer {
             Identity::Nobody(Some(problem)) => problem.clone(),
             Identity::Nobody(None) | Identity::Key(_) => sign_in_required(&format!(
                 "the world '{name}' is for signed-in people (access = \"session\"), and only administrators \
-                     see all of it: send an administrator's access token as 'Authorization: Bearer ..' (POST /login \
-                     gives one)"
+                 see all of it: send an administrator's access token as 'Authorization: Bearer ..' (POST /login \
+                 gives one)"
             )),
             Identity::Person { .. } => Problem::forbidden(
                 "not_admin",

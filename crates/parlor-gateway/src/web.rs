@@ -351,7 +351,7 @@ mod tests {
             header::ACCEPT_ENCODING,
             HeaderValue::from_static("gzip;q=0.8, br;q=0, zstd"),
         );
-        let accepts = |asset| lists(&headers, &header::ACCEPT_ENCODING, |name| name == asset);
+        let accepts = |wanted| lists(&headers, &header::ACCEPT_ENCODING, |name| name == wanted);
         assert!(accepts("gzip"));
         assert!(!accepts("br"));
         assert!(!accepts("deflate"));

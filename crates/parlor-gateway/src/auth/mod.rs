@@ -163,13 +163,9 @@ impl Auth {
     /// A verifier with the currently known keys.
     fn verifier(&self) -> Verifier {
         let cache = self.cache.lock();
-        let is_old = cache
-            .read_at
-            .is_none_or(|at| at.elapsed() > KEYS_CACHED_FOR);
-        if is_old {
-            Verifier::default()
-        } else {
-            cache.verifier.clone()
+        match cache.read_at {
+            Some(at) if at.elapsed() <= KEYS_CACHED_FOR => cache.verifier.clone(),
+            _ => Verifier::default(),
         }
     }
 

@@ -185,7 +185,7 @@ impl AuthService {
         headers: &HeaderMap,
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
-        let (mut account, hash) = self.verify_password(credentials).await?;
+        let (mut account, hash) = self.verify(credentials).await?;
         let now = self.auth.clock.now();
         let network = address.map(|address| digest(&account.username, address));
         let token = self
@@ -206,10 +206,7 @@ impl AuthService {
     }
 
     /// Verifies credentials, and returns the account and the hash they were checked against.
-    async fn verify_password(
-        &self,
-        credentials: Credentials,
-    ) -> Result<(Account, PasswordHash), Problem> {
+    async fn verify(&self, credentials: Credentials) -> Result<(Account, PasswordHash), Problem> {
         let (name, address) = (credentials.username, credentials.address);
         let username = Username::new(name.as_str()).ok();
         let is_known = match (&username, address) {
@@ -257,13 +254,14 @@ impl AuthService {
             password,
             address,
         };
-        match self.verify_password(credentials).await {
+        match self.verify(credentials).await {
             Ok((account, _)) if account.id == person.account => Ok(()),
             // The account was deleted, and somebody else now has the username.
             Ok(_) => Err(signed_out()),
-            Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => Err(
-                Problem::forbidden("wrong_password", "this is not your password"),
-            ),
+            Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => {
+                let detail = "this is not your password";
+                Err(Problem::forbidden("wrong_password", detail))
+            }
             Err(problem) => Err(problem),
         }
     }
