@@ -1,8 +1,9 @@
 //! Consuming: each subscription has its own channel or a slot on a shared one. Its consumers are merged into one
 //! stream and restarted after every connection or channel loss.
 
+use super::connection::AmqpConnection;
 use super::fault::{self, NOT_FOUND};
-use super::link::{AmqpConnection, AmqpState};
+use super::link::AmqpState;
 use super::publish::check_declared;
 use super::settle::{AmqpSettler, ConsumerChannel};
 use super::shared::ChannelSlot;
@@ -373,7 +374,8 @@ async fn consume_shared(
     let consumer = format!("{}.{epoch}", options.group);
     let inbox: Arc<str> = options.inboxes.first().map_or("", String::as_str).into();
     let prefetch = options.prefetch.max(1);
-    let slot = connection.shared.slot(&connection, prefetch).await?;
+    let new_channel = connection.channel();
+    let slot = connection.shared.slot(prefetch, new_channel).await?;
     let channel = slot.channel.clone();
     let items = consume_inbox(channel.clone(), inbox, consumer.clone()).await?;
     let consuming = ChannelConsumer {

@@ -1,15 +1,14 @@
-//! The connection and its supervisor, which connects, monitors and reconnects.
+//! The bus's shared state, and the supervisor that connects, monitors and reconnects.
 
+use super::connection::{AmqpConnection, PUBLISHERS_MAX};
 use super::fault;
 use super::owner;
-use super::shared::SharedChannels;
 use super::stalled::StalledConsumers;
 use super::topology::{self, Topologies};
 use super::wire::short;
 use futures::StreamExt;
-use lapin::options::ConfirmSelectOptions;
 use lapin::uri::AMQPUri;
-use lapin::{Channel, Connection, ConnectionProperties, ErrorKind, Event};
+use lapin::{Connection, ConnectionProperties, Event};
 use parking_lot::Mutex;
 use parlor_model::world::Topology;
 use parlor_model::{Clock, Dice, Roll};
@@ -18,9 +17,9 @@ use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
@@ -35,8 +34,6 @@ const CONNECT_MAX: Duration = Duration::from_secs(10);
 const OUTAGE_MAX: Duration = Duration::from_secs(5);
 /// How often the connection's status is polled, in case its events miss a loss.
 const POLL_EVERY: Duration = Duration::from_secs(1);
-/// Maximum number of batches published concurrently. Each has its own channel.
-pub(super) const PUBLISHERS_MAX: usize = 4;
 
 /// State shared by all parts of one bus.
 pub(super) struct AmqpState {
@@ -61,138 +58,6 @@ enum ConnectionState {
     Up(Arc<AmqpConnection>),
     /// Disconnected, with the reason.
     Down(Arc<str>),
-}
-
-pub(super) struct AmqpConnection {
-    client: Connection,
-    /// Reserved for pings, since no other channel may be available.
-    pub(super) ping_channel: Channel,
-    pub(super) shared: SharedChannels,
-    lost: CancellationToken,
-    /// Set once a channel number has turned out to be unusable; see [`AmqpConnection::channel`].
-    is_worn: AtomicBool,
-    /// Set when the connection is given up for lack of usable channel numbers.
-    is_used_up: AtomicBool,
-    publishing: Arc<Semaphore>,
-    idle: Mutex<Vec<Channel>>,
-}
-
-/// A channel in confirm mode for one batch. [`Publisher::done`] returns it to the pool. If it is dropped instead (an
-/// error, a cancelled call) it is closed, because its pending confirms would mix with the next batch's.
-pub(super) struct Publisher {
-    pub(super) channel: Channel,
-    connection: Arc<AmqpConnection>,
-    _permit: OwnedSemaphorePermit,
-}
-
-impl Publisher {
-    pub(super) fn done(self) {
-        self.connection.idle.lock().push(self.channel);
-    }
-}
-
-impl AmqpConnection {
-    /// Opens a channel.
-    ///
-    /// When the broker closes a channel with a refusal, the client library keeps that refusal under the channel's
-    /// number for as long as the connection lasts. A new channel that gets the number fails with the old refusal, and
-    /// stays counted as open. So such numbers are skipped, and a connection that has run out of others is replaced.
-    pub(super) async fn channel(&self) -> lapin::Result<Channel> {
-        loop {
-            let error = match self.client.create_channel().await {
-                Err(error) if self.is_connected() => error,
-                opened => return opened,
-            };
-            if error.is_amqp_soft_error() {
-                self.is_worn.store(true, Ordering::Relaxed);
-                continue;
-            }
-            let is_full = matches!(error.kind(), ErrorKind::ChannelsLimitReached);
-            if is_full && self.is_worn.load(Ordering::Relaxed) {
-                self.is_used_up.store(true, Ordering::Relaxed);
-                self.give_up();
-            }
-            return Err(error);
-        }
-    }
-
-    /// Whether the connection is being replaced because its channel numbers are used up.
-    pub(super) fn is_used_up(&self) -> bool {
-        self.is_used_up.load(Ordering::Relaxed)
-    }
-
-    pub(super) async fn publisher(self: &Arc<Self>) -> PortResult<Publisher> {
-        let failed = |error| PortError::retryable("can't open a channel to publish", error);
-        let permit = Arc::clone(&self.publishing)
-            .acquire_owned()
-            .await
-            .map_err(|_| fault::closed())?;
-        let idle = self
-            .idle
-            .lock()
-            .pop()
-            .filter(|channel| channel.status().connected());
-        let channel = match idle {
-            Some(channel) => channel,
-            None => {
-                let channel = self.channel().await.map_err(failed)?;
-                channel
-                    .confirm_select(ConfirmSelectOptions::default())
-                    .await
-                    .map_err(failed)?;
-                channel
-            }
-        };
-        Ok(Publisher {
-            channel,
-            connection: Arc::clone(self),
-            _permit: permit,
-        })
-    }
-
-    /// Marks the connection as unusable.
-    pub(super) fn give_up(&self) {
-        self.lost.cancel();
-    }
-
-    /// Waits until the connection is given up or lost.
-    pub(super) async fn gone(&self) {
-        self.lost.cancelled().await;
-    }
-
-    pub(super) fn is_connected(&self) -> bool {
-        self.client.status().connected()
-    }
-
-    pub(super) fn is_blocked(&self) -> bool {
-        self.client.status().blocked()
-    }
-
-    /// Waits until the connection is lost and returns the reason.
-    async fn lost(&self) -> String {
-        let mut events = std::pin::pin!(self.client.events_listener());
-        let mut reason = "the connection was lost".to_owned();
-        while self.is_connected() && !self.lost.is_cancelled() {
-            tokio::select! {
-                () = self.lost.cancelled() => reason = "the broker did not answer".to_owned(),
-                () = sleep(POLL_EVERY) => {}
-                event = events.next() => match event {
-                    Some(Event::Error(error)) => reason = error.to_string(),
-                    Some(Event::ConnectionBlocked(why)) => {
-                        tracing::warn!(bus = "amqp", reason = %why, "the broker is blocking publishers");
-                    }
-                    Some(Event::ConnectionUnblocked) => {
-                        tracing::info!(bus = "amqp", "the broker accepts messages again");
-                    }
-                    _ => {}
-                },
-            }
-        }
-        if self.is_used_up() {
-            reason = "its channel numbers are used up".to_owned();
-        }
-        reason
-    }
 }
 
 impl AmqpState {
@@ -265,16 +130,8 @@ impl AmqpState {
         };
         let ping_channel = timeout(CONNECT_MAX, client.create_channel()).await;
         let ping_channel = ping_channel.map_err(|_| self.silent())?;
-        Ok(Arc::new(AmqpConnection {
-            ping_channel: ping_channel.map_err(|e| fault::connecting(&self.address, &e))?,
-            shared: SharedChannels::default(),
-            client,
-            lost: CancellationToken::new(),
-            is_worn: AtomicBool::new(false),
-            is_used_up: AtomicBool::new(false),
-            publishing: Arc::new(Semaphore::new(PUBLISHERS_MAX)),
-            idle: Mutex::default(),
-        }))
+        let ping_channel = ping_channel.map_err(|e| fault::connecting(&self.address, &e))?;
+        Ok(Arc::new(AmqpConnection::new(client, ping_channel)))
     }
 
     fn silent(&self) -> PortError {
@@ -411,13 +268,39 @@ impl AmqpState {
     }
 }
 
+/// Waits until the connection is lost and returns the reason.
+async fn wait_for_loss(connection: &AmqpConnection) -> String {
+    let mut events = std::pin::pin!(connection.client.events_listener());
+    let mut reason = "the connection was lost".to_owned();
+    while connection.is_connected() && !connection.lost.is_cancelled() {
+        tokio::select! {
+            () = connection.lost.cancelled() => reason = "the broker did not answer".to_owned(),
+            () = sleep(POLL_EVERY) => {}
+            event = events.next() => match event {
+                Some(Event::Error(error)) => reason = error.to_string(),
+                Some(Event::ConnectionBlocked(why)) => {
+                    tracing::warn!(bus = "amqp", reason = %why, "the broker is blocking publishers");
+                }
+                Some(Event::ConnectionUnblocked) => {
+                    tracing::info!(bus = "amqp", "the broker accepts messages again");
+                }
+                _ => {}
+            },
+        }
+    }
+    if connection.is_used_up() {
+        reason = "its channel numbers are used up".to_owned();
+    }
+    reason
+}
+
 /// Keeps the bus connected until it is closed.
 async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
     loop {
         let reason = tokio::select! {
             biased;
             () = core.closing.cancelled() => return,
-            reason = connection.lost() => reason,
+            reason = wait_for_loss(&connection) => reason,
         };
         tracing::warn!(bus = "amqp", address = %core.address, %reason, "connection lost");
         core.link.send_replace(ConnectionState::Down(reason.into()));

@@ -6,9 +6,10 @@
 //! renewed together, which preserves their order. A process killed in between leaves duplicates; a copy names its
 //! original, so the next browse removes one of the two.
 
+use super::connection::AmqpConnection;
 use super::dead_headers;
 use super::fault::{self, NOT_FOUND};
-use super::link::{AmqpConnection, AmqpState};
+use super::link::AmqpState;
 use super::publish::{self, OutgoingMessage, PublishResult};
 use super::topology::inspect;
 use super::wire::{self, AmqpMessage, short};

@@ -14,6 +14,7 @@
 //! - On the wire: CloudEvents attributes as headers (`cloudEvents:id`, ..), `traceparent`, and a JSON body. The
 //!   prefixes `ce-`, `ce_` and `cloudEvents_` are accepted too, case-insensitively.
 
+mod connection;
 mod consume;
 mod dead;
 mod dead_headers;

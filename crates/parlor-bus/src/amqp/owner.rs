@@ -5,8 +5,8 @@
 //! exchange. The mark survives a broker restart. If the store lasts only as long as its process, so does the mark:
 //! it is bound to a queue that is deleted with the connection.
 
+use super::connection::AmqpConnection;
 use super::fault::{self, ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED};
-use super::link::AmqpConnection;
 use super::wire::{long, short};
 use lapin::ExchangeKind;
 use lapin::options::{

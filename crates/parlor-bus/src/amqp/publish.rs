@@ -1,7 +1,8 @@
 //! Sending with confirms.
 
+use super::connection::{AmqpConnection, Publisher};
 use super::fault;
-use super::link::{AmqpConnection, AmqpState, Publisher};
+use super::link::AmqpState;
 use super::topology::QueueRoute;
 use super::wire::{self, AmqpMessage};
 use crate::texts::undeclared;

@@ -8,7 +8,6 @@
 //! The broker closes a channel whenever it refuses something, which restarts all consumers on it. So an inbox that
 //! was refused gets a dedicated channel from then on.
 
-use super::link::AmqpConnection;
 use super::wire::short;
 use futures::{FutureExt, Stream, StreamExt};
 use lapin::Channel;
@@ -68,11 +67,11 @@ impl SharedChannels {
         self.apart.lock().insert(inbox.to_owned());
     }
 
-    /// Returns a slot on a channel with this prefetch limit.
+    /// Returns a slot on a channel with this prefetch limit. Awaits `new_channel` only if none has room.
     pub(super) async fn slot(
         &self,
-        connection: &AmqpConnection,
         prefetch: u16,
+        new_channel: impl Future<Output = lapin::Result<Channel>>,
     ) -> lapin::Result<ChannelSlot> {
         let mut all = self.all.lock().await;
         all.retain(|shared| shared.channel.status().connected());
@@ -82,7 +81,7 @@ impl SharedChannels {
         if let Some(shared) = free {
             return Ok(shared.slot());
         }
-        let channel = connection.channel().await?;
+        let channel = new_channel.await?;
         let options = BasicQosOptions { global: false };
         channel.basic_qos(prefetch, options).await?;
         let shared = SharedChannel {

@@ -1,7 +1,7 @@
 //! Declared topologies, remembered for reconnects, and the route to each inbox.
 
+use super::connection::AmqpConnection;
 use super::fault;
-use super::link::AmqpConnection;
 use super::wire::{long, short};
 use futures::{TryStreamExt, stream};
 use lapin::options::{
