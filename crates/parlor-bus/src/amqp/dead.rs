@@ -1,9 +1,9 @@
 //! A world's dead letters, kept in a durable queue: listing, replaying and dropping.
 
-use super::browser::{DeadLetterBrowser, UnackedLetter};
 use super::connection::AmqpConnection;
 use super::dead_headers::{DeadMark, TRACES, returns, without_traces};
 use super::link::AmqpState;
+use super::look::{DeadLetterBrowser, UnackedLetter};
 use super::publish::{self, OutgoingMessage, PublishResult};
 use super::wire::{header_texts, short};
 use crate::broker::{DeadLetterAction, NO_REASON};

@@ -1,7 +1,6 @@
 //! Sending with confirms.
 
 use super::connection::{AmqpConnection, Publisher};
-use super::fault;
 use super::link::AmqpState;
 use super::topology::QueueRoute;
 use super::wire::{self, AmqpMessage};
