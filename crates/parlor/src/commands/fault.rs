@@ -1,5 +1,6 @@
 //! `parlor fault`: switches a fault of a running server on or off, or lists them.
 
+use super::direct_client;
 use crate::ExitStatus;
 use crate::args::ServerArgs;
 use crate::output::say;
@@ -41,10 +42,7 @@ struct FaultLine {
 }
 
 pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
-    let client = reqwest::Client::builder()
-        .timeout(ANSWER_WITHIN)
-        .no_proxy()
-        .build()?;
+    let client = direct_client(ANSWER_WITHIN)?;
     let all = format!("{}/api/faults", url.trim_end_matches('/'));
     let one = |name: &str| {
         FaultKind::named(name)

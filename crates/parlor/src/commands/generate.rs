@@ -1,7 +1,7 @@
 //! `parlor generate`: lets the companions of a world talk, now, once.
 
 use super::bar::{DRAWN_EVERY, ProgressBar};
-use super::open_store;
+use super::{named_account, open_store};
 use crate::config::Config;
 use crate::output::say;
 use crate::server::models::{self, ModelUse};
@@ -12,7 +12,6 @@ use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use clap::Args;
 use parlor_dialect::llm::UsageMeter;
-use parlor_model::account::Username;
 use parlor_model::world::{DEFAULT_BATCH, DialectKind};
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
@@ -26,9 +25,8 @@ use uuid::Uuid;
 
 /// Workers of a run that has the store to itself.
 const WORKERS_ALONE: usize = 4;
-/// Roles among which a running one is looked for.
+/// Most roles read to find a running one.
 const ROLES_MAX: u32 = 1_000;
-
 /// People read at a time in a dry run.
 const READ_AT_ONCE: u32 = 1_000;
 
@@ -145,9 +143,8 @@ impl SingleAccount {
         let Some(username) = &args.account else {
             return Ok(Self::default());
         };
-        let username: Username = username.parse().context("--account takes a username")?;
-        let found = store.account_named(&username).await?;
-        let (account, _) = found.with_context(|| format!("there is no account '{username}'"))?;
+        let account = named_account(store, username).await?;
+        let username = &account.username;
         let household = store.household(&world.name, account.id).await?;
         let companions = household.map_or_else(Vec::new, |household| household.companions);
         if companions.is_empty() {
@@ -156,25 +153,20 @@ impl SingleAccount {
                 world.name
             );
         }
-        let is_meant = |companion: &Companion, wanted: &str| {
-            companion.id.to_string() == wanted
-                || companion.name.to_lowercase() == wanted.to_lowercase()
-        };
-        let runaway = match &args.runaway {
-            None => None,
-            Some(wanted) => {
-                let found = companions.iter().find(|one| is_meant(one, wanted));
+        let find = |wanted: &String| {
+            let is_meant = |one: &&Companion| {
+                one.id.to_string() == *wanted || one.name.to_lowercase() == wanted.to_lowercase()
+            };
+            companions.iter().find(is_meant).with_context(|| {
                 let names: Vec<&str> = companions.iter().map(|one| one.name.as_str()).collect();
                 let names = names.join(", ");
-                let found = found.with_context(|| {
-                    format!("{username} has no companion '{wanted}': there are {names}")
-                })?;
-                Some(found.id)
-            }
+                format!("{username} has no companion '{wanted}': there are {names}")
+            })
         };
+        let runaway = args.runaway.as_ref().map(find).transpose()?;
         Ok(Self {
             owner: Some(account.id),
-            runaway,
+            runaway: runaway.map(|one| one.id),
         })
     }
 }

@@ -38,13 +38,30 @@ pub(crate) mod world;
 
 use crate::config::Config;
 use crate::server::{resolve, wiring};
+use anyhow::Context;
 use parlor_model::SystemClock;
+use parlor_model::account::{Account, Username};
 use parlor_ports::store::Store;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// Opens the store and brings its schema up to date.
 async fn open_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
     wiring::migrate(&*store, false).await?;
     Ok(store)
+}
+
+/// The account that `--account` names.
+async fn named_account(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
+    let username: Username = username.parse().context("--account takes a username")?;
+    let found = store.account_named(&username).await?;
+    let (account, _) = found.with_context(|| format!("there is no account '{username}'"))?;
+    Ok(account)
+}
+
+/// An HTTP client that ignores the proxies in the environment.
+fn direct_client(timeout: Duration) -> reqwest::Result<reqwest::Client> {
+    let builder = reqwest::Client::builder();
+    builder.timeout(timeout).no_proxy().build()
 }

@@ -1,6 +1,7 @@
 //! `parlor ready`: checks whether a server is ready. For health checks in containers that have no other program to
 //! do it.
 
+use super::direct_client;
 use crate::ExitStatus;
 use crate::output::say;
 use anyhow::Context;
@@ -11,16 +12,9 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 
 /// Asks the server at `url` and prints its answer, which says what is missing.
 pub(crate) async fn run(url: &str) -> anyhow::Result<ExitStatus> {
-    let client = reqwest::Client::builder()
-        .timeout(ANSWER_WITHIN)
-        .no_proxy()
-        .build()?;
-    let asked = format!("{}/ready", url.trim_end_matches('/'));
-    let answer = client
-        .get(&asked)
-        .send()
-        .await
-        .with_context(|| format!("nobody answers at {url}"))?;
+    let request = direct_client(ANSWER_WITHIN)?.get(format!("{}/ready", url.trim_end_matches('/')));
+    let answer = request.send().await;
+    let answer = answer.with_context(|| format!("nobody answers at {url}"))?;
     let ready = answer.status().is_success();
     say(&answer.text().await?)?;
     Ok(ExitStatus::well_if(ready))

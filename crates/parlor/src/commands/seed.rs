@@ -1,14 +1,12 @@
 //! `parlor seed`: makes people with companions, for trials. Nobody can sign in as one of them.
 
-use super::open_store;
+use super::{named_account, open_store};
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::say;
 use crate::{ExitStatus, worlds};
-use anyhow::Context;
 use clap::Args;
 use parlor_engine::companions::{CompanionRules, newcomers};
-use parlor_model::account::Username;
 use parlor_model::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, NewCompanion, SystemClock, World};
 use uuid::Uuid;
@@ -48,9 +46,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     };
     let store = open_store(config).await?;
     if let Some(username) = &args.account {
-        let username: Username = username.parse().context("--account takes a username")?;
-        let found = store.account_named(&username).await?;
-        let (account, _) = found.with_context(|| format!("there is no account '{username}'"))?;
+        let account = named_account(&*store, username).await?;
         let companions = people.companions_of(account.id.0);
         let household = store
             .give_companions(&world.name, account.id, &companions, SystemClock.now())
@@ -64,7 +60,8 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         }
         store.close().await;
         say(&format!(
-            "{username} has {} companions in world '{}'",
+            "{} has {} companions in world '{}'",
+            account.username,
             household.companions.len(),
             world.name
         ))?;

@@ -163,12 +163,7 @@ impl WatchTarget {
         };
         match (self.format, &what) {
             (TranscriptFormat::Jsonl, Happening::Message(_)) => say(&event.data)?,
-            (TranscriptFormat::Jsonl, _) => {}
-            (TranscriptFormat::Text, _) => {
-                if let Some(line) = Terminal::stdout().happening(&what) {
-                    say(&line)?;
-                }
-            }
+            _ => super::play::show(&what, self.format)?,
         }
         Ok(matches!(what, Happening::Message(_)) && self.count_one())
     }

@@ -2,6 +2,7 @@
 
 use super::course::Lesson;
 use super::progress::LessonProgress;
+use crate::commands::direct_client;
 use crate::ids::random_id;
 use crate::output::say;
 use anyhow::{Context, bail};
@@ -72,10 +73,7 @@ impl Membership {
     }
 
     async fn send(&self, at: Option<LessonStanding>) -> anyhow::Result<ClassServers> {
-        let client = reqwest::Client::builder()
-            .timeout(ANSWER_WITHIN)
-            .no_proxy()
-            .build()?;
+        let client = direct_client(ANSWER_WITHIN)?;
         let report = StudentReport {
             student: self.student,
             name: self.name.clone(),
