@@ -14,28 +14,21 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-#[derive(Debug, Default, Clone)]
-pub(super) struct ReaderTotals {
-    /// Messages that the first reader saw of the whole world.
-    pub(super) messages: u64,
-    /// Events seen by all readers combined.
-    pub(super) events: u64,
-    /// Readers whose stream ended early.
-    pub(super) lost: u64,
-}
-
 #[derive(Default)]
-struct ReaderCounters {
-    messages: AtomicU64,
-    events: AtomicU64,
-    lost: AtomicU64,
+pub(super) struct ReaderCounters {
+    /// Messages that the first reader saw of the whole world.
+    pub(super) messages: AtomicU64,
+    /// Events seen by all readers combined.
+    pub(super) events: AtomicU64,
+    /// Readers whose stream ended early.
+    pub(super) lost: AtomicU64,
     /// Conversations that ended, as the first reader saw.
     ended: Mutex<HashSet<String>>,
 }
 
 /// Some readers, each with a connection of its own.
 pub(super) struct ReaderPool {
-    shared: Arc<ReaderCounters>,
+    pub(super) counters: Arc<ReaderCounters>,
     changed: watch::Receiver<u64>,
     ours: Mutex<HashSet<String>>,
     _readers: JoinSet<()>,
@@ -43,9 +36,9 @@ pub(super) struct ReaderPool {
 
 impl ReaderPool {
     /// Connects all readers; they see the events from now on.
-    pub(super) async fn gather(base: &Url, args: &LoadArgs) -> anyhow::Result<Self> {
+    pub(super) async fn connect(base: &Url, args: &LoadArgs) -> anyhow::Result<Self> {
         let client = super::client_for(base).build()?;
-        let shared = Arc::new(ReaderCounters::default());
+        let counters = Arc::new(ReaderCounters::default());
         let (change, changed) = watch::channel(0);
         let mut readers = JoinSet::new();
         for n in 0..args.readers {
@@ -63,10 +56,10 @@ impl ReaderPool {
                 bail!("reader {n} is refused: {}", answer.status());
             }
             let first = (n == 0).then(|| change.clone());
-            readers.spawn(read(answer, shared.clone(), first));
+            readers.spawn(read(answer, counters.clone(), first));
         }
         Ok(Self {
-            shared,
+            counters,
             changed,
             ours: Mutex::default(),
             _readers: readers,
@@ -81,40 +74,23 @@ impl ReaderPool {
     /// Waits until the started conversations are over, or `patience` runs out. Returns how many are over.
     pub(super) async fn until_over(&self, started: u64, patience: Duration) -> u64 {
         let mut changed = self.changed.clone();
-        let all = async {
-            loop {
-                let over = self.over();
-                if over >= started || changed.changed().await.is_err() {
-                    return over;
-                }
-            }
-        };
-        match tokio::time::timeout(patience, all).await {
-            Ok(over) => over,
-            Err(_) => self.over(),
-        }
+        let all_over = async { while self.over() < started && changed.changed().await.is_ok() {} };
+        // After a timeout the count is simply lower.
+        let _ = tokio::time::timeout(patience, all_over).await;
+        self.over()
     }
 
     fn over(&self) -> u64 {
-        let ended = self.shared.ended.lock();
+        let ended = self.counters.ended.lock();
         let ours = self.ours.lock();
-        let over = ours.iter().filter(|id| ended.contains(*id)).count();
-        u64::try_from(over).unwrap_or(u64::MAX)
-    }
-
-    pub(super) fn seen(&self) -> ReaderTotals {
-        ReaderTotals {
-            messages: self.shared.messages.load(Ordering::Relaxed),
-            events: self.shared.events.load(Ordering::Relaxed),
-            lost: self.shared.lost.load(Ordering::Relaxed),
-        }
+        ours.intersection(&ended).count() as u64
     }
 }
 
 /// Reads one stream to its end. The first reader inspects the events; the others only count them.
 async fn read(
     answer: reqwest::Response,
-    shared: Arc<ReaderCounters>,
+    counters: Arc<ReaderCounters>,
     first: Option<watch::Sender<u64>>,
 ) {
     let mut bytes = answer.bytes_stream();
@@ -123,20 +99,20 @@ async fn read(
         let Ok(events) = parser.feed(&chunk) else {
             break;
         };
-        let count = u64::try_from(events.len()).unwrap_or(u64::MAX);
-        shared.events.fetch_add(count, Ordering::Relaxed);
+        let count = events.len() as u64;
+        counters.events.fetch_add(count, Ordering::Relaxed);
         let Some(change) = &first else { continue };
         for event in events {
             if event.kind == "message" {
-                shared.messages.fetch_add(1, Ordering::Relaxed);
+                counters.messages.fetch_add(1, Ordering::Relaxed);
             } else if event.kind == "conversation.closed" {
                 let data: Value = serde_json::from_str(&event.data).unwrap_or_default();
                 if let Some(id) = data["id"].as_str() {
-                    shared.ended.lock().insert(id.to_owned());
+                    counters.ended.lock().insert(id.to_owned());
                     change.send_modify(|count| *count += 1);
                 }
             }
         }
     }
-    shared.lost.fetch_add(1, Ordering::Relaxed);
+    counters.lost.fetch_add(1, Ordering::Relaxed);
 }

@@ -1,9 +1,10 @@
 //! The results of a load test.
 
-use super::crowd::{ReaderPool, ReaderTotals};
+use super::crowd::{ReaderCounters, ReaderPool};
 use crate::output::say;
 use serde::Serialize;
 use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 #[derive(Debug, Default)]
@@ -53,25 +54,26 @@ impl LoadCounters {
     }
 
     pub(super) fn started(&self) -> u64 {
-        u64::try_from(self.answers.len()).unwrap_or(u64::MAX)
+        self.answers.len() as u64
     }
 
     pub(super) fn report(
         mut self,
         elapsed: Duration,
-        seen: &ReaderTotals,
+        seen: &ReaderCounters,
         ended: u64,
     ) -> LoadReport {
         self.answers.sort_unstable();
         let seconds = elapsed.as_secs_f64().max(0.001);
+        let messages = seen.messages.load(Ordering::Relaxed);
         LoadReport {
             started: self.started(),
             ended,
             seconds,
-            messages: seen.messages,
-            messages_per_second: seen.messages as f64 / seconds,
-            events: seen.events,
-            readers_lost: seen.lost,
+            messages,
+            messages_per_second: messages as f64 / seconds,
+            events: seen.events.load(Ordering::Relaxed),
+            readers_lost: seen.lost.load(Ordering::Relaxed),
             answer_ms: Quantiles {
                 p50: quantile(&self.answers, 50),
                 p95: quantile(&self.answers, 95),

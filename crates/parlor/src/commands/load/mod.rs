@@ -28,22 +28,22 @@ pub(crate) struct LoadArgs {
     pub(crate) server: crate::args::ServerArgs,
     /// The world in which to start conversations
     #[arg(long, default_value = "friends")]
-    pub(crate) world: String,
+    world: String,
     /// Conversations to start
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
-    pub(crate) conversations: u32,
+    conversations: u32,
     /// Conversations to start per second [default: as fast as the server accepts them]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
-    pub(crate) rate: Option<u32>,
+    rate: Option<u32>,
     /// Concurrent requests
     #[arg(long, value_name = "N", default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..=4096))]
-    pub(crate) at_once: u16,
+    at_once: u16,
     /// Clients that follow the live events meanwhile
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=10_000))]
-    pub(crate) readers: u16,
+    readers: u16,
     /// Wait at most this many seconds for the last conversation to end
     #[arg(long, value_name = "SECONDS", default_value_t = 300)]
-    pub(crate) patience: u64,
+    patience: u64,
     /// An API key, if the world is not open to everybody
     #[arg(
         long,
@@ -51,13 +51,13 @@ pub(crate) struct LoadArgs {
         env = "PARLOR_API_KEY",
         hide_env_values = true
     )]
-    pub(crate) key: Option<String>,
+    key: Option<String>,
     /// Allow a server that is not on this machine; use it only on your own
     #[arg(long)]
-    pub(crate) yes_i_own_this: bool,
+    yes_i_own_this: bool,
     /// Print as JSON
     #[arg(long)]
-    pub(crate) json: bool,
+    json: bool,
 }
 
 /// Load for this machine must not leave it through a proxy that the environment names.
@@ -85,13 +85,13 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
         .timeout(ANSWER_WITHIN)
         .pool_max_idle_per_host(args.at_once.into())
         .build()?;
-    let crowd = ReaderPool::gather(&base, args).await?;
+    let crowd = ReaderPool::connect(&base, args).await?;
     let started = Instant::now();
     let figures = start_all(&client, &base, args, &crowd).await?;
     let ended = crowd
         .until_over(figures.started(), Duration::from_secs(args.patience))
         .await;
-    let report = figures.report(started.elapsed(), &crowd.seen(), ended);
+    let report = figures.report(started.elapsed(), &crowd.counters, ended);
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
