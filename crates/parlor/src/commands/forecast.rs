@@ -16,14 +16,15 @@ use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use chrono::{DateTime, Datelike, Days, NaiveDate, TimeDelta, Utc};
 use clap::Args;
+use parlor_engine::companions::CompanionRules;
 use parlor_model::world::{DEFAULT_BATCH, Schedule};
 use parlor_model::{Clock, ManualClock, SystemClock, World};
-use parlor_ports::store::Store;
 use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole};
-use parlor_workers::companions::{GenerationOptions, Producer};
+use parlor_workers::companions::{GenerationOptions, TopicSource};
 use people::SimulatedPeople;
 use reckoning::YearReport;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -78,14 +79,26 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let store = resolve::store(&settings, clock.clone()).await?;
     wiring::migrate(&*store, false).await?;
     let until = begun + Days::new(u64::from(args.days));
-    let play = Play {
-        world: &world,
-        producer: &producer,
-        store: &store,
-        clock: &clock,
+    let rules = producer.generator().rules();
+    let people = SimulatedPeople::sign_up(&*store, &world, rules, seed, args.people, begun).await?;
+    let schedule = schedule_of(&world)?;
+    let options = ScheduleOptions {
+        schedule: Some(schedule.clone()),
         seed,
+        holder: random_id(),
+        source: local_source(&world, rules),
+        work: GenerationOptions {
+            workers: 1,
+            ..GenerationOptions::default()
+        },
     };
-    let people = play.through(begun, until, args.people).await?;
+    let role = ScheduleRole::new(options, producer.clone(), store.clone(), clock.clone());
+    let visit = async |evening| {
+        people
+            .look_after(&*store, &world.name, rules, evening)
+            .await
+    };
+    simulate(&schedule, &role, &clock, begun..until, visit).await?;
     let reckoning = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
     store.close().await;
     if args.json {
@@ -116,77 +129,43 @@ impl Drop for Scratch {
     }
 }
 
-struct Play<'a> {
-    world: &'a Arc<World>,
-    producer: &'a Arc<Producer>,
-    store: &'a Arc<dyn Store>,
-    clock: &'a Arc<ManualClock>,
-    seed: u64,
+/// Has companions talk on schedule, and people `visit` them an hour after each day's last run.
+async fn simulate(
+    schedule: &Schedule,
+    role: &ScheduleRole,
+    clock: &ManualClock,
+    period: Range<DateTime<Utc>>,
+    visit: impl AsyncFn(DateTime<Utc>) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let days_until = |at: DateTime<Utc>| (at - period.start).num_days().unsigned_abs();
+    let bar = ProgressBar::new("days", 0..days_until(period.end), true);
+    let mut now = period.start;
+    while let Some(due_at) = schedule.next_after(now).filter(|at| *at < period.end) {
+        clock.set(due_at);
+        role.look(now, due_at).await?;
+        let next = schedule.next_after(due_at);
+        if next.is_none_or(|next| next.date_naive() != due_at.date_naive()) {
+            let evening = due_at + TimeDelta::hours(1);
+            clock.set(evening);
+            visit(evening).await?;
+        }
+        now = due_at;
+        bar.draw(days_until(now));
+    }
+    Ok(())
 }
 
-impl Play<'_> {
-    /// Has companions talk on schedule, and people look after them each evening.
-    async fn through(
-        &self,
-        begun: DateTime<Utc>,
-        until: DateTime<Utc>,
-        people: u32,
-    ) -> anyhow::Result<SimulatedPeople> {
-        let rules = self.producer.generator().rules();
-        let people =
-            SimulatedPeople::sign_up(&**self.store, self.world, rules, self.seed, people, begun);
-        let people = people.await?;
-        let schedule = self.schedule()?;
-        let role = self.role(&schedule);
-        let days = (until - begun).num_days().unsigned_abs();
-        let bar = ProgressBar::new("days", 0..days, true);
-        let mut now = begun;
-        while let Some(due_at) = schedule.next_after(now).filter(|due_at| *due_at < until) {
-            self.clock.set(due_at);
-            role.look(now, due_at).await?;
-            let next = schedule.next_after(due_at);
-            if next.is_none_or(|next| next.date_naive() != due_at.date_naive()) {
-                let evening = due_at + TimeDelta::hours(1);
-                self.clock.set(evening);
-                people
-                    .look_after(&**self.store, &self.world.name, rules, evening)
-                    .await?;
-            }
-            now = due_at;
-            bar.draw((now - begun).num_days().unsigned_abs());
-        }
-        Ok(people)
+fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
+    if let Some(schedule) = &world.schedule {
+        return Ok(schedule.clone());
     }
+    let schedule = Schedule::new(&TIMES.map(str::to_owned), "UTC", DEFAULT_BATCH);
+    schedule.map_err(|_| anyhow::anyhow!("the default schedule is invalid"))
+}
 
-    fn schedule(&self) -> anyhow::Result<Schedule> {
-        if let Some(schedule) = &self.world.schedule {
-            return Ok(schedule.clone());
-        }
-        let times = TIMES.map(str::to_owned);
-        let schedule = Schedule::new(&times, "UTC", DEFAULT_BATCH);
-        schedule.map_err(|_| anyhow::anyhow!("the default schedule is invalid"))
-    }
-
-    fn role(&self, schedule: &Schedule) -> ScheduleRole {
-        let options = ScheduleOptions {
-            schedule: Some(schedule.clone()),
-            seed: self.seed,
-            holder: random_id(),
-            source: self.source(),
-            work: GenerationOptions {
-                workers: 1,
-                ..GenerationOptions::default()
-            },
-        };
-        let clock: Arc<dyn Clock> = self.clock.clone();
-        ScheduleRole::new(options, self.producer.clone(), self.store.clone(), clock)
-    }
-
-    /// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
-    fn source(&self) -> Option<Arc<dyn parlor_workers::companions::schedule::TopicSource>> {
-        let pool = &self.producer.generator().rules().pool;
-        let is_here = |source: &String| !source.contains("://") && source != topics::MODEL;
-        pool.source.as_ref().filter(|source| is_here(source))?;
-        topics::source(pool, &self.world.about, &BTreeMap::new())
-    }
+/// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
+fn local_source(world: &World, rules: &CompanionRules) -> Option<Arc<dyn TopicSource>> {
+    let is_local = |source: &&String| !source.contains("://") && *source != topics::MODEL;
+    rules.pool.source.as_ref().filter(is_local)?;
+    topics::source(&rules.pool, &world.about, &BTreeMap::new())
 }
