@@ -8,13 +8,13 @@ mod roles;
 use crate::args::ServerArgs;
 use crate::config::Config;
 use crate::output::say;
-use crate::render::Terminal;
+use crate::render::{Terminal, minute};
 use crate::server::resolve;
 use crate::{ExitStatus, worlds};
 use parlor_model::world::InboxKind;
 use parlor_model::{Clock, SystemClock, World};
 use parlor_ports::PortResult;
-use parlor_ports::bus::{Bus, Ownership};
+use parlor_ports::bus::{Bus, InboxStatus, Ownership};
 use parlor_ports::recall::Recall;
 use parlor_ports::server::ServerReport;
 use parlor_ports::store::{OutboxStore, Store, StoreIdentity};
@@ -91,10 +91,8 @@ pub(crate) async fn run(
     args: &DoctorArgs,
     url: &str,
 ) -> anyhow::Result<ExitStatus> {
-    let worlds = config
-        .settings
-        .bus_prefix
-        .on(worlds::load_all(&args.worlds)?);
+    let worlds = worlds::load_all(&args.worlds)?;
+    let worlds = config.settings.bus_prefix.on(worlds);
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
     let gateway = gateway(url).await;
@@ -154,18 +152,12 @@ async fn cache(config: &Config) -> Vec<Finding> {
     if !cache.capabilities().shared {
         return vec![Finding::good("cache", "memory, in each process")];
     }
-    match cache.ping().await {
-        Ok(()) => answers(
-            "cache",
-            cache.capabilities().name,
-            cache.server_report().await,
-        ),
-        Err(error) => vec![Finding::bad(
-            "cache",
-            error,
-            "start it, or check --cache; meanwhile servers run, but slower",
-        )],
+    if let Err(error) = cache.ping().await {
+        let remedy = "start it, or check --cache; meanwhile servers run, but slower";
+        return vec![Finding::bad("cache", error, remedy)];
     }
+    let report = cache.server_report().await;
+    answers("cache", cache.capabilities().name, report)
 }
 
 /// The findings for a server that answers: its version and any warnings.
@@ -177,22 +169,19 @@ fn answers(check: &'static str, name: &str, report: PortResult<ServerReport>) ->
     } else {
         format!("{name} answers: {}", report.version)
     };
-    let warnings = report.warnings.into_iter();
-    let warnings = warnings.map(|warning| Finding::bad(SERVER, warning.what, warning.remedy));
-    std::iter::once(Finding::good(check, detail))
-        .chain(warnings)
-        .collect()
+    let mut findings = vec![Finding::good(check, detail)];
+    for warning in report.warnings {
+        findings.push(Finding::bad(SERVER, warning.what, warning.remedy));
+    }
+    findings
 }
 
 async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    match store.ping().await {
-        Ok(()) => findings.extend(answers("store", store.name(), store.server_report().await)),
-        Err(error) => {
-            let remedy = "start the database, or check --store";
-            return vec![Finding::bad("store", error, remedy)];
-        }
+    if let Err(error) = store.ping().await {
+        let remedy = "start the database, or check --store";
+        return vec![Finding::bad("store", error, remedy)];
     }
+    let mut findings = answers("store", store.name(), store.server_report().await);
     findings.push(match store.pending_migrations().await {
         Ok(pending) if pending.is_empty() => Finding::good("migrations", "all applied"),
         Ok(pending) => Finding::bad(
@@ -266,14 +255,13 @@ async fn bus_findings(
         }
         return findings;
     }
-    let mut findings = Vec::new();
-    findings.extend(match bus.ping().await {
+    let mut findings = match bus.ping().await {
         Ok(()) => answers("bus", bus.capabilities().name, bus.server_report().await),
         Err(error) => {
             let remedy = "start the broker, or check --bus";
             vec![Finding::bad("bus", error, remedy)]
         }
-    });
+    };
     let identity = store.identity().await;
     for world in worlds {
         if let Ok(identity) = identity {
@@ -318,10 +306,8 @@ async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
     let name = &world.name;
     let letters = bus.dead_letters(name, DEAD_LETTERS_MAX).await.ok()?;
     let Some(oldest) = letters.first() else {
-        return Some(Finding::good(
-            "letters",
-            format!("{name} has no dead letter"),
-        ));
+        let detail = format!("{name} has no dead letter");
+        return Some(Finding::good("letters", detail));
     };
     let more = if letters.len() == DEAD_LETTERS_MAX {
         " or more"
@@ -333,62 +319,42 @@ async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
         format!(
             "dead letters of {name}: {}{more}, the oldest of {}",
             letters.len(),
-            oldest.at.format("%Y-%m-%d %H:%M")
+            minute(oldest.at)
         ),
         format!("`parlor dead-letters list --world {name}` says why; then `replay` or `drop` them"),
     ))
 }
 
 async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
-    let names: Vec<_> = world
-        .topology()
-        .inboxes
-        .into_iter()
-        .map(|b| b.inbox)
-        .collect();
+    let bindings = world.topology().inboxes.into_iter();
+    let names: Vec<_> = bindings.map(|binding| binding.inbox).collect();
     let inboxes = match bus.inboxes(&names).await {
         Ok(inboxes) => inboxes,
         Err(error) => return vec![Finding::bad("inboxes", error, "see the bus")],
     };
-    let list = |pick: fn(&parlor_ports::bus::InboxStatus) -> bool| {
-        let names: Vec<_> = inboxes
-            .iter()
-            .filter(|i| pick(i))
-            .map(|i| i.name.as_str())
-            .collect();
+    let list = |pick: fn(&InboxStatus) -> bool| {
+        let picked = inboxes.iter().filter(|inbox| pick(inbox));
+        let names: Vec<_> = picked.map(|inbox| inbox.name.as_str()).collect();
         names.join(", ")
     };
     let (missing, idle) = (list(|i| !i.exists), list(|i| i.exists && i.consumers == 0));
     let waiting: u64 = inboxes.iter().map(|i| i.ready).sum();
     let declared = if missing.is_empty() {
-        Finding::good(
-            "inboxes",
-            format!("{} declared, {waiting} messages wait", inboxes.len()),
-        )
+        let detail = format!("{} declared, {waiting} messages wait", inboxes.len());
+        Finding::good("inboxes", detail)
     } else {
-        Finding::bad(
-            "inboxes",
-            format!("missing: {missing}"),
-            "start any role once: it declares and binds them",
-        )
+        let remedy = "start any role once: it declares and binds them";
+        Finding::bad("inboxes", format!("missing: {missing}"), remedy)
     };
+    let readers = readers(world);
     let consumed = if missing.is_empty() && idle.is_empty() {
         Finding::good("consumers", "every inbox has one")
     } else if idle.is_empty() {
-        Finding::bad(
-            "consumers",
-            "no inboxes",
-            format!(
-                "start whoever reads them: `parlor up`, or {}",
-                readers(world)
-            ),
-        )
+        let remedy = format!("start whoever reads them: `parlor up`, or {readers}");
+        Finding::bad("consumers", "no inboxes", remedy)
     } else {
-        Finding::bad(
-            "consumers",
-            format!("nobody reads {idle}"),
-            format!("start whoever reads them: {}", readers(world)),
-        )
+        let remedy = format!("start whoever reads them: {readers}");
+        Finding::bad("consumers", format!("nobody reads {idle}"), remedy)
     };
     vec![declared, consumed]
 }
@@ -408,11 +374,7 @@ fn readers(world: &World) -> String {
 async fn gateway(url: &str) -> Finding {
     let ready = format!("{}/ready", url.trim_end_matches('/'));
     let client = reqwest::Client::builder().timeout(ANSWER_WITHIN).build();
-    let answer = match client {
-        Ok(client) => client.get(&ready).send().await,
-        Err(error) => Err(error),
-    };
-    match answer {
+    match async { client?.get(&ready).send().await }.await {
         Ok(response) if response.status().is_success() => {
             Finding::good("gateway", format!("{url} is ready"))
         }
@@ -439,17 +401,11 @@ fn report(findings: &[Finding], json: bool) -> anyhow::Result<ExitStatus> {
     let terminal = Terminal::stdout();
     for finding in findings {
         let mark = if finding.ok { "ok  " } else { "FAIL" };
-        let remedy = if finding.ok {
-            String::new()
-        } else {
-            format!("\n      → {}", finding.remedy)
-        };
-        say(&format!(
-            "{} {:<10} {}{remedy}",
-            terminal.bold(mark),
-            finding.check,
-            finding.detail
-        ))?;
+        let (mark, check) = (terminal.bold(mark), finding.check);
+        say(&format!("{mark} {check:<10} {}", finding.detail))?;
+        if !finding.ok {
+            say(&format!("      → {}", finding.remedy))?;
+        }
     }
     Ok(status)
 }

@@ -23,10 +23,8 @@ type ModelOfWorld<'w> = (ModelSpec, Option<&'w Arc<World>>);
 /// One line for each model that the settings and the worlds name.
 pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
     if models::is_off(&config.settings) {
-        return vec![Finding::good(
-            CHECK,
-            "none: language models are switched off",
-        )];
+        let detail = "none: language models are switched off";
+        return vec![Finding::good(CHECK, detail)];
     }
     let models = match models::unmetered(config, Arc::new(SystemClock)) {
         Ok(models) => models,

@@ -3,13 +3,12 @@
 use super::Finding;
 use crate::config::Settings;
 use chrono::{DateTime, Utc};
-use parlor_model::{Origin, World};
-
 use parlor_model::world::InboxKind;
+use parlor_model::{Origin, World};
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 
-pub(super) const ROLES_MAX: u32 = 10_000;
+const ROLES_MAX: u32 = 10_000;
 /// The role of a server in which everything runs.
 const ALL: &str = "all";
 /// Most names listed in one line.
@@ -93,16 +92,13 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
             .filter(|record| record.report.worlds.contains(&world.name));
         return Finding::good("roles", format!("{}: {} run", world.name, of_it.count()));
     }
-    let more = missing.len().saturating_sub(NAMES_MAX);
-    missing.truncate(NAMES_MAX);
-    let more = if more == 0 {
-        String::new()
-    } else {
-        format!(" and {more} more")
-    };
+    let mut names = missing[..missing.len().min(NAMES_MAX)].join(", ");
+    if missing.len() > NAMES_MAX {
+        names += &format!(" and {} more", missing.len() - NAMES_MAX);
+    }
     Finding::bad(
         "roles",
-        format!("{}: nobody is {}{more}", world.name, missing.join(", ")),
+        format!("{}: nobody is {names}", world.name),
         format!(
             "start them (`parlor run ROLE --world {}`), or see in their logs why they ended",
             world.name
