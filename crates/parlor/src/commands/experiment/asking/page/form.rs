@@ -1,6 +1,6 @@
 //! Renders a question as an HTML form without scripts, and turns a submitted form into a reply.
 
-use crate::commands::experiment::asking::prompt::{clock, stance};
+use crate::commands::experiment::asking::prompt::{clock, leaning};
 use crate::commands::experiment::asking::reply::{self, TEXT_CHARS_MAX};
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
@@ -42,11 +42,7 @@ pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<
             .map(|(place, one)| post(place, one, *may_follow))
             .collect(),
         CrowdTask::Write(topic) => {
-            let about = if topic.is_empty() {
-                String::new()
-            } else {
-                format!(" about {}", escape(topic))
-            };
+            let about = about(topic);
             area(&format!("Write a post{about}, or leave this empty."), "")
         }
         CrowdTask::Answer(text, AnswerForm::Free) => area(&escape(text), " required"),
@@ -76,6 +72,13 @@ pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<
     document("", &body)
 }
 
+fn about(topic: &str) -> String {
+    match topic {
+        "" => String::new(),
+        topic => format!(" about {}", escape(topic)),
+    }
+}
+
 fn area(label: &str, required: &str) -> String {
     format!(
         "<p><label class=\"wide\">{label}<textarea name=\"text\" rows=\"4\" maxlength=\"{TEXT_CHARS_MAX}\"{required}></textarea></label></p>"
@@ -102,21 +105,10 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
         .as_ref()
         .map(|via| format!(", reposted by {}", escape(via)))
         .unwrap_or_default();
-    let about = if post.topic.is_empty() {
-        String::new()
-    } else {
-        format!(" about {}", escape(&post.topic))
+    let text = match &post.text {
+        Some(text) => escape(&**text).into_owned(),
+        None => format!("<i>a post{}{}</i>", about(&post.topic), leaning(post)),
     };
-    let leaning = post
-        .stance
-        .map(|it| format!(", {}", stance(it)))
-        .unwrap_or_default();
-    let text = post
-        .text
-        .as_deref()
-        .map_or(format!("<i>a post{about}{leaning}</i>"), |text| {
-            escape(text).into_owned()
-        });
     let deeds = ReaderDeed::offered(may_follow)
         .iter()
         .filter(|deed| **deed != ReaderDeed::Reply);
@@ -137,29 +129,21 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
 
 /// Converts a submitted form into a reply like a model's, or `None` if it doesn't answer the question.
 pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) -> Option<String> {
-    let filled = |name: &str| {
-        fields
-            .get(name)
-            .map(|text| text.trim())
-            .filter(|text| !text.is_empty())
-    };
+    let filled = |name: &str| Some(fields.get(name)?.trim()).filter(|text| !text.is_empty());
     let text = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
         } => {
-            let offered = (0..posts.len()).flat_map(|place| {
-                ReaderDeed::offered(*may_follow)
-                    .iter()
-                    .map(move |deed| (place, *deed))
-            });
-            reply::of_actions(offered.filter_map(|(place, deed)| {
-                let text = filled(&format!("{}-{place}", deed.name()))?;
-                Some((
-                    place,
-                    deed,
-                    if deed == ReaderDeed::Reply { text } else { "" },
-                ))
-            }))
+            let mut actions = Vec::new();
+            for place in 0..posts.len() {
+                for &deed in ReaderDeed::offered(*may_follow) {
+                    if let Some(text) = filled(&format!("{}-{place}", deed.name())) {
+                        let text = if deed == ReaderDeed::Reply { text } else { "" };
+                        actions.push((place, deed, text));
+                    }
+                }
+            }
+            reply::of_actions(actions.into_iter())
         }
         task => reply::of_words(task, filled("text").unwrap_or_default()),
     };
