@@ -19,27 +19,23 @@ pub(crate) struct CapArgs {
 }
 
 fn money(text: &str) -> Result<f64, &'static str> {
-    let money = text
-        .parse()
-        .ok()
-        .filter(|money: &f64| money.is_finite() && *money >= 0.0);
-    money.ok_or("write a number such as 2.50")
+    match text.parse::<f64>() {
+        Ok(money) if money.is_finite() && money >= 0.0 => Ok(money),
+        _ => Err("write a number such as 2.50"),
+    }
 }
 
 impl CapArgs {
     /// These caps, with any missing flag defaulting to the lowest value in the file.
     pub(super) fn or_those_of(self, study: &Study) -> Self {
         let all = || study.conditions.iter().map(|one| &one.experiment.thinking);
+        let calls = all().filter_map(|one| one.calls_max).min();
+        let tokens = all().filter_map(|one| one.tokens_max).min();
+        let cost = all().filter_map(|one| one.cost_max).reduce(f64::min);
         Self {
-            max_calls: self
-                .max_calls
-                .or(all().filter_map(|one| one.calls_max).min()),
-            max_tokens: self
-                .max_tokens
-                .or(all().filter_map(|one| one.tokens_max).min()),
-            max_cost: self
-                .max_cost
-                .or(all().filter_map(|one| one.cost_max).reduce(f64::min)),
+            max_calls: self.max_calls.or(calls),
+            max_tokens: self.max_tokens.or(tokens),
+            max_cost: self.max_cost.or(cost),
         }
     }
 

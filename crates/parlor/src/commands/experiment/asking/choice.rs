@@ -12,7 +12,7 @@ use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models};
 use parlor_experiments::questions::CrowdQuestion;
 use parlor_experiments::{Experiment, Study, ThinkingPrice};
 use parlor_model::SystemClock;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 const NO_MODEL: &str = "this experiment asks a language model, and none is named: give --llm (such as --llm ollama:llama3.2), \
@@ -44,10 +44,8 @@ impl ChosenModel {
 
     /// What one call costs.
     pub(crate) fn spending(&self, tokens_in: u64, tokens_out: u64) -> ModelSpending {
-        priced(
-            ModelSpending::of_call(tokens_in, tokens_out),
-            self.price.as_ref(),
-        )
+        let call = ModelSpending::of_call(tokens_in, tokens_out);
+        priced(call, self.price.as_ref())
     }
 }
 
@@ -99,11 +97,8 @@ impl StudyModels {
         }
         choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
         for (model, plan) in choice.models.iter_mut().zip(plans) {
-            let own = plan
-                .thinking
-                .model
-                .as_deref()
-                .filter(|_| flags.llm.is_none() && !models::is_off(&config.settings));
+            let may_choose = flags.llm.is_none() && !models::is_off(&config.settings);
+            let own = plan.thinking.model.as_deref().filter(|_| may_choose);
             let spec = own
                 .map_or(Ok(default.clone()), str::parse)
                 .context("'model' under [thinking]")?;
@@ -127,11 +122,8 @@ impl StudyModels {
     /// called.
     pub(crate) fn check(&self, will_ask: bool) -> anyhow::Result<()> {
         for model in self.asked() {
-            if let Some(why) = model
-                .client
-                .as_ref()
-                .err()
-                .filter(|_| will_ask || model.name.is_empty())
+            if let Err(why) = &model.client
+                && (will_ask || model.name.is_empty())
             {
                 bail!("{why}");
             }
@@ -146,8 +138,7 @@ impl StudyModels {
 
     /// The distinct names of the models that are asked.
     pub(crate) fn names(&self) -> Vec<String> {
-        let names: std::collections::BTreeSet<_> =
-            self.asked().map(|model| model.name.clone()).collect();
+        let names: BTreeSet<_> = self.asked().map(|model| model.name.clone()).collect();
         names.into_iter().filter(|name| !name.is_empty()).collect()
     }
 
@@ -159,10 +150,8 @@ impl StudyModels {
     pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
         let mut whole = ModelSpending::default();
         for (name, spending) in &journal.spent {
-            let own = self
-                .asked()
-                .find(|model| model.name == *name)
-                .and_then(|model| model.price.as_ref());
+            let model = self.asked().find(|model| model.name == *name);
+            let own = model.and_then(|model| model.price.as_ref());
             whole += priced(*spending, own.or(self.prices.get(name)));
         }
         whole

@@ -28,21 +28,14 @@ impl ReplyKey {
     pub(super) fn of(model: &str, temperature: Option<f64>, prompt: &CrowdPrompt) -> Self {
         let temperature = temperature.map(|it| it.to_string()).unwrap_or_default();
         let mut hash = Sha256::new();
-        for part in [
-            model,
-            &temperature,
-            &prompt.system,
-            &prompt.user,
-            &prompt.schema,
-        ] {
+        let (system, user, schema) = (&prompt.system, &prompt.user, &prompt.schema);
+        for part in [model, &temperature, system, user, schema] {
             hash.update(part);
             hash.update([0]);
         }
-        Self(
-            hash.finalize()[..16]
-                .iter()
-                .fold(0, |key, byte| key << 8 | u128::from(*byte)),
-        )
+        let mut half = [0; 16];
+        half.copy_from_slice(&hash.finalize()[..16]);
+        Self(u128::from_be_bytes(half))
     }
 }
 

@@ -22,7 +22,7 @@ use futures::{StreamExt, stream};
 use journal::{KeptReply, PERSON};
 use page::ParticipantPage;
 use parking_lot::Mutex;
-use parlor_dialect::llm::model::{ModelError, ModelFault};
+use parlor_dialect::llm::model::ModelFault;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
 use parlor_model::text::grouped;
 use prompt::CrowdPrompt;
@@ -125,11 +125,8 @@ impl Answering {
     /// The answer from a stored reply, if there is one.
     pub(super) fn kept(&self, condition: usize, question: &CrowdQuestion) -> Option<CrowdAnswer> {
         let (_, _, key) = self.choice.put(condition, question);
-        self.books
-            .lock()
-            .journal
-            .get(&key)
-            .map(|text| reply::read(question, text))
+        let books = self.books.lock();
+        Some(reply::read(question, books.journal.get(&key)?))
     }
 
     /// The reply to a question; `None` after a stop.
@@ -154,12 +151,10 @@ impl Answering {
             }
         }
         let (name, got) = match self.page.as_ref().filter(|_| question.seat.is_some()) {
-            Some(page) => (
-                PERSON,
-                page.ask(question, &self.stop)
-                    .await
-                    .map(|text| (text, ModelSpending::default())),
-            ),
+            Some(page) => {
+                let text = page.ask(question, &self.stop).await;
+                (PERSON, text.map(|text| (text, ModelSpending::default())))
+            }
             None => (model.name.as_str(), self.call(model, &prompt).await),
         };
         let mut books = self.books.lock();
@@ -168,10 +163,8 @@ impl Answering {
         self.call_ended.notify_waiters();
         let (text, spending) = got?;
         books.asked += spending;
-        if let Err(error) = books
-            .journal
-            .add(key, &KeptReply::new(key, name, &prompt, &text, spending))
-        {
+        let line = KeptReply::new(key, name, &prompt, &text, spending);
+        if let Err(error) = books.journal.add(key, &line) {
             self.stop.give(StopReason::Failure(format!("{error:#}")));
         }
         Some(text)
@@ -218,25 +211,16 @@ impl Answering {
         prompt: &CrowdPrompt,
     ) -> Option<(String, ModelSpending)> {
         let fail = |why: String| self.stop.give(StopReason::Failure(why));
-        let client = model
-            .client
-            .as_ref()
-            .map_err(|why| fail(why.clone()))
-            .ok()?;
-        let (_slot, request) = (
-            self.slots.acquire().await.ok()?,
-            prompt.request(model.temperature),
-        );
+        let client = model.client.clone().map_err(fail).ok()?;
+        let _slot = self.slots.acquire().await.ok()?;
+        let request = prompt.request(model.temperature);
         let mut waits = 0;
         while !self.is_stopped() {
             match client.complete(&request, None).await {
                 Ok(done) => {
                     return Some((done.text, model.spending(done.tokens_in, done.tokens_out)));
                 }
-                Err(ModelError {
-                    kind: ModelFault::Refused | ModelFault::Garbage,
-                    ..
-                }) => {
+                Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
                     return Some((String::new(), model.spending(prompt.tokens_in(), 0)));
                 }
                 Err(error) if error.kind == ModelFault::RateLimited && waits < PATIENCE => {

@@ -25,12 +25,10 @@ pub(crate) fn of_actions<'t>(
 
 /// Builds the reply that posts or answers `text`.
 pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
-    let key = if matches!(task, CrowdTask::Write(_)) {
-        "text"
-    } else {
-        "answer"
-    };
-    json!({ key: text }).to_string()
+    match task {
+        CrowdTask::Write(_) => json!({ "text": text }).to_string(),
+        _ => json!({ "answer": text }).to_string(),
+    }
 }
 
 /// Parses a reply. A person's empty reply counts as absent.
@@ -58,11 +56,8 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
 fn json_in(reply: &str, opens: &[char], fits: impl Fn(&Value) -> bool) -> Option<Value> {
     let mut starts = reply.match_indices(opens).take(STARTS_MAX);
     starts.find_map(|(at, _)| {
-        serde_json::Deserializer::from_str(&reply[at..])
-            .into_iter()
-            .next()?
-            .ok()
-            .filter(&fits)
+        let mut values = serde_json::Deserializer::from_str(&reply[at..]).into_iter();
+        values.next()?.ok().filter(&fits)
     })
 }
 
@@ -81,46 +76,36 @@ fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<Vec<ReaderActi
     let listed = listed
         .as_array()
         .map_or(std::slice::from_ref(listed), Vec::as_slice);
-    let deed_of = |entry: &Value| {
-        Some(
-            field(entry, &["do", "action"])?
-                .as_str()?
-                .trim()
-                .to_lowercase(),
-        )
-    };
-    let meant: Vec<_> = listed
-        .iter()
-        .filter(|entry| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&deed.as_str())))
-        .collect();
-    let action = |entry: &&Value| {
-        let number = field(entry, &["post", "post_id", "number"])?;
-        let number = number
-            .as_u64()
-            .or_else(|| number.as_str()?.trim().parse().ok())?;
-        let name = deed_of(entry)?;
-        let name = match name.as_str() {
-            "share" | "retweet" => "repost",
-            "comment" => "reply",
-            name => name,
-        };
-        Some(ReaderAction {
-            post: usize::try_from(number)
-                .ok()?
-                .checked_sub(1)
-                .filter(|post| *post < posts)?,
-            deed: *ReaderDeed::offered(may_follow)
-                .iter()
-                .find(|deed| deed.name() == name)?,
-            text: tidy(
-                field(entry, &["text", "content"])
-                    .and_then(Value::as_str)
-                    .unwrap_or_default(),
-            ),
-        })
-    };
+    let is_meant = |entry: &&Value| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&&*deed));
+    let meant: Vec<_> = listed.iter().filter(is_meant).collect();
+    let action = |entry: &&Value| action(entry, posts, may_follow);
     let actions: Vec<_> = meant.iter().filter_map(action).collect();
     (meant.is_empty() || !actions.is_empty()).then_some(actions)
+}
+
+fn deed_of(entry: &Value) -> Option<String> {
+    let name = field(entry, &["do", "action"])?.as_str()?;
+    Some(name.trim().to_lowercase())
+}
+
+fn action(entry: &Value, posts: usize, may_follow: bool) -> Option<ReaderAction> {
+    let number = match field(entry, &["post", "post_id", "number"])? {
+        Value::String(digits) => digits.trim().parse().ok()?,
+        number => usize::try_from(number.as_u64()?).ok()?,
+    };
+    let name = deed_of(entry)?;
+    let name = match name.as_str() {
+        "share" | "retweet" => "repost",
+        "comment" => "reply",
+        name => name,
+    };
+    let offered = ReaderDeed::offered(may_follow);
+    let text = field(entry, &["text", "content"]).and_then(Value::as_str);
+    Some(ReaderAction {
+        post: number.checked_sub(1).filter(|post| *post < posts)?,
+        deed: *offered.iter().find(|deed| deed.name() == name)?,
+        text: tidy(text.unwrap_or_default()),
+    })
 }
 
 /// The text of a reply: taken from its JSON, or the whole reply if it is prose.
@@ -142,21 +127,13 @@ fn words(reply: &str) -> Option<String> {
 
 /// Normalises an answer to its form: an option in its original spelling, or a whole number within the scale.
 fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
-    // In "Yes, I do" and "4 (rather so)" the answer comes before the first punctuation mark.
     let plain = |text: &str| {
         text.trim_matches(|c: char| !c.is_alphanumeric())
             .to_lowercase()
     };
-    let start = words
-        .split([',', '!', ';', ':', '(', '/'])
-        .next()
-        .unwrap_or_default();
-    let start = start
-        .split(". ")
-        .next()
-        .unwrap_or_default()
-        .trim()
-        .trim_end_matches('.');
+    // In "Yes, I do" and "4 (rather so)" the answer comes before the first punctuation mark.
+    let clause = words.split([',', '!', ';', ':', '(', '/']).next()?;
+    let start = clause.split(". ").next()?.trim().trim_end_matches('.');
     match form {
         AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
         AnswerForm::Options(options) => {
@@ -164,9 +141,8 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
                 let mut like = options.iter().filter(|option| plain(option) == plain(said));
                 like.next().filter(|_| like.next().is_none())
             };
-            options
-                .iter()
-                .find(|option| tidy(option) == words)
+            let exact = options.iter().find(|option| tidy(option) == words);
+            exact
                 .or_else(|| like(words))
                 .or_else(|| like(start))
                 .cloned()
@@ -183,13 +159,8 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
 /// Reduces a text to one line without control characters.
 fn tidy(text: &str) -> String {
     let words = text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c));
-    shorten(
-        &words
-            .filter(|word| !word.is_empty())
-            .collect::<Vec<_>>()
-            .join(" "),
-        TEXT_CHARS_MAX,
-    )
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    shorten(&words.join(" "), TEXT_CHARS_MAX)
 }
 
 #[cfg(test)]
