@@ -109,18 +109,16 @@ impl Export {
                 });
             }
         }
-        let graphs = if forms.contains(&ResultFormat::Graphml) {
-            graphs
-        } else {
-            0
-        };
+        let has = |form| forms.contains(&form);
         Ok(Self {
             dir: dir.to_path_buf(),
             sheets,
-            graphs,
-            report: forms
-                .contains(&ResultFormat::Html)
-                .then(StudyReport::default),
+            graphs: if has(ResultFormat::Graphml) {
+                graphs
+            } else {
+                0
+            },
+            report: has(ResultFormat::Html).then(StudyReport::default),
             written: Vec::new(),
         })
     }
@@ -219,18 +217,12 @@ pub(super) fn make_room(dir: &Path, force: bool, resume: bool) -> anyhow::Result
 /// Deletes earlier results, and nothing else, so that results are never mixed. The copy of the experiment's file
 /// stays until it is overwritten, because it may be the file being run.
 fn clear(dir: &Path) -> anyhow::Result<()> {
-    let ours = |name: &str| {
-        let known = ["csv", "parquet", "graphml"].iter().any(|ending| {
-            let stem = name
-                .strip_suffix(ending)
-                .and_then(|stem| stem.strip_suffix('.'));
-            stem.is_some_and(|stem| {
-                Table::ALL.iter().any(|table| table.name() == stem)
-                    || (*ending == "graphml"
-                        && (stem.starts_with("follows-") || stem.starts_with("cascade-")))
-            })
-        });
-        known || [MANIFEST, REPORT, DESCRIPTION].contains(&name)
+    let is_table = |stem: &str| Table::ALL.iter().any(|table| table.name() == stem);
+    let is_graph = |stem: &str| stem.starts_with("follows-") || stem.starts_with("cascade-");
+    let ours = |name: &str| match name.rsplit_once('.') {
+        Some((stem, "csv" | "parquet")) => is_table(stem),
+        Some((stem, "graphml")) => is_table(stem) || is_graph(stem),
+        _ => [MANIFEST, REPORT, DESCRIPTION].contains(&name),
     };
     for entry in std::fs::read_dir(dir)? {
         let entry = entry?;

@@ -3,28 +3,34 @@
 use super::sheet::create;
 use parlor_experiments::FinishedRun;
 use quick_xml::escape::escape;
+use std::fmt::Display;
+use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
 const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 <graphml xmlns="http://graphml.graphdrawing.org/xmlns">
 "#;
+const TAIL: &str = "</graph>\n</graphml>\n";
 
-/// Declares a node attribute.
-fn key(out: &mut impl Write, name: &str, holds: &str) -> std::io::Result<()> {
-    writeln!(
-        out,
-        r#"<key id="{name}" for="node" attr.name="{name}" attr.type="{holds}"/>"#
-    )
+/// Creates a file and begins a graph in it. `keys` are the names and types of the nodes' attributes.
+fn begin(path: &Path, id: impl Display, keys: &[(&str, &str)]) -> anyhow::Result<BufWriter<File>> {
+    let mut out = BufWriter::new(create(path)?);
+    out.write_all(HEAD.as_bytes())?;
+    for (name, holds) in keys {
+        writeln!(
+            out,
+            r#"<key id="{name}" for="node" attr.name="{name}" attr.type="{holds}"/>"#
+        )?;
+    }
+    writeln!(out, r#"<graph id="{id}" edgedefault="directed">"#)?;
+    Ok(out)
 }
 
 /// Writes who follows whom at the start of a run, with edges from follower to followed.
 pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> {
     let plan = &run.condition().experiment;
-    let mut out = BufWriter::new(create(path)?);
-    out.write_all(HEAD.as_bytes())?;
-    key(&mut out, "group", "string")?;
-    writeln!(out, r#"<graph id="follows" edgedefault="directed">"#)?;
+    let mut out = begin(path, "follows", &[("group", "string")])?;
     let id = |account| escape(plan.name_of(account)).into_owned();
     let ids: Vec<String> = (0..plan.accounts).map(id).collect();
     let groups: Vec<_> = plan
@@ -47,7 +53,7 @@ pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> 
             out.write_all(b"\"/>\n")?;
         }
     }
-    out.write_all(b"</graph>\n</graphml>\n")?;
+    out.write_all(TAIL.as_bytes())?;
     Ok(out.flush()?)
 }
 
@@ -55,16 +61,9 @@ pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> 
 pub(super) fn cascade(path: &Path, run: &FinishedRun<'_>, post: usize) -> anyhow::Result<()> {
     let plan = &run.condition().experiment;
     let sharers = run.outcome.posts[post].cascade.sharers();
-    let mut out = BufWriter::new(create(path)?);
-    out.write_all(HEAD.as_bytes())?;
-    key(&mut out, "depth", "int")?;
-    key(&mut out, "seconds", "double")?;
-    let name = &plan.posts[post].name;
-    writeln!(out, r#"<graph id="{name}" edgedefault="directed">"#)?;
-    let id = |account| {
-        let name = plan.name_of(account);
-        escape(name.as_str()).into_owned()
-    };
+    let keys = [("depth", "int"), ("seconds", "double")];
+    let mut out = begin(path, &plan.posts[post].name, &keys)?;
+    let id = |account| escape(plan.name_of(account)).into_owned();
     for sharer in sharers {
         let (whole, thousandths) = (sharer.at_ms / 1_000, sharer.at_ms % 1_000);
         writeln!(
@@ -79,6 +78,6 @@ pub(super) fn cascade(path: &Path, run: &FinishedRun<'_>, post: usize) -> anyhow
         let (from, to) = (id(from), id(sharer.account));
         writeln!(out, r#"<edge source="{from}" target="{to}"/>"#)?;
     }
-    out.write_all(b"</graph>\n</graphml>\n")?;
+    out.write_all(TAIL.as_bytes())?;
     Ok(out.flush()?)
 }

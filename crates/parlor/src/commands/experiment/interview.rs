@@ -133,10 +133,8 @@ struct Interviewer {
 
 impl Respondents for Interviewer {
     fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        if questions
-            .iter()
-            .all(|question| matches!(question.task, CrowdTask::Answer(..)))
-        {
+        let is_survey = |one: &CrowdQuestion| matches!(one.task, CrowdTask::Answer(..));
+        if questions.iter().all(is_survey) {
             return self.answering.answer(self.condition, questions);
         }
         let kept: Option<_> = questions
@@ -160,10 +158,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
             return Ok(ExitStatus::FoundProblems);
         }
     };
-    let out = args
-        .out
-        .clone()
-        .unwrap_or_else(|| PathBuf::from(study.name.as_str()));
+    let out = args.out.clone().unwrap_or(study.name.as_str().into());
     ensure!(
         out.is_dir(),
         "there are no results in '{}': run the experiment first, or say where they are with --out",
@@ -200,10 +195,10 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let (outcome, has_strayed) = ran.await?;
     answering.close().await?;
     if has_strayed {
-        let models = Some(models.join(", ")).filter(|models| !models.is_empty());
-        let models = models
-            .map(|models| format!(" ({models})"))
-            .unwrap_or_default();
+        let models = match models.join(", ").as_str() {
+            "" => String::new(),
+            names => format!(" ({names})"),
+        };
         bail!(
             "the replies in '{}' don't lead run {} to this moment: use the file and the model{models} that made them, or go on with 'parlor experiment run --resume' first",
             out.display(),

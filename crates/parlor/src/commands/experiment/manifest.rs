@@ -37,16 +37,12 @@ impl<'a> Manifest<'a> {
         results: Vec<FileDigest>,
         answering: &Answering,
     ) -> Self {
-        let columns = Table::ALL
-            .into_iter()
-            .filter(|table| table.is_of(study))
-            .map(|table| {
-                let columns = table
-                    .columns(study)
-                    .into_iter()
-                    .map(|column| (column.name, json!(column.holds)));
-                (table.name().to_owned(), Value::Object(columns.collect()))
-            });
+        let mut columns = Map::new();
+        for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
+            let types = table.columns(study).into_iter();
+            let types = types.map(|column| (column.name, json!(column.holds)));
+            columns.insert(table.name().to_owned(), Value::Object(types.collect()));
+        }
         Self {
             parlor: env!("CARGO_PKG_VERSION"),
             inputs: inputs
@@ -58,7 +54,7 @@ impl<'a> Manifest<'a> {
             models: answering.choice.names(),
             study,
             results,
-            columns: columns.collect(),
+            columns,
         }
     }
 

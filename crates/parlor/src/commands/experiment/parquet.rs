@@ -59,23 +59,16 @@ impl ColumnBuffer {
     }
 
     fn add(&mut self, cell: &Cell<'_>) {
-        let there = match (self.column.holds, cell) {
-            (Holds::Whole, Cell::Whole(number)) => {
-                self.plain.extend(number.to_le_bytes());
-                true
-            }
-            (Holds::Real, Cell::Real(number)) => {
-                self.plain.extend(number.to_le_bytes());
-                true
-            }
+        match (self.column.holds, cell) {
+            (Holds::Whole, Cell::Whole(number)) => self.plain.extend(number.to_le_bytes()),
+            (Holds::Real, Cell::Real(number)) => self.plain.extend(number.to_le_bytes()),
             (Holds::Text, Cell::Text(text)) => {
                 let place = self.place_of(text);
                 self.values.push(place);
-                true
             }
-            _ => false,
-        };
-        self.there.push(there);
+            _ => return self.there.push(false),
+        }
+        self.there.push(true);
     }
 
     fn place_of(&mut self, text: &str) -> u32 {

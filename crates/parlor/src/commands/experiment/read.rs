@@ -46,26 +46,17 @@ fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
 
 /// The graphs that were read from files.
 fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
-    distinct(
-        study
-            .conditions
-            .iter()
-            .filter_map(|one| one.experiment.follows.edges.as_ref()),
-    )
+    let plans = study.conditions.iter().map(|one| &one.experiment);
+    distinct(plans.filter_map(|plan| plan.follows.edges.as_ref()))
 }
 
 /// A summary line for each set of profiles and each graph that was read.
 pub(super) fn summaries(study: &Study) -> Vec<String> {
-    let rosters = study
-        .conditions
-        .iter()
-        .filter_map(|one| one.experiment.roster.as_ref());
-    let profiles = distinct(rosters.map(|roster| &roster.profiles))
-        .into_iter()
-        .map(|one| one.summary());
-    profiles
-        .chain(graphs(study).into_iter().map(|one| one.summary()))
-        .collect()
+    let plans = study.conditions.iter().map(|one| &one.experiment);
+    let profiles = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
+    let mut lines: Vec<_> = profiles.iter().map(|one| one.summary()).collect();
+    lines.extend(graphs(study).iter().map(|one| one.summary()));
+    lines
 }
 
 /// Prints the notes on how the files were read.

@@ -99,10 +99,7 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     };
     study.seed = flags.seed.unwrap_or(study.seed);
     study.repeats = args.repeats.unwrap_or(study.repeats);
-    let out = args
-        .out
-        .clone()
-        .unwrap_or_else(|| PathBuf::from(study.name.as_str()));
+    let out = args.out.clone().unwrap_or(study.name.as_str().into());
     read::print_notes(&args.file, &study);
     for line in read::summaries(&study) {
         args.print(&line)?;
@@ -140,15 +137,11 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         for line in lines.iter().chain(&answering.in_words()) {
             say(line)?;
         }
-        let report = args
-            .format
-            .contains(&ResultFormat::Html)
-            .then(|| format!("; open {}", out.join(REPORT).display()));
-        say(&format!(
-            "results in {}{}",
-            out.display(),
-            report.unwrap_or_default()
-        ))?;
+        let mut line = format!("results in {}", out.display());
+        if args.format.contains(&ResultFormat::Html) {
+            line += &format!("; open {}", out.join(REPORT).display());
+        }
+        say(&line)?;
     }
     for warning in warnings {
         eprintln!("warning: {warning}");

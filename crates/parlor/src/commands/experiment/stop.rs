@@ -38,10 +38,8 @@ pub(super) struct StopSignal {
 impl StopSignal {
     /// A stop signal that Ctrl-C and SIGTERM also trigger. A second one ends the process at once.
     pub(super) fn with_signals() -> std::io::Result<Self> {
-        let (mut interrupt, mut terminate) = (
-            signal(SignalKind::interrupt())?,
-            signal(SignalKind::terminate())?,
-        );
+        let mut interrupt = signal(SignalKind::interrupt())?;
+        let mut terminate = signal(SignalKind::terminate())?;
         let stop = Self::default();
         let own = stop.clone();
         tokio::spawn(async move {

@@ -1,8 +1,9 @@
 //! Summarises an experiment's results for the terminal.
 
 use super::runs;
+use crate::render::plural;
 use parlor_experiments::{Comparison, CrowdEventKind, FinishedRun, MeanEstimate, Study};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 const FIGURES: [&str; 6] = [
@@ -37,27 +38,20 @@ fn figure(estimate: MeanEstimate) -> Value {
 /// As JSON: an entry for each condition and post.
 pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
     let entry = |(condition, post): (usize, &str)| {
-        let mut entry = Map::new();
-        entry.insert("settings".to_owned(), settings(study, condition));
-        entry.insert("post".to_owned(), post.into());
+        let mut entry = json!({ "settings": settings(study, condition), "post": post });
         for name in FIGURES {
-            entry.insert(
-                name.to_owned(),
-                comparison.mean(condition, post, name).map(figure).into(),
-            );
+            entry[name] = comparison.mean(condition, post, name).map(figure).into();
         }
-        Value::Object(entry)
+        entry
     };
     posted(comparison).map(entry).collect()
 }
 
 /// As JSON: an entry for each pair of conditions and each headline measure.
 pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
-    let chief = comparison
-        .differences(study)
-        .into_iter()
-        .filter(|one| one.measure.is_headline());
-    let entries = chief.map(|one| {
+    let mut chief = comparison.differences(study);
+    chief.retain(|one| one.measure.is_headline());
+    let entries = chief.into_iter().map(|one| {
         json!({
             "settings": settings(study, one.condition),
             "against": settings(study, one.against),
@@ -76,26 +70,22 @@ pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec
     let head = format!(
         "{}: {runs} run{} of {} accounts and {} hours, {seconds:.1} s",
         study.name,
-        if runs == 1 { "" } else { "s" },
+        plural(runs as usize),
         plan.accounts,
         plan.length_ms / 3_600_000
     );
-    [
-        vec![head],
-        post_lines(study, comparison),
-        difference_lines(study, comparison),
-    ]
-    .concat()
+    let mut lines = vec![head];
+    lines.extend(post_lines(study, comparison));
+    lines.extend(difference_lines(study, comparison));
+    lines
 }
 
 fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     if !study.any(|plan| !plan.posts.is_empty()) {
         return vec!["no post was followed: add [[posts]]".to_owned()];
     }
-    let Some(wide) = posted(comparison)
-        .map(|(_, post)| post.chars().count().max(12))
-        .max()
-    else {
+    let widths = posted(comparison).map(|(_, post)| post.chars().count().max(12));
+    let Some(wide) = widths.max() else {
         return Vec::new();
     };
     let heads: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
@@ -132,19 +122,13 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         if last.is_none() {
             lines.push("paired differences [95% interval]".to_owned());
         }
-        if last.replace((one.condition, one.against)) != Some((one.condition, one.against)) {
-            lines.push(format!(
-                "{} against {}",
-                study.label_of(one.condition),
-                study.label_of(one.against)
-            ));
+        let pair = (one.condition, one.against);
+        if last.replace(pair) != Some(pair) {
+            let (condition, against) = (study.label_of(pair.0), study.label_of(pair.1));
+            lines.push(format!("{condition} against {against}"));
         }
-        lines.push(format!(
-            "  {} {}: {}",
-            one.measure.about,
-            one.measure.name,
-            one.estimate.in_words()
-        ));
+        let (about, name) = (&one.measure.about, &one.measure.name);
+        lines.push(format!("  {about} {name}: {}", one.estimate.in_words()));
     }
     if chief.len() > DIFFERENCES_MAX {
         lines.push("the table 'differences' has the others".to_owned());
@@ -170,35 +154,26 @@ impl RunWarnings {
         let all = decided.chain(outcome.answers.iter().map(|one| one.status));
         self.unreadable += all.clone().filter(|status| *status == "unreadable").count();
         self.absent += all.filter(|status| *status == "absent").count();
-        self.asked += outcome
-            .decisions
-            .last()
-            .map_or(0, |last| last.number as usize);
-        self.asked += outcome
-            .answers
-            .iter()
-            .filter(|one| one.by != "state")
-            .count();
+        let last = outcome.decisions.last();
+        self.asked += last.map_or(0, |last| last.number as usize);
+        let answers = outcome.answers.iter();
+        self.asked += answers.filter(|one| one.by != "state").count();
         if outcome.is_stopped {
             return;
         }
         self.whole_runs += 1;
-        let done = outcome
-            .events
-            .iter()
-            .filter(|event| event.kind == CrowdEventKind::Intervention);
+        let plan = &run.condition().experiment;
+        let mut warn = |what: String| *self.in_runs.entry(what).or_default() += 1;
+        let events = outcome.events.iter();
+        let done = events.filter(|event| event.kind == CrowdEventKind::Intervention);
         let done: Vec<_> = done.filter_map(|event| event.about).collect();
-        for (_, one) in (0..)
-            .zip(&run.condition().experiment.interventions)
-            .filter(|(place, _)| !done.contains(place))
-        {
-            let what = format!(
-                "'{}' was not done, because its condition was never met",
-                one.name
-            );
-            *self.in_runs.entry(what).or_default() += 1;
+        for (place, one) in (0..).zip(&plan.interventions) {
+            if !done.contains(&place) {
+                let what = "was not done, because its condition was never met";
+                warn(format!("'{}' {what}", one.name));
+            }
         }
-        for (post, fate) in run.condition().experiment.posts.iter().zip(&outcome.posts) {
+        for (post, fate) in plan.posts.iter().zip(&outcome.posts) {
             let what = match fate.author {
                 None if post.when.is_some() && post.at_ms.is_some() => {
                     "was not posted, because its condition was never met"
@@ -209,36 +184,28 @@ impl RunWarnings {
                 }
                 _ => continue,
             };
-            *self
-                .in_runs
-                .entry(format!("'{}' {what}", post.name))
-                .or_default() += 1;
+            warn(format!("'{}' {what}", post.name));
         }
     }
 
     pub(super) fn lines(&self, study: &Study) -> Vec<String> {
         let (runs, whole) = (runs::count(study), self.whole_runs);
-        let stopped = (whole < runs).then(|| {
-            format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got")
-        });
-        let posts = self
-            .in_runs
-            .iter()
-            .map(|(what, count)| format!("in {count} of {whole} runs {what}"));
-        let unreadable = (self.unreadable > 0).then(|| {
-            format!("{} of {} replies could not be read and count as doing nothing: see replies.jsonl, or take another model", self.unreadable, self.asked)
-        });
-        let absent = (self.absent > 0).then(|| {
-            format!(
-                "{} questions to participants got no answer in time",
-                self.absent
-            )
-        });
-        stopped
-            .into_iter()
-            .chain(posts)
-            .chain(unreadable)
-            .chain(absent)
-            .collect()
+        let (asked, unreadable, absent) = (self.asked, self.unreadable, self.absent);
+        let mut lines = Vec::new();
+        if whole < runs {
+            lines.push(format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got"));
+        }
+        for (what, count) in &self.in_runs {
+            lines.push(format!("in {count} of {whole} runs {what}"));
+        }
+        if unreadable > 0 {
+            lines.push(format!("{unreadable} of {asked} replies could not be read and count as doing nothing: see replies.jsonl, or take another model"));
+        }
+        if absent > 0 {
+            lines.push(format!(
+                "{absent} questions to participants got no answer in time"
+            ));
+        }
+        lines
     }
 }

@@ -29,52 +29,35 @@ impl Struct {
 
     /// A 32-bit number, or an enum value.
     pub(super) fn int(self, number: i16, value: i64) -> Self {
-        let mut this = self.field(number, I32);
-        zigzag(&mut this.bytes, value);
-        this
+        self.field(number, I32).zigzag(value)
     }
 
     /// A 64-bit number.
     pub(super) fn long(self, number: i16, value: i64) -> Self {
-        let mut this = self.field(number, I64);
-        zigzag(&mut this.bytes, value);
-        this
+        self.field(number, I64).zigzag(value)
     }
 
     pub(super) fn text(self, number: i16, value: &str) -> Self {
-        let mut this = self.field(number, BINARY);
-        binary(&mut this.bytes, value);
-        this
+        self.field(number, BINARY).binary(value)
     }
 
     pub(super) fn inner(self, number: i16, value: Self) -> Self {
-        let mut this = self.field(number, STRUCT);
-        this.bytes.extend(value.into_bytes());
-        this
+        self.field(number, STRUCT).nested(value)
     }
 
     pub(super) fn ints(self, number: i16, values: &[i64]) -> Self {
-        let mut this = self.list(number, I32, values.len());
-        for value in values {
-            zigzag(&mut this.bytes, *value);
-        }
-        this
+        let list = self.list(number, I32, values.len());
+        values.iter().copied().fold(list, Self::zigzag)
     }
 
     pub(super) fn texts(self, number: i16, values: &[&str]) -> Self {
-        let mut this = self.list(number, BINARY, values.len());
-        for value in values {
-            binary(&mut this.bytes, value);
-        }
-        this
+        let list = self.list(number, BINARY, values.len());
+        values.iter().copied().fold(list, Self::binary)
     }
 
     pub(super) fn structs(self, number: i16, values: Vec<Self>) -> Self {
-        let mut this = self.list(number, STRUCT, values.len());
-        for value in values {
-            this.bytes.extend(value.into_bytes());
-        }
-        this
+        let list = self.list(number, STRUCT, values.len());
+        values.into_iter().fold(list, Self::nested)
     }
 
     fn list(self, number: i16, kind: u8, count: usize) -> Self {
@@ -94,19 +77,24 @@ impl Struct {
         self.bytes.push(0);
         self.bytes
     }
-}
 
-fn binary(out: &mut Vec<u8>, text: &str) {
-    varint(out, text.len() as u64);
-    out.extend(text.as_bytes());
-}
+    fn nested(mut self, value: Self) -> Self {
+        self.bytes.extend(value.into_bytes());
+        self
+    }
 
-/// Encodes small numbers of either sign in few bytes.
-fn zigzag(out: &mut Vec<u8>, value: i64) {
-    varint(
-        out,
-        (value.cast_unsigned() << 1) ^ (value >> 63).cast_unsigned(),
-    );
+    fn binary(mut self, text: &str) -> Self {
+        varint(&mut self.bytes, text.len() as u64);
+        self.bytes.extend(text.as_bytes());
+        self
+    }
+
+    /// Encodes small numbers of either sign in few bytes.
+    fn zigzag(mut self, value: i64) -> Self {
+        let folded = (value << 1) ^ (value >> 63);
+        varint(&mut self.bytes, folded.cast_unsigned());
+        self
+    }
 }
 
 /// Seven bits a byte, the lowest first; the highest bit says that more follow.
