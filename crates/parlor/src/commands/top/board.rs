@@ -1,6 +1,6 @@
 //! The state of the screen: the server's data, the current view, and how keys change it. Does no I/O.
 
-use super::facts::{MessageRow, PaneResult, Refused, ScreenData, WorldSnapshot};
+use super::facts::{MessageRow, Refused, ScreenData, WorldSnapshot};
 use super::panes::Tab;
 use super::table::{ColumnOrder, PaneRow, arrange};
 use super::transcript::LiveTranscript;
@@ -178,10 +178,10 @@ impl Board {
         let before = std::mem::replace(&mut latest.figures, figures);
         // Hidden panes are not requested, so they keep their previous data.
         let figures = &mut latest.figures;
-        keep(&mut figures.inboxes, before.inboxes);
-        keep(&mut figures.people, before.people);
-        keep(&mut figures.talks, before.talks);
-        keep(&mut figures.roles, before.roles);
+        figures.inboxes = figures.inboxes.take().or(before.inboxes);
+        figures.people = figures.people.take().or(before.people);
+        figures.talks = figures.talks.take().or(before.talks);
+        figures.roles = figures.roles.take().or(before.roles);
         latest.at = now;
     }
 
@@ -305,10 +305,8 @@ impl Board {
         let Some(Ok(rows)) = self.tab.rows(self.shown()) else {
             return;
         };
-        let down = rows
-            .first()
-            .and_then(|row| row.cells.get(next))
-            .is_some_and(|(cell, _)| cell.sorts_down());
+        let cell = rows.first().and_then(|row| row.cells.get(next));
+        let down = cell.is_some_and(|(cell, _)| cell.sorts_down());
         self.look_mut().sort = (next < columns).then_some((next, down));
     }
 
@@ -353,10 +351,4 @@ fn remember(history: &mut VecDeque<u64>, value: u64) {
         history.pop_front();
     }
     history.push_back(value);
-}
-
-fn keep<T>(now: &mut PaneResult<T>, before: PaneResult<T>) {
-    if now.is_none() {
-        *now = before;
-    }
 }

@@ -166,11 +166,10 @@ pub(super) fn cast(
     talks: &[ConversationRow],
     roles: &[RoleRow],
 ) -> Vec<ResidentRow> {
-    let owned = inboxes.iter().filter_map(|inbox| {
-        let owner = inbox.character.as_deref()?;
-        Some((owner, &inbox.name))
-    });
-    let owned: HashMap<_, _> = owned.collect();
+    let owned: HashMap<&str, &String> = inboxes
+        .iter()
+        .filter_map(|inbox| Some((inbox.character.as_deref()?, &inbox.name)))
+        .collect();
     let mut busy: HashMap<&str, usize> = HashMap::new();
     for talk in talks.iter().filter(|talk| talk.goes_on()) {
         for name in &talk.participants {
@@ -183,9 +182,7 @@ pub(super) fn cast(
         ResidentRow {
             since: role.map(|role| role.started_at),
             last_seen: role.and_then(|role| role.last_seen),
-            inbox: owned
-                .get(character.slug.as_str())
-                .map(|name| (*name).clone()),
+            inbox: owned.get(character.slug.as_str()).copied().cloned(),
             busy: busy.get(character.name.as_str()).copied().unwrap_or(0),
             dialect: Some(character.dialect),
             name: character.name,

@@ -63,10 +63,7 @@ impl ApiClient {
     /// # Errors
     /// Fails if the server doesn't answer, or has no such world.
     pub(super) async fn reach(&self, world: Option<&str>) -> anyhow::Result<()> {
-        let path = world.map_or_else(
-            || "api/worlds".to_owned(),
-            |name| format!("api/worlds/{name}"),
-        );
+        let path = world.map_or("api/worlds".to_owned(), |name| format!("api/worlds/{name}"));
         match self.ask::<serde_json::Value>(&path, &[]).await {
             Ok(_) => Ok(()),
             Err(RequestError::Refused(why)) => bail!("{why}"),
@@ -140,8 +137,7 @@ impl ApiClient {
         let of_world = [("world", world.name.as_str())];
         figures.stats = Some(self.ask("api/stats", &of_world).await?);
         // Inbox depths are recorded even while another pane is shown.
-        let most = |tab| if wish.tab == tab { ROWS_MAX } else { PART };
-        let inboxes = self.part("api/bus/inboxes", &of_world, most(Tab::Inboxes));
+        let inboxes = self.part("api/bus/inboxes", &of_world, rows_max(wish, Tab::Inboxes));
         figures.inboxes = answer(inboxes.await)?;
         figures.talks = answer(self.talks(&world, wish.with.as_deref()).await)?;
         figures.people = answer(self.people(&world, wish, &figures).await)?;
@@ -157,11 +153,9 @@ impl ApiClient {
     ) -> RequestResult<PaneRows<ConversationRow>> {
         let path = format!("api/worlds/{}/conversations", world.name);
         let query = |status| {
-            let with = with.map(|name| ("participant", name));
-            [Some(("status", status)), with]
-                .into_iter()
-                .flatten()
-                .collect::<Vec<_>>()
+            let mut query = vec![("status", status)];
+            query.extend(with.map(|name| ("participant", name)));
+            query
         };
         let mut talks: PaneRows<ConversationRow> = self.part(&path, &query("ACTIVE"), PART).await?;
         // A feed never ends, and is not a conversation between anyone.
@@ -196,22 +190,15 @@ impl ApiClient {
             });
         }
         let of_world = ("world", world.name.as_str());
-        let most = if wish.tab == Tab::People {
-            ROWS_MAX
-        } else {
-            PART
-        };
+        let most = rows_max(wish, Tab::People);
         let mut bots: PaneRows<ResidentRow> = self.part("api/directory", &[of_world], most).await?;
         if bots.count > bots.items.len() && !wish.named.is_empty() {
             // Bots beyond the first pages are found by the server, by name prefix.
             let query = [of_world, ("name", wish.named.trim())];
             let named: PaneRows<ResidentRow> = self.part("api/directory", &query, PART).await?;
             let known = bots.items.last().map(|bot| bot.name.clone());
-            let later = named
-                .items
-                .into_iter()
-                .filter(|bot| Some(&bot.name) > known.as_ref());
-            bots.items.extend(later);
+            let is_later = |bot: &ResidentRow| Some(&bot.name) > known.as_ref();
+            bots.items.extend(named.items.into_iter().filter(is_later));
         }
         Ok(bots)
     }
@@ -319,17 +306,10 @@ impl ApiClient {
     }
 
     async fn get(&self, path: &str, query: &[(&str, &str)]) -> RequestResult<Response> {
-        let url = self
-            .base
-            .join(path)
-            .map_err(|error| RequestError::Refused(error.to_string()))?;
-        let answer = self
-            .client
-            .get(url)
-            .query(query)
-            .send()
-            .await
-            .map_err(away)?;
+        let url = self.base.join(path);
+        let url = url.map_err(|error| RequestError::Refused(error.to_string()))?;
+        let request = self.client.get(url).query(query);
+        let answer = request.send().await.map_err(away)?;
         if answer.status().is_success() {
             return Ok(answer);
         }
@@ -343,6 +323,10 @@ impl ApiClient {
             RequestError::Refused(why)
         })
     }
+}
+
+fn rows_max(wish: &BoardQuery, pane: Tab) -> usize {
+    if wish.tab == pane { ROWS_MAX } else { PART }
 }
 
 /// Converts an event of the followed conversation into an update.

@@ -10,7 +10,7 @@ use chrono::{DateTime, Utc};
 use ratatui::Frame;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Alignment, Constraint, Layout, Rect};
-use ratatui::style::{Color, Modifier, Style, Stylize};
+use ratatui::style::{Color, Style, Stylize};
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{self, Block, Clear, Padding, Paragraph, TableState, Wrap};
 use textwrap::core::display_width;
@@ -139,11 +139,8 @@ fn summary(shown: &ScreenData) -> Line<'static> {
     figure(stats.outbox_depth, " to be sent");
     figure(stats.live_viewers, " watch");
     if stats.messages_lost > 0 {
-        parts.push(
-            format!("  {} lost", short(stats.messages_lost))
-                .red()
-                .bold(),
-        );
+        let lost = format!("  {} lost", short(stats.messages_lost));
+        parts.push(lost.red().bold());
     }
     Line::from(parts)
 }
@@ -155,12 +152,12 @@ fn tab_line(board: &Board, counts: bool) -> Line<'static> {
             format!(" {}{}", short(n), if more { "+" } else { "" })
         });
         let text = format!(" {} {}{count} ", at + 1, tab.title());
-        let style = if tab == board.tab {
-            Style::new().add_modifier(Modifier::REVERSED)
+        let title = if tab == board.tab {
+            text.reversed()
         } else {
-            Style::new()
+            Span::from(text)
         };
-        [Span::styled(text, style), Span::from(" ")]
+        [title, Span::from(" ")]
     });
     Line::from(tabs.collect::<Vec<_>>())
 }
@@ -193,7 +190,7 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
     let table = widgets::Table::new(drawn, widths)
         .header(head(board, &columns, &rows[0]))
         .column_spacing(2)
-        .row_highlight_style(Style::new().add_modifier(Modifier::REVERSED));
+        .row_highlight_style(Style::new().reversed());
     // The selected row stays in view, with some of those before it.
     let height = usize::from(area.height.saturating_sub(1));
     let offset = (selected + 1).saturating_sub(height);
@@ -213,7 +210,7 @@ fn head(board: &Board, columns: &[(usize, &PaneColumn)], first: &PaneRow) -> wid
         let line = Line::from(format!("{}{arrow}", column.title));
         widgets::Cell::from(line.alignment(alignment(&first.cells[*at].0)))
     });
-    widgets::Row::new(cells).style(Style::new().add_modifier(Modifier::UNDERLINED | Modifier::DIM))
+    widgets::Row::new(cells).style(Style::new().underlined().dim())
 }
 
 fn table_row(
@@ -223,12 +220,8 @@ fn table_row(
 ) -> widgets::Row<'static> {
     let cells = columns.iter().map(|(at, _)| {
         let (cell, mark) = &row.cells[*at];
-        let text = cell.show(now);
-        widgets::Cell::from(
-            Text::from(text)
-                .alignment(alignment(cell))
-                .style(style(*mark)),
-        )
+        let text = Text::from(cell.show(now));
+        widgets::Cell::from(text.alignment(alignment(cell)).style(style(*mark)))
     });
     widgets::Row::new(cells)
 }
@@ -290,12 +283,8 @@ fn wrapped(said: &MessageRow, width: usize) -> Vec<Line<'static>> {
     let from = right(&plain(&said.from), FROM_WIDTH_MAX);
     let aside = said.kind == "aside";
     let indent = " ".repeat(FROM_WIDTH_MAX + 2);
-    let text = plain(&said.text);
-    let text = if aside {
-        format!("(aside) {text}")
-    } else {
-        text
-    };
+    let mark = if aside { "(aside) " } else { "" };
+    let text = format!("{mark}{}", plain(&said.text));
     let rows = textwrap::wrap(&text, width.saturating_sub(indent.len()).max(10));
     let row = |(at, row): (usize, std::borrow::Cow<'_, str>)| {
         let words = Span::from(row.into_owned());
