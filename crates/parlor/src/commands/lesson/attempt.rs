@@ -22,9 +22,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 pub(super) fn home(settings: &Settings) -> anyhow::Result<PathBuf> {
     let of_current =
         std::env::var_os(VARIABLE).and_then(|folder| Some(Path::new(&folder).parent()?.to_owned()));
-    Ok(std::path::absolute(
-        of_current.unwrap_or_else(|| settings.data_dir.join("lessons")),
-    )?)
+    let home = of_current.unwrap_or_else(|| settings.data_dir.join("lessons"));
+    Ok(std::path::absolute(home)?)
 }
 
 /// What an attempt was set up with.
@@ -130,11 +129,8 @@ impl LessonAttempt {
         // Somebody else may have closed it.
         let _ = fs::remove_file(self.own("open"));
         let (began, attendance) = (Instant::now(), File::open(self.own("attendance")));
-        while attendance
-            .as_ref()
-            .is_ok_and(|file| file.try_lock().is_err())
-            && began.elapsed() < END_WITHIN
-        {
+        let is_attended = || matches!(&attendance, Ok(file) if file.try_lock().is_err());
+        while is_attended() && began.elapsed() < END_WITHIN {
             tokio::time::sleep(LOOK_EVERY).await;
         }
     }

@@ -65,7 +65,7 @@ pub(super) async fn run(command: &[OsString]) -> anyhow::Result<ExitStatus> {
     let child = tokio::process::Command::new(program).args(args).spawn();
     let mut child = child.with_context(|| format!("{} can't be started", program.display()))?;
     tokio::select! {
-        ended = child.wait() => Ok(if ended?.success() { ExitStatus::Well } else { ExitStatus::FoundProblems }),
+        ended = child.wait() => Ok(ExitStatus::well_if(ended?.success())),
         () = lifecycle.until_stopped() => child.kill().await.map(|()| ExitStatus::Well).map_err(Into::into),
     }
 }

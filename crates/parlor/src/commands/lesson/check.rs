@@ -15,22 +15,15 @@ use std::path::Path;
 pub(super) fn list(home: &Path) -> anyhow::Result<()> {
     for lesson in course::all() {
         let progress = progress_of(attempt_at(home, lesson).as_ref(), home, lesson);
-        let state = match (
-            progress.is_begun(),
-            progress.reached(lesson) == lesson.goals.len(),
-            progress.is_understood(),
-        ) {
-            (false, ..) => "",
-            (_, true, true) => "understood",
-            (_, true, false) if !lesson.goals.is_empty() => "done",
+        let is_done = progress.reached(lesson) == lesson.goals.len();
+        let state = match (progress.is_begun(), is_done) {
+            (false, _) => "",
+            (_, true) if progress.is_understood() => "understood",
+            (_, true) if !lesson.goals.is_empty() => "done",
             _ => "begun",
         };
-        let needs: Vec<_> = lesson
-            .servers
-            .iter()
-            .map(|server| server.name())
-            .chain(lesson.programs.iter().map(String::as_str))
-            .collect();
+        let mut needs: Vec<_> = lesson.servers.iter().map(|server| server.name()).collect();
+        needs.extend(lesson.programs.iter().map(String::as_str));
         let (number, title, needs) = (lesson.number, lesson.title(), needs.join(", "));
         say(format!("{number:>2}  {title:<36} {state:<10}  {needs}").trim_end())?;
     }
@@ -39,10 +32,8 @@ pub(super) fn list(home: &Path) -> anyhow::Result<()> {
 
 /// The progress of an open attempt, or else of the latest finished one.
 fn progress_of(attempt: Option<&LessonAttempt>, home: &Path, lesson: &Lesson) -> LessonProgress {
-    match attempt {
-        Some(attempt) => attempt.progress(),
-        None => LessonProgress::past(home, lesson),
-    }
+    let past = || LessonProgress::past(home, lesson);
+    attempt.map_or_else(past, LessonAttempt::progress)
 }
 
 /// The attempt that this shell is in, or else the latest one that is open.
@@ -76,11 +67,7 @@ pub(super) async fn run(
     {
         class.report(lesson, &progress, is_open).await;
     }
-    Ok(if is_well {
-        ExitStatus::Well
-    } else {
-        ExitStatus::FoundProblems
-    })
+    Ok(ExitStatus::well_if(is_well))
 }
 
 /// Prints the state of each goal. Returns true if all are reached.

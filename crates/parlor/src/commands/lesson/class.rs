@@ -106,12 +106,13 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     // The teacher's localhost is, from a student's machine, the board's host.
     let board = reqwest::Url::parse(&class.board)?;
     let host = board.host_str().unwrap_or_default();
-    let ClassServers {
-        rabbitmq,
-        kafka,
-        postgres,
-    } = &mut class.servers;
-    for url in [rabbitmq, kafka, postgres].into_iter().flatten() {
+    let servers = &mut class.servers;
+    let urls = [
+        &mut servers.rabbitmq,
+        &mut servers.kafka,
+        &mut servers.postgres,
+    ];
+    for url in urls.into_iter().flatten() {
         *url = at_host(url, host);
     }
     private::create_dir(home)?;
@@ -124,11 +125,8 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
 }
 
 fn at_host(url: &str, host: &str) -> String {
-    let from = url
-        .rfind('@')
-        .map(|at| at + 1)
-        .or_else(|| url.find("://").map(|at| at + 3))
-        .unwrap_or_default();
+    let after_scheme = url.find("://").map_or(0, |at| at + 3);
+    let from = url.rfind('@').map_or(after_scheme, |at| at + 1);
     let (before, place) = url.split_at(from);
     let (own, after) = place.split_at(place.find([':', '/', '?']).unwrap_or(place.len()));
     match own {

@@ -127,13 +127,11 @@ pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
 
 /// The contents of a lesson file; empty if it doesn't exist.
 pub(super) fn file(name: &str) -> &'static str {
-    let borrowed = BORROWED
-        .iter()
-        .find(|(known, _)| *known == name)
-        .map(|(_, text)| *text);
-    borrowed
-        .or_else(|| TEACHING.get_file(name)?.contents_utf8())
-        .unwrap_or_default()
+    if let Some((_, text)) = BORROWED.iter().find(|(known, _)| *known == name) {
+        return text;
+    }
+    let file = TEACHING.get_file(name);
+    file.and_then(|file| file.contents_utf8()).unwrap_or("")
 }
 
 #[cfg(test)]

@@ -36,11 +36,11 @@ impl Goal {
     fn is_within_bounds(&self, rest: &str) -> bool {
         let digits = rest.split(|c: char| !c.is_ascii_digit() && c != '.').next();
         let number = digits.and_then(|digits| digits.parse::<f64>().ok());
-        self.at_least
-            .is_none_or(|least| number.is_some_and(|number| number >= least))
-            && self
-                .at_most
-                .is_none_or(|most| number.is_some_and(|number| number <= most))
+        let Some(number) = number else {
+            return self.at_least.is_none() && self.at_most.is_none();
+        };
+        self.at_least.is_none_or(|least| number >= least)
+            && self.at_most.is_none_or(|most| number <= most)
     }
 }
 

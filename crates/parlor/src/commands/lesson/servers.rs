@@ -88,10 +88,10 @@ impl LessonServers {
     }
 
     fn prefix(&self) -> String {
-        self.bus
-            .as_ref()
-            .map(|_| format!("{}.", self.name.replace('_', "-")))
-            .unwrap_or_default()
+        match self.bus {
+            Some(_) => format!("{}.", self.name.replace('_', "-")),
+            None => String::new(),
+        }
     }
 
     /// Checks that the servers answer.

@@ -10,7 +10,6 @@ use crate::ids::random_id;
 use crate::output::say;
 use crate::render::Terminal;
 use anyhow::{Context, bail};
-use std::fmt::Write as _;
 use std::io::IsTerminal;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
@@ -58,14 +57,11 @@ pub(super) async fn begin(
         .unwrap_or_default();
     let servers = LessonServers::choose(&config.settings, &class, lesson);
     servers.reach().await?;
-    let abandoned = LessonAttempt::all(home)
-        .into_iter()
-        .filter(|attempt| attempt.record.has_shell && !attempt.is_owned());
+    let abandoned = unowned(home).filter(|attempt| attempt.record.has_shell);
     for attempt in abandoned.chain(LessonAttempt::current()) {
-        attempt
-            .end()
-            .await
-            .unwrap_or_else(|error| eprintln!("note: {error:#}"));
+        if let Err(error) = attempt.end().await {
+            eprintln!("note: {error:#}");
+        }
     }
     let has_shell = std::io::stdin().is_terminal();
     let (attempt, _owner) = LessonAttempt::create(home, lesson, servers, has_shell)?;
@@ -155,13 +151,10 @@ async fn report(attempt: &LessonAttempt, lesson: &Lesson) {
 
 /// Cleans up the attempt that this shell is in or, outside of one, all attempts that are not in use.
 pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
-    let left = || {
-        LessonAttempt::all(home)
-            .into_iter()
-            .filter(|attempt| !attempt.is_owned())
-            .collect()
+    let attempts = match LessonAttempt::current() {
+        Some(current) => vec![current],
+        None => unowned(home).collect(),
     };
-    let attempts: Vec<_> = LessonAttempt::current().map_or_else(left, |current| vec![current]);
     if attempts.is_empty() {
         say("There is nothing to clean up.")?;
     }
@@ -176,6 +169,11 @@ pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
         ))?;
     }
     Ok(())
+}
+
+fn unowned(home: &Path) -> impl Iterator<Item = LessonAttempt> {
+    let all = LessonAttempt::all(home).into_iter();
+    all.filter(|attempt| !attempt.is_owned())
 }
 
 fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, String)>> {
@@ -208,23 +206,16 @@ fn free_ports() -> anyhow::Result<[u16; 3]> {
     let free = (first..PORTS.end)
         .chain(PORTS)
         .filter(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok());
-    free.take(3)
-        .collect::<Vec<_>>()
-        .try_into()
-        .ok()
-        .context("no port is free")
+    let ports: Vec<_> = free.take(3).collect();
+    ports.try_into().ok().context("no port is free")
 }
 
 /// The script that another shell sources to enter the lesson.
 fn script_of(folder: &Path, variables: &[(&str, String)]) -> String {
-    let mut script = format!(
-        "unset {}\ncd {}\n",
-        UNSET.join(" "),
-        quoted(&folder.to_string_lossy())
-    );
+    let folder = quoted(&folder.to_string_lossy());
+    let mut script = format!("unset {}\ncd {folder}\n", UNSET.join(" "));
     for (name, value) in variables {
-        // Writing to a string can't fail.
-        let _ = writeln!(script, "export {name}={}", quoted(value));
+        script += &format!("export {name}={}\n", quoted(value));
     }
     script
 }

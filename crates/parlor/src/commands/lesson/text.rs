@@ -9,14 +9,14 @@ pub(super) fn for_terminal(markdown: &str) -> String {
     for (at, part) in markdown.split("\n```").enumerate() {
         let (kind, lines) = part.split_once('\n').unwrap_or((part, ""));
         if at % 2 == 0 {
-            part.lines()
-                .skip(usize::from(at > 0))
-                .for_each(|line| text += &prose(terminal, line));
+            for line in part.lines().skip(usize::from(at > 0)) {
+                text += &prose(terminal, line);
+            }
         } else if kind == "text" {
             text += &terminal.dim("── you will see\n");
-            lines
-                .lines()
-                .for_each(|line| text += &terminal.dim(&format!("   {line}\n")));
+            for line in lines.lines() {
+                text += &terminal.dim(&format!("   {line}\n"));
+            }
         } else if !is_start(lines) {
             let note = match kind {
                 "sh again" => "── type, again if need be\n",
@@ -47,11 +47,8 @@ fn prose(terminal: Terminal, line: &str) -> String {
         rest = after;
     }
     plain += rest;
-    match plain
-        .trim_start_matches('#')
-        .strip_prefix(' ')
-        .filter(|_| plain.starts_with('#'))
-    {
+    let heading = plain.trim_start_matches('#').strip_prefix(' ');
+    match heading.filter(|_| plain.starts_with('#')) {
         Some(heading) => terminal.bold(heading) + "\n",
         None => plain + "\n",
     }
