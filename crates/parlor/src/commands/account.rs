@@ -116,11 +116,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
         id: AccountId(random_id()),
         username,
         name,
-        role: if args.admin {
-            AccountRole::Admin
-        } else {
-            AccountRole::User
-        },
+        role: role_of(args.admin),
         coins: 0,
         created_at: SystemClock.now(),
         last_login_at: None,
@@ -132,6 +128,14 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
             "somebody took the username '{}' just now: choose another one",
             account.username
         ),
+    }
+}
+
+fn role_of(is_admin: bool) -> AccountRole {
+    if is_admin {
+        AccountRole::Admin
+    } else {
+        AccountRole::User
     }
 }
 
@@ -202,12 +206,11 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
             break;
         }
         for account in &some {
-            let shown = if as_json {
-                json_line(account)
+            if as_json {
+                say(&json_line(account))?;
             } else {
-                line(account, terminal)
-            };
-            say(&shown)?;
+                say(&line(account, terminal))?;
+            }
         }
         after = some.last().map(|account| account.username.clone());
     }
@@ -219,11 +222,7 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
 
 async fn promote(store: &dyn Store, username: &str, undo: bool) -> anyhow::Result<()> {
     let account = find(store, username).await?;
-    let role = if undo {
-        AccountRole::User
-    } else {
-        AccountRole::Admin
-    };
+    let role = role_of(!undo);
     store.set_role(account.id, role).await?;
     say(&line(&Account { role, ..account }, Terminal::stdout()))
 }
@@ -250,12 +249,10 @@ async fn remove(store: &dyn Store, cache: &dyn Cache, username: &str) -> anyhow:
 /// Finds an account. Input that is not a valid username is not echoed, because it may be a password.
 async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
     let username = Username::new(username)?;
-    match store.account_named(&username).await? {
-        Some((account, _)) => Ok(account),
-        None => {
-            bail!("there is no account '{username}': 'parlor account list' lists them")
-        }
-    }
+    let Some((account, _)) = store.account_named(&username).await? else {
+        bail!("there is no account '{username}': 'parlor account list' lists them");
+    };
+    Ok(account)
 }
 
 fn line(account: &Account, terminal: Terminal) -> String {

@@ -84,11 +84,8 @@ async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> 
 /// only resumes them.
 pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
     let (file, replace) = (args.file.as_deref(), args.replace);
-    let mut worlds = args
-        .worlds
-        .iter()
-        .map(|name| worlds::load(name))
-        .collect::<anyhow::Result<Vec<_>>>()?;
+    let named = args.worlds.iter().map(|name| worlds::load(name));
+    let mut worlds = named.collect::<anyhow::Result<Vec<_>>>()?;
     if let Some(file) = file.filter(|file| !file.is_file()) {
         bail!("there is no file '{}'", file.display());
     }

@@ -6,8 +6,7 @@ use crate::config::Config;
 use crate::output::say;
 use crate::server::models::{self, ModelUse};
 use crate::server::schedule::producer;
-use crate::server::wiring;
-use crate::server::wiring::Authors;
+use crate::server::wiring::{self, Authors};
 use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use clap::Args;
@@ -63,14 +62,10 @@ pub(crate) struct GenerateArgs {
 }
 
 fn percent(text: &str) -> Result<f64, String> {
-    let number: f64 = text
-        .trim_end_matches('%')
-        .parse()
-        .map_err(|_| "not a number")?;
-    if (0.0..=100.0).contains(&number) {
-        Ok(number)
-    } else {
-        Err("a share is 0 to 100".to_owned())
+    match text.trim_end_matches('%').parse() {
+        Ok(number @ 0.0..=100.0) => Ok(number),
+        Ok(_) => Err("a share is 0 to 100".to_owned()),
+        Err(_) => Err("not a number".to_owned()),
     }
 }
 

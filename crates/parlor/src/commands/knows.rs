@@ -10,7 +10,7 @@ use parlor_model::text::shorten;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
 use std::collections::HashMap;
-use std::io::{BufWriter, Write};
+use std::io::{self, BufWriter, Write};
 use uuid::Uuid;
 
 /// The name under which this command's searches are logged.
@@ -49,7 +49,7 @@ enum KnowsFormat {
 
 pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
-    let mut out = BufWriter::new(std::io::stdout());
+    let mut out = BufWriter::new(io::stdout());
     if args.searches {
         list_searches(&*store, &mut out).await?;
         out.flush()?;
@@ -94,13 +94,8 @@ async fn list_searches(store: &dyn Store, out: &mut impl Write) -> anyhow::Resul
         writeln!(out, "Nobody has searched what people said.")?;
     }
     for search in searches {
-        writeln!(
-            out,
-            "{} UTC  {}  {}",
-            search.at.format(TIME),
-            search.world,
-            search.searcher
-        )?;
+        let at = search.at.format(TIME);
+        writeln!(out, "{at} UTC  {}  {}", search.world, search.searcher)?;
     }
     Ok(())
 }
@@ -112,13 +107,8 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
             [] => "said it".to_owned(),
             chain => format!("from {}", chain.join(", who has it from ")),
         };
-        writeln!(
-            out,
-            "  {}  {}: {}",
-            witness.at.format(TIME),
-            plain(&witness.name),
-            plain(&from)
-        )?;
+        let (at, name) = (witness.at.format(TIME), plain(&witness.name));
+        writeln!(out, "  {at}  {name}: {}", plain(&from))?;
     }
     writeln!(out, "\nHow it got around:")?;
     let mut passed_on: HashMap<Option<Uuid>, Vec<&WitnessedLineShape>> = HashMap::new();
@@ -129,49 +119,31 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
         passed_on.entry(cause).or_default().push(line);
     }
     let mut after = |cause, depth: usize| {
-        passed_on
-            .remove(&cause)
-            .into_iter()
-            .flatten()
-            .map(move |line| (line, depth))
+        let lines = passed_on.remove(&cause).unwrap_or_default();
+        lines.into_iter().map(move |line| (line, depth))
     };
     let mut waiting: Vec<_> = after(None, 0).collect();
     while let Some((line, depth)) = waiting.pop() {
-        let hearers: Vec<_> = line
-            .audience
-            .iter()
-            .filter(|name| **name != line.from)
-            .map(String::as_str)
-            .collect();
-        let (indent, branch) = (
-            "   ".repeat(depth.saturating_sub(1)),
-            if depth > 0 { "└─ " } else { "" },
-        );
-        let place = format!(
-            "{} {}, line {}",
-            if line.talk == "world" {
-                "conversation"
-            } else {
-                line.talk
-            },
-            line.conversation_id,
-            line.order
-        );
-        writeln!(
-            out,
-            "  {indent}{branch}{} → {}  ({place})",
-            plain(&line.from),
-            plain(&hearers.join(", "))
-        )?;
-        writeln!(
-            out,
-            "  {}  {}",
-            "   ".repeat(depth),
-            plain(&shorten(&line.text, SHOWN_CHARS_MAX))
-        )?;
+        print_line(line, depth, out)?;
         waiting.extend(after(Some(line.id), depth + 1));
     }
     Ok(())
+}
+
+fn print_line(line: &WitnessedLineShape, depth: usize, out: &mut impl Write) -> io::Result<()> {
+    let hearers = line.audience.iter().filter(|name| **name != line.from);
+    let hearers: Vec<_> = hearers.map(String::as_str).collect();
+    let (from, to) = (plain(&line.from), plain(&hearers.join(", ")));
+    let indent = "   ".repeat(depth.saturating_sub(1));
+    let branch = if depth > 0 { "└─ " } else { "" };
+    let talk = match line.talk {
+        "world" => "conversation",
+        other => other,
+    };
+    let place = format!("{talk} {}, line {}", line.conversation_id, line.order);
+    writeln!(out, "  {indent}{branch}{from} → {to}  ({place})")?;
+    let text = plain(&shorten(&line.text, SHOWN_CHARS_MAX));
+    writeln!(out, "  {}  {text}", "   ".repeat(depth))
 }
 
 /// The text on one line, without control characters.

@@ -23,29 +23,22 @@ pub(crate) struct MigrateArgs {
 /// Applies pending migrations and declares the inboxes of `worlds`. With `check` it only reports what is pending;
 /// with `take_over` the inboxes may have belonged to another store. Safe to run twice, even concurrently.
 pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<ExitStatus> {
-    let worlds = config
-        .settings
-        .bus_prefix
-        .on(worlds::load_all(&args.worlds)?);
+    let worlds = worlds::load_all(&args.worlds)?;
+    let worlds = config.settings.bus_prefix.on(worlds);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = resolve::store(&config.settings, clock.clone()).await?;
     let pending = store.pending_migrations().await?;
+    let report = |state: &str| match pending.as_slice() {
+        [] => say("the store is up to date"),
+        names => say(&format!("{state}: {}", names.join(", "))),
+    };
     if args.check {
         store.close().await;
-        return if pending.is_empty() {
-            say("the store is up to date")?;
-            Ok(ExitStatus::Well)
-        } else {
-            say(&format!("pending: {}", pending.join(", ")))?;
-            Ok(ExitStatus::FoundProblems)
-        };
+        report("pending")?;
+        return Ok(ExitStatus::well_if(pending.is_empty()));
     }
     wiring::migrate(&*store, false).await?;
-    if pending.is_empty() {
-        say("the store is up to date")?;
-    } else {
-        say(&format!("applied: {}", pending.join(", ")))?;
-    }
+    report("applied")?;
     let bus = resolve::bus(&config.settings, &store, clock).await?;
     if bus.capabilities().shared {
         if args.take_over {

@@ -47,9 +47,7 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
     };
     let title = title
         .replace(['"', '\\'], "'")
-        .chars()
-        .filter(|c| !c.is_control())
-        .collect::<String>();
+        .replace(char::is_control, "");
     let text = template
         .replace("{{name}}", slug.as_str())
         .replace("{{title}}", &title);

@@ -79,12 +79,8 @@ fn start_of(
 ) -> anyhow::Result<ServiceStart> {
     let settings = &config.settings;
     let text = |path: &Path| {
-        anyhow::Ok(
-            absolute(path)?
-                .to_str()
-                .context("a path is not UTF-8")?
-                .to_owned(),
-        )
+        let path = absolute(path)?;
+        anyhow::Ok(path.to_str().context("a path is not UTF-8")?.to_owned())
     };
     let mut command = vec![
         text(&std::env::current_exe()?)?,
@@ -105,12 +101,8 @@ fn start_of(
     variables.extend(usual.filter(|(key, _)| !config.is_set(key)));
     let directory = text(Path::new("."))?;
     let values = variables.iter().map(|(_, value)| value);
-    if command
-        .iter()
-        .chain(values)
-        .chain([&directory])
-        .any(|word| word.contains(char::is_control))
-    {
+    let mut words = command.iter().chain(values).chain(Some(&directory));
+    if words.any(|word| word.contains(char::is_control)) {
         bail!(
             "a path has a line break or another control character in it, which a service can't have"
         );
@@ -127,12 +119,8 @@ fn start_of(
 
 fn systemd(start: &ServiceStart) -> String {
     let quoted = |word: &str| {
-        format!(
-            "\"{}\"",
-            word.replace('\\', "\\\\")
-                .replace('"', "\\\"")
-                .replace('%', "%%")
-        )
+        let escaped = word.replace('\\', "\\\\").replace('"', "\\\"");
+        format!("\"{}\"", escaped.replace('%', "%%"))
     };
     let command: Vec<_> = start
         .command

@@ -120,11 +120,8 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
         // Without prices there is no column for money.
         let has_cost = report.items.iter().any(|item| item.cost > 0.0);
         let rows: Vec<_> = report.items.iter().map(cells).collect();
-        table(
-            &HEADS[..HEADS.len() - usize::from(!has_cost)],
-            &rows,
-            terminal,
-        )
+        let heads = &HEADS[..HEADS.len() - usize::from(!has_cost)];
+        table(heads, &rows, terminal)
     };
     for item in report.items.iter().filter(|item| item.failed > 0) {
         let kinds: Vec<_> = item
@@ -140,18 +137,14 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
         let has_limit = b.calls.max.is_some() || b.tokens.max.is_some();
         has_limit && b.calls.spent + b.tokens.spent > 0
     };
-    let budgets = report
-        .budgets
-        .iter()
-        .filter(|budget| one_world || limited(budget));
-    lines.extend(budgets.map(|budget| {
-        format!(
+    for budget in report.budgets.iter().filter(|b| one_world || limited(b)) {
+        lines.push(format!(
             "budget of {} today (UTC): calls {}, tokens {}",
             terminal.bold(&budget.world),
             share(&budget.calls),
             share(&budget.tokens),
-        )
-    }));
+        ));
+    }
     lines
 }
 
@@ -169,16 +162,10 @@ fn helped(shown: &[CrisisHelpShown]) -> Vec<String> {
 }
 
 fn share(share: &Share) -> String {
-    match (share.max, share.left) {
-        (Some(max), Some(left)) => {
-            format!(
-                "{} of {} spent, {} left",
-                grouped(share.spent),
-                grouped(max),
-                grouped(left)
-            )
-        }
-        _ => format!("{} spent, no limit", grouped(share.spent)),
+    let spent = grouped(share.spent);
+    match (share.max.map(grouped), share.left.map(grouped)) {
+        (Some(max), Some(left)) => format!("{spent} of {max} spent, {left} left"),
+        _ => format!("{spent} spent, no limit"),
     }
 }
 
@@ -190,17 +177,15 @@ fn table(heads: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String
         })
         .collect();
     let line = |cells: &[String]| {
-        let padded = cells.iter().zip(&widths).enumerate();
-        let padded: Vec<_> = padded
-            .map(|(i, (cell, width))| {
-                if i < WORDS {
-                    format!("{cell:<width$}")
-                } else {
-                    format!("{cell:>width$}")
-                }
-            })
-            .collect();
-        padded.join("  ").trim_end().to_owned()
+        let mut line = String::new();
+        for (i, (cell, width)) in cells.iter().zip(&widths).enumerate() {
+            line += &if i < WORDS {
+                format!("{cell:<width$}  ")
+            } else {
+                format!("{cell:>width$}  ")
+            };
+        }
+        line.trim_end().to_owned()
     };
     let heads: Vec<_> = heads.iter().map(|head| (*head).to_owned()).collect();
     let mut lines = vec![terminal.bold(&line(&heads))];

@@ -42,24 +42,7 @@ pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Res
 async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
     let script = super::beside(file, ".sql");
     private::create(&script).with_context(|| unwritable(&script))?;
-    let mut unpack = Command::new("pg_restore");
-    unpack.args(["--no-owner", "--no-privileges", "--file"]);
-    unpack.arg(&script).arg(file).stdin(Stdio::null());
-    let unpacked = run("pg_restore", unpack).await;
-    let loaded = match unpacked {
-        Ok(()) => {
-            let mut load = command("psql", store);
-            load.args(["--no-psqlrc", "--quiet", "--single-transaction"]);
-            load.args(["--set=ON_ERROR_STOP=1", "--output=/dev/null"]);
-            load.args([
-                "--command",
-                "DROP SCHEMA public CASCADE; CREATE SCHEMA public",
-            ]);
-            load.arg("--file").arg(&script);
-            run("psql", load).await
-        }
-        Err(error) => Err(error),
-    };
+    let loaded = load_by_script(store, file, &script).await;
     // The script holds everything that was said.
     if script.exists() {
         std::fs::remove_file(&script)
@@ -68,13 +51,24 @@ async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
     loaded.context("nothing was changed")
 }
 
+async fn load_by_script(store: &str, file: &Path, script: &Path) -> anyhow::Result<()> {
+    let mut unpack = Command::new("pg_restore");
+    unpack.args(["--no-owner", "--no-privileges", "--file"]);
+    unpack.arg(script).arg(file).stdin(Stdio::null());
+    run("pg_restore", unpack).await?;
+    let mut load = command("psql", store);
+    load.args(["--no-psqlrc", "--quiet", "--single-transaction"]);
+    load.args(["--set=ON_ERROR_STOP=1", "--output=/dev/null"]);
+    let drop_all = "DROP SCHEMA public CASCADE; CREATE SCHEMA public";
+    load.args(["--command", drop_all, "--file"]).arg(script);
+    run("psql", load).await
+}
+
 /// Whether a file starts with a dump's signature.
 pub(super) fn is_dump(file: &Path) -> bool {
     let mut start = [0; 5];
-    File::open(file)
-        .and_then(|mut file| file.read_exact(&mut start))
-        .is_ok()
-        && &start == b"PGDMP"
+    let read = File::open(file).and_then(|mut file| file.read_exact(&mut start));
+    read.is_ok() && &start == b"PGDMP"
 }
 
 /// Passes the rows of a dump to `read`, as a script for `psql`. Needs no server. Blocks.
@@ -91,12 +85,9 @@ pub(super) fn read_data(
     let mut child = unpack
         .spawn()
         .with_context(|| not_installed("pg_restore"))?;
-    let result = read(&mut BufReader::new(
-        child
-            .stdout
-            .take()
-            .context("the output of pg_restore can't be read")?,
-    ));
+    let output = child.stdout.take();
+    let output = output.context("the output of pg_restore can't be read")?;
+    let result = read(&mut BufReader::new(output));
     let ended = child.wait_with_output()?;
     // If `read` gave up first, `pg_restore` was killed by a signal.
     if ended.status.code().is_some_and(|code| code != 0)
@@ -153,10 +144,8 @@ fn split_password(store: &str) -> Option<(String, String)> {
     let (authority, path) = rest.split_at(end);
     let (user, host) = authority.rsplit_once('@')?;
     let (name, password) = user.split_once(':')?;
-    Some((
-        format!("{scheme}://{name}@{host}{path}"),
-        unescape(password),
-    ))
+    let address = format!("{scheme}://{name}@{host}{path}");
+    Some((address, unescape(password)))
 }
 
 /// Decodes a URL's percent escapes.

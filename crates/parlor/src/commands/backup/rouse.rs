@@ -41,7 +41,7 @@ pub(super) async fn world(
                 batch.push(effects);
             }
         }
-        roused += u64::try_from(batch.len()).unwrap_or(u64::MAX);
+        roused += batch.len() as u64;
         store.commit(&batch).await?;
         after = page.next;
         if after.is_none() {

@@ -83,18 +83,13 @@ fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
 /// Writes a file atomically: on failure the existing file is unchanged.
 fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
     let context = || unwritable(path);
-    let name = path
-        .file_name()
-        .with_context(context)?
-        .to_string_lossy()
-        .into_owned();
+    let name = path.file_name().with_context(context)?.to_string_lossy();
     let part = path.with_file_name(format!(".{name}.{}.part", std::process::id()));
     let written = std::fs::File::create_new(&part)
         .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
         .and_then(|()| std::fs::rename(&part, path));
     if let Err(error) = written {
         if error.kind() != ErrorKind::AlreadyExists {
-            // Remove the partial file.
             let _ = std::fs::remove_file(&part);
         }
         return Err(error).with_context(context);

@@ -9,7 +9,7 @@ use crate::output::say;
 use crate::render::{minute, timestamp};
 use crate::server::catalogue::close_conversations_of;
 use crate::{ExitStatus, known_world, worlds};
-use anyhow::bail;
+use anyhow::{anyhow, bail};
 use chrono::{DateTime, Utc};
 use parlor_model::card::{Card, Lorebook};
 use parlor_model::session::character_id;
@@ -28,43 +28,35 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         bail!("--as names one character: give one file");
     }
     let world = worlds::load(&args.world)?;
-    let books: Vec<Lorebook> = args
-        .lorebooks
-        .iter()
-        .map(|path| read_lorebook(path))
-        .collect::<anyhow::Result<_>>()?;
+    let books = args.lorebooks.iter().map(|path| read_lorebook(path));
+    let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;
     let store = open_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
     let mut ended = ExitStatus::Well;
+    let mut report = |error: anyhow::Error| {
+        eprintln!("parlor: {error:#}");
+        ended = ExitStatus::FoundProblems;
+    };
     for file in &args.files {
-        let cards = match read_cards(file) {
-            Ok(cards) if args.slug.is_some() && cards.len() > 1 => {
-                let shown = file.display();
-                Err(anyhow::anyhow!(
-                    "'{shown}' has {} characters, and --as names one",
-                    cards.len()
-                ))
-            }
-            read => read,
-        };
-        let cards = cards.unwrap_or_else(|error| {
-            eprintln!("parlor: {error:#}");
-            ended = ExitStatus::FoundProblems;
-            Vec::new()
-        });
+        let cards = read_cards(file).map_err(&mut report).unwrap_or_default();
+        if args.slug.is_some() && cards.len() > 1 {
+            let (shown, count) = (file.display(), cards.len());
+            report(anyhow!(
+                "'{shown}' has {count} characters, and --as names one"
+            ));
+            continue;
+        }
         for (shown, card) in cards {
-            let joined = card.and_then(|card| {
-                let mut books = books.iter();
-                books.try_fold(card, |card, book| card.with_lorebook(book))
-            });
-            let kept = match joined {
-                Ok(card) => import_one(&mut importer, args, &world, &shown, &card).await,
-                Err(error) => Err(anyhow::anyhow!("{shown}: {error}")),
+            let add_books = |card| {
+                books
+                    .iter()
+                    .try_fold(card, |card: Card, book| card.with_lorebook(book))
             };
-            if let Err(error) = kept {
-                eprintln!("parlor: {error:#}");
-                ended = ExitStatus::FoundProblems;
-            }
+            let imported = match card.and_then(add_books) {
+                Ok(card) => import_one(&mut importer, args, &world, &shown, &card).await,
+                Err(error) => Err(anyhow!("{shown}: {error}")),
+            };
+            imported.unwrap_or_else(&mut report);
         }
     }
     store.close().await;
@@ -86,8 +78,8 @@ async fn import_one(
         id: random_id(),
     };
     let imported = importer.import(card, &options, SystemClock.now()).await;
-    let imported = imported
-        .map_err(|error| anyhow::anyhow!("{shown} can't be imported: {}", with_remedy(&error)))?;
+    let imported =
+        imported.map_err(|error| anyhow!("{shown} can't be imported: {}", with_remedy(&error)))?;
     let done = if imported.replaced {
         "has been replaced in the catalogue of"
     } else {

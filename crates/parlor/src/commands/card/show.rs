@@ -19,17 +19,15 @@ pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus
     for file in files {
         let cards = match read_cards(file) {
             Ok(cards) => cards,
-            Err(error) => match read_lorebook(file) {
-                Ok(book) => {
+            Err(error) => {
+                if let Ok(book) = read_lorebook(file) {
                     say(&book_text(file, &book, as_json))?;
-                    continue;
-                }
-                Err(_) => {
+                } else {
                     eprintln!("parlor: {error:#}");
                     ended = ExitStatus::FoundProblems;
-                    continue;
                 }
-            },
+                continue;
+            }
         };
         for (shown, card) in cards {
             match card {
@@ -124,11 +122,9 @@ fn text(file: &Path, card: &Card) -> String {
     ];
     let about = about.iter().filter(|(_, said)| !said.trim().is_empty());
     lines.extend(about.map(|(what, said)| format!("  {what}: {}", printable(said))));
-    lines.extend(
-        notes(card)
-            .iter()
-            .map(|note| format!("  note: {}", printable_note(note))),
-    );
+    for note in notes(card) {
+        lines.push(format!("  note: {}", printable_note(&note)));
+    }
     lines.join("\n")
 }
 

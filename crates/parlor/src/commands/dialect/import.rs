@@ -35,10 +35,8 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     let who = args.learning.who.as_deref();
     let who = who.map(|who| find(&collection, who)).transpose()?;
     let pseudonyms = args.pseudonyms.then(|| {
-        let names = collection
-            .people()
-            .iter()
-            .map(|person| person.name.as_str());
+        let people = collection.people().iter();
+        let names = people.map(|person| person.name.as_str());
         Pseudonyms::new(names, &args.me)
     });
     let shown = |name: &str| match &pseudonyms {
@@ -106,12 +104,8 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
 fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
     let mut names = HashMap::new();
     for path in users {
-        let context = || {
-            format!(
-                "'{}' is not a list of people as Slack exports it",
-                path.display()
-            )
-        };
+        let file = path.display();
+        let context = || format!("'{file}' is not a list of people as Slack exports it");
         let bytes = fs::read(path).with_context(|| unreadable(path))?;
         names.extend(slack_users(&bytes).with_context(context)?);
     }
@@ -205,12 +199,10 @@ impl ImportReport<'_> {
             }
         }
         let people = self.collection.people();
-        let dates = self
-            .collection
-            .dates()
-            .map_or_else(String::new, |(first, last)| {
-                format!(", {} to {}", first.date(), last.date())
-            });
+        let dates = match self.collection.dates() {
+            Some((first, last)) => format!(", {} to {}", first.date(), last.date()),
+            None => String::new(),
+        };
         say(&format!(
             "{} messages of {} people{dates}, {} conversation{}",
             grouped(self.collection.len()),
@@ -222,13 +214,11 @@ impl ImportReport<'_> {
         order.sort_by_key(|person| std::cmp::Reverse(person.messages));
         for person in order.iter().take(PEOPLE_LISTED) {
             let shown = (self.shown)(&person.name);
-            let renamed = if shown == person.name {
-                String::new()
-            } else {
-                format!("  (as {shown})")
-            };
-            let count = grouped(person.messages);
-            say(&format!("  {count:>10}  {}{renamed}", person.name))?;
+            let mut line = format!("  {:>10}  {}", grouped(person.messages), person.name);
+            if shown != person.name {
+                line += &format!("  (as {shown})");
+            }
+            say(&line)?;
         }
         let more = people.len().saturating_sub(PEOPLE_LISTED);
         if more > 0 {

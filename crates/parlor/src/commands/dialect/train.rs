@@ -99,10 +99,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     let mut messages = Messages::open(input, &options)?;
     for message in &mut messages {
         let message = message?;
-        if who
-            .as_ref()
-            .is_none_or(|who| message.from.to_lowercase() == *who)
-        {
+        if who.is_none() || who == Some(message.from.to_lowercase()) {
             found = true;
             trainer.add(&message.text);
         }

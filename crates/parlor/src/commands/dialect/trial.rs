@@ -79,11 +79,8 @@ fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     if parlor_import::chat::detect(bytes.get(..64 << 10).unwrap_or(bytes)).is_ok() {
         return Ok(TryKind::Replay);
     }
-    if text
-        .trim_start_matches('\u{feff}')
-        .trim_start()
-        .starts_with('{')
-    {
+    let start = text.trim_start_matches('\u{feff}').trim_start();
+    if start.starts_with('{') {
         return Ok(TryKind::Grammar);
     }
     bail!("the kind of this dialect file can't be recognised: name its kind with --kind")
@@ -108,13 +105,8 @@ fn world(args: &TryArgs, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World>
     let bytes = Cell::new(Some(bytes));
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());
     let file = args.file.display().to_string();
-    check::load(&source, &file, &worlds::vocabulary(), &read).map_err(
-        |check::FileProblems(problems)| {
-            let said: Vec<String> = problems
-                .into_iter()
-                .map(|problem| problem.message)
-                .collect();
-            anyhow::anyhow!("{file}: {}", said.join("; "))
-        },
-    )
+    check::load(&source, &file, &worlds::vocabulary(), &read).map_err(|problems| {
+        let messages: Vec<_> = problems.0.into_iter().map(|one| one.message).collect();
+        anyhow::anyhow!("{file}: {}", messages.join("; "))
+    })
 }

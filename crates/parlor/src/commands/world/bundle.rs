@@ -137,12 +137,10 @@ impl WorldBundle {
             text.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
         bundle.text =
             String::from_utf8(text).with_context(|| format!("'{WORLD}' is not UTF-8 text"))?;
-        if let Some((slug, _)) = bundle
-            .catalogue
-            .iter()
-            .find(|(_, kept)| kept.card.is_empty())
-        {
-            bail!("'{CATALOGUE}{slug}{PICTURE}' is a picture without a card");
+        for (slug, kept) in &bundle.catalogue {
+            if kept.card.is_empty() {
+                bail!("'{CATALOGUE}{slug}{PICTURE}' is a picture without a card");
+            }
         }
         Ok(bundle)
     }

@@ -88,10 +88,8 @@ async fn add_catalogue(
     world: &World,
     with_peoples: bool,
 ) -> anyhow::Result<PackedCharacters> {
-    let (mut listed, mut packed) = (
-        store.catalogue(&world.name).await?,
-        PackedCharacters::default(),
-    );
+    let mut listed = store.catalogue(&world.name).await?;
+    let mut packed = PackedCharacters::default();
     // Public characters come first and keep their names; people's own may have the same ones.
     listed.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
     let mut taken = world.taken_names();

@@ -9,6 +9,7 @@ use crate::ids::random_id;
 use crate::output::{create, say, unwritable};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
+use parlor_import::card::from_json;
 use parlor_model::card::{Card, Picture};
 use parlor_model::{Clock, Slug, SystemClock, World};
 use parlor_ports::catalogue::{
@@ -44,12 +45,11 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
         let there = store.catalogue(&world.name).await?;
         let mut importer = CardImporter::new(&*store, &world);
         for (slug, card) in cards {
-            if is_there(&*store, &world, &there, (slug, &card)).await? {
+            if is_there(&*store, &world, &there, slug, &card).await? {
                 came += 1;
                 continue;
             }
-            let kept = keep(&mut importer, (slug, &card), args.force);
-            match kept.await {
+            match keep(&mut importer, slug, &card, args.force).await {
                 Ok(()) => came += 1,
                 Err(error) => {
                     eprintln!("parlor: '{slug}' stays out of the catalogue: {error:#}");
@@ -70,17 +70,14 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
 
 /// The cards of a catalogue, with their pictures.
 fn cards(catalogue: &BTreeMap<Slug, BundledCharacter>) -> anyhow::Result<Vec<(&Slug, Card)>> {
-    catalogue
-        .iter()
-        .map(|(slug, kept)| {
-            let card =
-                parlor_import::card::from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
-            let picture = kept.picture.as_deref().map(Picture::new).transpose();
-            let picture =
-                picture.map_err(|why| anyhow::anyhow!("the picture of '{slug}' {why}"))?;
-            Ok((slug, card.with_picture(picture.map(Arc::new))))
-        })
-        .collect()
+    let mut cards = Vec::new();
+    for (slug, kept) in catalogue {
+        let card = from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
+        let picture = kept.picture.as_deref().map(Picture::new).transpose();
+        let picture = picture.map_err(|why| anyhow::anyhow!("the picture of '{slug}' {why}"))?;
+        cards.push((slug, card.with_picture(picture.map(Arc::new))));
+    }
+    Ok(cards)
 }
 
 /// Whether the catalogue already has a byte-identical copy of this character.
@@ -88,7 +85,8 @@ async fn is_there(
     store: &dyn Store,
     world: &World,
     there: &[CatalogueListing],
-    (slug, card): (&Slug, &Card),
+    slug: &Slug,
+    card: &Card,
 ) -> anyhow::Result<bool> {
     for listed in there.iter().filter(|listed| listed.address == *slug) {
         let kept = store.kept_card(&world.name, &listed.slug).await?;
@@ -105,7 +103,8 @@ async fn is_there(
 /// Imports a character into the catalogue, preferring its original slug.
 async fn keep(
     importer: &mut CardImporter<'_, dyn Store>,
-    (slug, card): (&Slug, &Card),
+    slug: &Slug,
+    card: &Card,
     force: bool,
 ) -> anyhow::Result<()> {
     let options = ImportOptions {
