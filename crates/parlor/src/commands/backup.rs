@@ -2,7 +2,7 @@
 //! during a backup, but not during a restore.
 
 mod postgres;
-mod rouse;
+mod requeue;
 mod transfer;
 
 use super::open_store;
@@ -117,7 +117,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
     let worlds = config.settings.bus_prefix.on(worlds);
     for world in &worlds {
-        let roused = rouse::world(&*store, world, &SystemClock).await?;
+        let roused = requeue::world(&*store, world, &SystemClock).await?;
         say(&format!(
             "{roused} conversations of {} go on when a server starts",
             world.name

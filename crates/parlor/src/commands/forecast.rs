@@ -5,7 +5,7 @@
 //! from the rows in the store afterwards.
 
 mod people;
-mod reckoning;
+mod report;
 
 use super::bar::ProgressBar;
 use crate::config::{Config, Settings};
@@ -22,7 +22,7 @@ use parlor_model::{Clock, ManualClock, SystemClock, World};
 use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole};
 use parlor_workers::companions::{GenerationOptions, TopicSource};
 use people::SimulatedPeople;
-use reckoning::YearReport;
+use report::YearReport;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::PathBuf;

@@ -1,6 +1,6 @@
 //! `parlor card export`: a character as a card for other programs.
 
-use super::{CardExportArgs, keep, read_card, read_file};
+use super::{CardExportArgs, catalogue, read_card, read_file};
 use crate::commands::open_store;
 use crate::config::Config;
 use crate::output::{say, unreadable, unwritable};
@@ -49,7 +49,7 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
 async fn kept(config: &Config, who: &str, world: &World) -> anyhow::Result<Option<Arc<Card>>> {
     let store = open_store(config).await?;
     let listed = store.catalogue(&world.name).await?;
-    let Some(found) = keep::pick(&world.name, &listed, who)? else {
+    let Some(found) = catalogue::pick(&world.name, &listed, who)? else {
         store.close().await;
         return Ok(None);
     };

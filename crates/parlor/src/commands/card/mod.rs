@@ -1,10 +1,10 @@
 //! `parlor card`: shows, imports and exports character cards.
 
+mod catalogue;
 mod export;
-mod keep;
 mod show;
 
-pub(crate) use keep::for_everybody;
+pub(crate) use catalogue::for_everybody;
 pub(crate) use show::printable_note;
 
 use crate::ExitStatus;
@@ -119,9 +119,9 @@ struct CardFormat {
 pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result<ExitStatus> {
     match command {
         CardCommand::Show(args) => show::run(&args.files, args.json),
-        CardCommand::Import(args) => keep::import(config, &args).await,
-        CardCommand::List(args) => keep::list(config, &args).await,
-        CardCommand::Remove(args) => keep::remove(config, &args).await,
+        CardCommand::Import(args) => catalogue::import(config, &args).await,
+        CardCommand::List(args) => catalogue::list(config, &args).await,
+        CardCommand::Remove(args) => catalogue::remove(config, &args).await,
         CardCommand::Export(args) => export::run(config, &args).await,
     }
 }

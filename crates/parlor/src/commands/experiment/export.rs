@@ -3,7 +3,7 @@
 use super::asking::REPLIES;
 use super::graphml;
 use super::parquet::Parquet;
-use super::sheet::{Csv, TableWriter, create};
+use super::table_writer::{Csv, TableWriter, create};
 use anyhow::{Context, bail};
 use clap::ValueEnum;
 use parlor_experiments::report::{ModelDescription, StudyReport};

@@ -1,6 +1,6 @@
 //! Graphs as GraphML, which networkx, igraph and Gephi read.
 
-use super::sheet::create;
+use super::table_writer::create;
 use parlor_experiments::FinishedRun;
 use quick_xml::escape::escape;
 use std::fmt::Display;

@@ -3,8 +3,8 @@
 
 use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
 use super::runs::{self, StudyRespondents};
-use super::sheet::as_text;
 use super::stop::StopSignal;
+use super::table_writer::as_text;
 use super::{manifest, read};
 use crate::ExitStatus;
 use crate::args::SettingsArgs;

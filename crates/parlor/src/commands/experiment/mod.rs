@@ -10,9 +10,9 @@ mod parquet;
 mod read;
 mod running;
 mod runs;
-mod sheet;
 mod stop;
 mod summary;
+mod table_writer;
 
 use crate::ExitStatus;
 use crate::args::SettingsArgs;

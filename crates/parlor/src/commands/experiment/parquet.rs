@@ -4,7 +4,7 @@
 
 mod thrift;
 
-use super::sheet::{TableWriter, create};
+use super::table_writer::{TableWriter, create};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use parlor_experiments::tables::{Cell, Column, Holds};

@@ -1,16 +1,16 @@
 //! `parlor load`: measures how much load your own installation can handle. Starts conversations over HTTP at a given
 //! rate, as clients do, follows them, and reports the results.
 
-mod crowd;
-mod figures;
+mod readers;
+mod report;
 
 use crate::ExitStatus;
 use crate::ids::random_id;
 use crate::output::say;
 use anyhow::{Context, bail};
 use clap::Args;
-use crowd::ReaderPool;
-use figures::LoadCounters;
+use readers::ReaderPool;
+use report::LoadCounters;
 use reqwest::{Client, Url};
 use serde_json::Value;
 use std::net::IpAddr;

@@ -1,6 +1,6 @@
 //! The state of the screen: the server's data, the current view, and how keys change it. Does no I/O.
 
-use super::facts::{MessageRow, Refused, ScreenData, WorldSnapshot};
+use super::data::{MessageRow, Refused, ScreenData, WorldSnapshot};
 use super::panes::Tab;
 use super::table::{ColumnOrder, PaneRow, arrange};
 use super::transcript::LiveTranscript;

@@ -4,9 +4,9 @@
 //! the data for the current view.
 
 mod board;
-mod facts;
+mod client;
+mod data;
 mod panes;
-mod server;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -20,11 +20,11 @@ use crate::server::lifecycle::Lifecycle;
 use anyhow::{Context, bail};
 use board::{Board, ServerUpdate};
 use clap::Args;
+use client::ApiClient;
 use crossterm::event::{Event, EventStream};
 use futures::StreamExt;
 use parlor_model::{Clock, SystemClock};
 use ratatui::DefaultTerminal;
-use server::ApiClient;
 use std::io::IsTerminal;
 use std::mem::ManuallyDrop;
 use std::time::Duration;

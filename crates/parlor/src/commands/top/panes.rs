@@ -1,6 +1,6 @@
 //! What each pane shows, as rows.
 
-use super::facts::{ConversationRow, InboxRow, PaneResult, ResidentRow, RoleRow, ScreenData};
+use super::data::{ConversationRow, InboxRow, PaneResult, ResidentRow, RoleRow, ScreenData};
 use super::table::{Highlight, PaneCell, PaneColumn, PaneRow};
 use ratatui::layout::Constraint::{self, Fill, Length};
 

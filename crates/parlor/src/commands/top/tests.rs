@@ -1,7 +1,7 @@
 //! The screen as it is drawn, and what keys do to it.
 
 use super::board::{Board, ServerUpdate};
-use super::facts::{
+use super::data::{
     ConversationRow, InboxRow, MessageRow, PaneRows, ResidentRow, RoleRow, StatsRow, WorldRow,
     WorldSnapshot,
 };

@@ -1,6 +1,6 @@
 //! Listening in on one conversation.
 
-use super::facts::{ConversationRow, MessageRow, Refused};
+use super::data::{ConversationRow, MessageRow, Refused};
 use std::collections::{HashSet, VecDeque};
 
 /// Lines that are kept; earlier ones are forgotten.

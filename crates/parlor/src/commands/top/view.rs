@@ -1,7 +1,7 @@
 //! Draws the screen. Everything that is shown is in the [`Board`].
 
 use super::board::Board;
-use super::facts::{MessageRow, ScreenData};
+use super::data::{MessageRow, ScreenData};
 use super::panes::Tab;
 use super::table::{Highlight, PaneCell, PaneColumn, PaneRow, ago, bars, short};
 use super::transcript::LiveTranscript;

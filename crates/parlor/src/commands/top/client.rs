@@ -1,7 +1,7 @@
 //! Polls a server and follows its events, reconnecting automatically when it comes back.
 
 use super::board::{BoardQuery, ServerUpdate};
-use super::facts::{
+use super::data::{
     CharacterRow, ConversationRow, MessageRow, PaneResult, PaneRows, Refused, ResidentRow, RoleRow,
     RowList, WorldRow, WorldSnapshot, cast,
 };

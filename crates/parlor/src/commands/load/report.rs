@@ -1,6 +1,6 @@
 //! The results of a load test.
 
-use super::crowd::{ReaderCounters, ReaderPool};
+use super::readers::{ReaderCounters, ReaderPool};
 use crate::output::say;
 use serde::Serialize;
 use std::collections::BTreeMap;
