@@ -279,7 +279,7 @@ fn shown(name: &str) -> String {
 /// The account as JSON, with hidden characters escaped.
 fn json_line(account: &Account) -> String {
     let mut line = String::new();
-    for c in shape(account).to_string().chars() {
+    for c in to_json(account).to_string().chars() {
         if is_hidden(c) {
             let mut units = [0; 2];
             for unit in c.encode_utf16(&mut units) {
@@ -292,7 +292,7 @@ fn json_line(account: &Account) -> String {
     line
 }
 
-fn shape(account: &Account) -> Value {
+fn to_json(account: &Account) -> Value {
     json!({
         "id": account.id.0,
         "username": account.username.as_str(),
@@ -323,7 +323,7 @@ mod tests {
         let shown = line(&account, Terminal { colours: false });
         let facts = "marla  admin  3 coins  made 1970-01-01 00:00  never came  Marla Quince";
         assert_eq!(shown, facts);
-        assert_eq!(shape(&account)["lastLoginAt"], Value::Null);
+        assert_eq!(to_json(&account)["lastLoginAt"], Value::Null);
     }
 
     #[test]

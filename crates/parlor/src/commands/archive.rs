@@ -25,7 +25,7 @@ use std::path::{Path, PathBuf};
 const PAGE: u32 = 5_000;
 /// Most archives of one month in one directory.
 const PARTS_MAX: u32 = 1_000;
-const FORM: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 
 #[derive(Debug, Args)]
 pub(crate) struct ArchiveArgs {
@@ -110,7 +110,7 @@ async fn write(
     let file = private::create(&part).with_context(|| unwritable(&part))?;
     let mut out = BufWriter::new(GzEncoder::new(file, Compression::default()));
     let head = ArchiveHeader {
-        parlor_archive: FORM,
+        parlor_archive: FORMAT_VERSION,
         store: store.name().to_owned(),
         month: month.to_string(),
         messages,
@@ -159,7 +159,7 @@ fn open(path: &Path) -> anyhow::Result<(ArchiveHeader, ArchiveLines)> {
     let first = lines.next().with_context(none)?.with_context(none)?;
     let head: ArchiveHeader = serde_json::from_str(&first).with_context(none)?;
     ensure!(
-        head.parlor_archive == FORM,
+        head.parlor_archive == FORMAT_VERSION,
         "'{}' was written by a newer Parlor (form {})",
         path.display(),
         head.parlor_archive

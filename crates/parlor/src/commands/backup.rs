@@ -42,7 +42,7 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
     if file.exists() {
         bail!("'{}' is there already: name another file", file.display());
     }
-    let part = beside(file, ".part");
+    let part = with_suffix(file, ".part");
     if part.exists() {
         fs::remove_file(&part).with_context(|| format!("'{}' is in the way", part.display()))?;
     }
@@ -117,9 +117,9 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
     let worlds = config.settings.bus_prefix.on(worlds);
     for world in &worlds {
-        let roused = requeue::world(&*store, world, &SystemClock).await?;
+        let requeued = requeue::world(&*store, world, &SystemClock).await?;
         say(&format!(
-            "{roused} conversations of {} go on when a server starts",
+            "{requeued} conversations of {} go on when a server starts",
             world.name
         ))?;
     }
@@ -163,7 +163,7 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
     if let Some(dir) = path.parent() {
         private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
     }
-    let part = beside(path, ".restoring");
+    let part = with_suffix(path, ".restoring");
     let part = if is_dump {
         tokio::task::block_in_place(|| transfer::into_sqlite(file, part))?
     } else {
@@ -172,7 +172,7 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
     File::open(&part.0)?.sync_all()?;
     // The log of the old database must not be applied to the new one.
     for tail in ["-wal", "-shm"] {
-        match fs::remove_file(beside(path, tail)) {
+        match fs::remove_file(with_suffix(path, tail)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error.into()),
             _ => {}
         }
@@ -207,7 +207,7 @@ impl Drop for ScratchFile {
 }
 
 /// The path with `tail` appended.
-fn beside(path: &Path, tail: &str) -> PathBuf {
+fn with_suffix(path: &Path, tail: &str) -> PathBuf {
     let mut name = OsString::from(path);
     name.push(tail);
     name.into()

@@ -25,13 +25,13 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
             let ids = distinct(selection);
             let sent = bus.replay_dead_letters(&world.name, &ids).await?;
             say(&format!("sent again: {sent}"))?;
-            ended = judge(&world, sent, &ids);
+            ended = exit_status(&world, sent, &ids);
         }
         DeadLetters::Drop(selection) => {
             let ids = distinct(selection);
             let dropped = bus.drop_dead_letters(&world.name, &ids).await?;
             say(&format!("thrown away: {dropped}"))?;
-            ended = judge(&world, dropped, &ids);
+            ended = exit_status(&world, dropped, &ids);
         }
     }
     bus.close().await;
@@ -45,7 +45,7 @@ fn distinct(selection: DeadLetterSelection) -> Vec<String> {
 }
 
 /// Reports a problem if nothing was done for some of these ids.
-fn judge(world: &World, done: u64, ids: &[String]) -> ExitStatus {
+fn exit_status(world: &World, done: u64, ids: &[String]) -> ExitStatus {
     let wanted = u64::try_from(ids.len()).unwrap_or(u64::MAX);
     if done >= wanted {
         return ExitStatus::Well;

@@ -105,7 +105,7 @@ pub(crate) async fn run(
         return report(&findings, args.json);
     }
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-    let mut kept = None;
+    let mut usable_store = None;
     match resolve::store(&config.settings, clock.clone()).await {
         Ok(store) => {
             let of_store = store_findings(&*store, &worlds).await;
@@ -116,7 +116,7 @@ pub(crate) async fn run(
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
             if is_well {
                 match roles::RunningRoles::read(&*store, clock.now()).await {
-                    Ok(known) => kept = Some((store, known)),
+                    Ok(roles) => usable_store = Some((store, roles)),
                     Err(finding) => findings.push(finding),
                 }
             }
@@ -131,16 +131,18 @@ pub(crate) async fn run(
     // A server that avoids disk writes keeps its roles' heartbeats in memory.
     let may_hide_roles = gateway.ok && config.settings.store.starts_with("sqlite");
     findings.push(gateway);
-    let kept = kept.as_ref().map(|(store, known)| (&**store, known));
-    if let Some((store, known)) = kept
+    let usable_store = usable_store
+        .as_ref()
+        .map(|(store, roles)| (&**store, roles));
+    if let Some((store, roles)) = usable_store
         && store.is_shared()
-        && (known.up().next().is_some() || !may_hide_roles)
+        && (roles.up().next().is_some() || !may_hide_roles)
     {
         for world in &worlds {
-            findings.push(roles::finding(known, world, &config.settings));
+            findings.push(roles::finding(roles, world, &config.settings));
         }
     }
-    findings.extend(people::findings(config, kept, &worlds, args, url, clock.now()).await);
+    findings.extend(people::findings(config, usable_store, &worlds, args, url, clock.now()).await);
     report(&findings, args.json)
 }
 

@@ -64,7 +64,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let first = first.context("a year begins")?;
     let begun = first.and_time(chrono::NaiveTime::MIN).and_utc();
     let clock = Arc::new(ManualClock::new(begun));
-    let scratch = Scratch::new()?;
+    let scratch = ScratchDir::new()?;
     let file = match &args.keep {
         Some(file) if file.exists() => {
             bail!("'{}' is there already: name a new file", file.display())
@@ -99,20 +99,20 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
             .await
     };
     simulate(&schedule, &role, &clock, begun..until, visit).await?;
-    let reckoning = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
+    let report = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
     store.close().await;
     if args.json {
-        say(&serde_json::to_string(&reckoning)?)?;
+        say(&serde_json::to_string(&report)?)?;
     } else {
-        reckoning.print()?;
+        report.print()?;
     }
     Ok(ExitStatus::Well)
 }
 
 /// A temporary directory, deleted on drop.
-struct Scratch(PathBuf);
+struct ScratchDir(PathBuf);
 
-impl Scratch {
+impl ScratchDir {
     fn new() -> anyhow::Result<Self> {
         let name = format!("parlor-forecast-{}", random_id());
         let dir = std::env::temp_dir().join(name);
@@ -122,7 +122,7 @@ impl Scratch {
     }
 }
 
-impl Drop for Scratch {
+impl Drop for ScratchDir {
     fn drop(&mut self) {
         // Anything left over is the system's to clean up.
         let _ = std::fs::remove_dir_all(&self.0);

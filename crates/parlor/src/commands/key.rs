@@ -103,7 +103,7 @@ async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
 
 fn show_once(key: &ApiKey, record: &KeyRecord, as_json: bool) -> anyhow::Result<()> {
     if as_json {
-        let mut shown = shape(record);
+        let mut shown = to_json(record);
         shown["key"] = json!(key.reveal());
         return say(&shown.to_string());
     }
@@ -126,7 +126,7 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     if as_json {
         return records
             .iter()
-            .try_for_each(|record| say(&shape(record).to_string()));
+            .try_for_each(|record| say(&to_json(record).to_string()));
     }
     if records.is_empty() {
         return say("there are no keys: 'parlor key create' makes one");
@@ -165,7 +165,7 @@ fn line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
     line.trim_end().to_owned()
 }
 
-fn shape(record: &KeyRecord) -> Value {
+fn to_json(record: &KeyRecord) -> Value {
     json!({
         "prefix": record.prefix,
         "name": record.name,

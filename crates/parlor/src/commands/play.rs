@@ -30,7 +30,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     let files = worlds::load_with_files(&args.world)?;
     let world = files.world.clone();
     let seed = wiring::seed_of(&config.settings, &world);
-    let wish = OpeningRequest {
+    let opening = OpeningRequest {
         scripted: false,
         from: character(&world, args.from.as_deref())?,
         to: character(&world, args.to.as_deref())?,
@@ -69,7 +69,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         }
         end.printed(show(&change.what, args.format));
     };
-    let play = play(&runner, &clock, &world.name, wish, key, print);
+    let play = play(&runner, &clock, &world.name, opening, key, print);
     end.run(async { Ok(play.await?) }).await
 }
 

@@ -38,7 +38,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     let world = worlds::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
     let producer = crate::server::schedule::producer(&world)?;
-    let people = People {
+    let people = PeopleGenerator {
         world: &world,
         rules: producer.generator().rules(),
         seed: config.settings.seed.unwrap_or(SEED_DEFAULT),
@@ -84,7 +84,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     Ok(ExitStatus::Well)
 }
 
-struct People<'a> {
+struct PeopleGenerator<'a> {
     world: &'a World,
     rules: &'a CompanionRules,
     seed: u64,
@@ -92,7 +92,7 @@ struct People<'a> {
     companions: usize,
 }
 
-impl People<'_> {
+impl PeopleGenerator<'_> {
     /// The person with this number, and their companions.
     fn person(&self, number: u64) -> (AccountId, Vec<NewCompanion>) {
         let name = format!("parlor seed {} {number}", self.seed);

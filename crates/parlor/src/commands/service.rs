@@ -9,9 +9,9 @@ use quick_xml::escape::escape;
 use std::path::{Path, absolute};
 
 /// Defaults for a small machine that starts everything at once, used unless the settings say otherwise.
-const AT_HOME: [(&str, &str); 2] = [("wait", "10m"), ("spare_disk", "true")];
+const DEFAULTS: [(&str, &str); 2] = [("wait", "10m"), ("spare_disk", "true")];
 /// Settings without secrets, which are copied into the service wherever they were set.
-const TAKEN_ALONG: [&str; 2] = ["data_dir", "listen"];
+const COPIED_SETTINGS: [&str; 2] = ["data_dir", "listen"];
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct ServiceArgs {
@@ -62,7 +62,7 @@ pub(crate) fn run(
     eprintln!("note: {next}");
     let is_lost = |(key, _, origin): &(String, String, String)| {
         (origin == "flag" || origin.ends_with("the environment"))
-            && !TAKEN_ALONG.contains(&key.as_str())
+            && !COPIED_SETTINGS.contains(&key.as_str())
     };
     for (key, _, _) in config.origins()?.into_iter().filter(is_lost) {
         eprintln!(
@@ -94,7 +94,7 @@ fn start_of(
     if let Some(file) = &flags.config {
         variables.push(("config", text(file)?));
     }
-    let usual = AT_HOME
+    let usual = DEFAULTS
         .map(|(key, value)| (key, value.to_owned()))
         .into_iter();
     let usual = usual.chain([("log_file", text(&settings.data_dir.join("parlor.log"))?)]);

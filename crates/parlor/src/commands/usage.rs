@@ -20,8 +20,8 @@ const HEADS: [&str; 12] = [
     "cost",
 ];
 const PEOPLE_HEADS: [&str; 7] = ["day", "person", "model", "calls", "in", "out", "cost"];
-/// The first columns hold words, the others numbers.
-const WORDS: usize = 3;
+/// The first columns hold text, the others numbers.
+const TEXT_COLUMNS: usize = 3;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct UsageArgs {
@@ -132,7 +132,7 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
         let of = format!("{} {} {}", item.day, item.world, item.model);
         lines.push(terminal.dim(&format!("failed: {of}: {}", kinds.join(", "))));
     }
-    lines.extend(helped(&report.crisis_help));
+    lines.extend(crisis_help_lines(&report.crisis_help));
     let limited = |b: &&Budget| {
         let has_limit = b.calls.max.is_some() || b.tokens.max.is_some();
         has_limit && b.calls.spent + b.tokens.spent > 0
@@ -149,7 +149,7 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
 }
 
 /// How often help was shown to people who speak of killing or harming themselves, a line for each world.
-fn helped(shown: &[CrisisHelpShown]) -> Vec<String> {
+fn crisis_help_lines(shown: &[CrisisHelpShown]) -> Vec<String> {
     let mut worlds: BTreeMap<&str, u64> = BTreeMap::new();
     for day in shown {
         *worlds.entry(&day.world).or_default() += day.times;
@@ -179,7 +179,7 @@ fn table(heads: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String
     let line = |cells: &[String]| {
         let mut line = String::new();
         for (i, (cell, width)) in cells.iter().zip(&widths).enumerate() {
-            line += &if i < WORDS {
+            line += &if i < TEXT_COLUMNS {
                 format!("{cell:<width$}  ")
             } else {
                 format!("{cell:>width$}  ")

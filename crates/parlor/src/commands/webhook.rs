@@ -89,7 +89,7 @@ async fn add(
     };
     store.add_webhook(&webhook).await?;
     if as_json {
-        let mut shown = shape(&webhook);
+        let mut shown = to_json(&webhook);
         shown["secret"] = json!(secret_text(&webhook.secret));
         return say(&shown.to_string());
     }
@@ -108,7 +108,7 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     }
     webhooks.iter().try_for_each(|webhook| {
         if as_json {
-            return say(&shape(webhook).to_string());
+            return say(&to_json(webhook).to_string());
         }
         let world = webhook.world.as_ref().map_or("all worlds", Slug::as_str);
         say(&format!(
@@ -126,6 +126,6 @@ async fn remove(store: &dyn Store, id: Uuid) -> anyhow::Result<()> {
     say(&format!("removed: {id}"))
 }
 
-fn shape(webhook: &Webhook) -> Value {
+fn to_json(webhook: &Webhook) -> Value {
     json!({ "id": webhook.id, "url": redact(&webhook.url), "world": webhook.world })
 }

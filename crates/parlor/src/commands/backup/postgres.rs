@@ -23,7 +23,7 @@ pub(super) async fn dump(store: &str, file: &Path) -> anyhow::Result<()> {
 /// Loads a dump in one transaction, all or nothing. With `replace` it replaces the existing data.
 pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Result<()> {
     if replace {
-        return take_the_place(store, file).await;
+        return replace_all(store, file).await;
     }
     let mut command = command("pg_restore", store);
     command.args(["--single-transaction", "--exit-on-error", "--no-owner"]);
@@ -39,8 +39,8 @@ pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Res
 
 /// `pg_restore --clean` can't drop partitions one by one. So the whole dump is first converted to a script, which
 /// `psql` runs in the same transaction that drops the existing data.
-async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
-    let script = super::beside(file, ".sql");
+async fn replace_all(store: &str, file: &Path) -> anyhow::Result<()> {
+    let script = super::with_suffix(file, ".sql");
     private::create(&script).with_context(|| unwritable(&script))?;
     let loaded = load_by_script(store, file, &script).await;
     // The script holds everything that was said.

@@ -28,7 +28,7 @@ pub(super) async fn world(
         status: Some(ConversationStatus::Active),
         ..ConversationFilter::default()
     };
-    let (mut after, mut roused) = (None, 0);
+    let (mut after, mut requeued) = (None, 0);
     loop {
         let page = store.conversations(&filter, after, PAGE).await?;
         let mut batch = Vec::new();
@@ -41,11 +41,11 @@ pub(super) async fn world(
                 batch.push(effects);
             }
         }
-        roused += batch.len() as u64;
+        requeued += batch.len() as u64;
         store.commit(&batch).await?;
         after = page.next;
         if after.is_none() {
-            return Ok(roused);
+            return Ok(requeued);
         }
     }
 }
@@ -57,7 +57,7 @@ async fn next_event(
     world: &World,
     conversation: Conversation,
 ) -> anyhow::Result<Option<OutboxRow>> {
-    let trace = beginning(store, &conversation).await?;
+    let trace = root_id(store, &conversation).await?;
     let mut last = None;
     let mut after = MessageCursor::Start;
     loop {
@@ -89,7 +89,7 @@ async fn next_event(
 }
 
 /// The id of the root conversation, which is also the trace's id.
-async fn beginning(store: &dyn Store, conversation: &Conversation) -> anyhow::Result<Uuid> {
+async fn root_id(store: &dyn Store, conversation: &Conversation) -> anyhow::Result<Uuid> {
     let (mut id, mut parent) = (conversation.id, conversation.parent_id);
     for _ in 0..PARENTS_MAX {
         let Some(above) = parent else { break };

@@ -39,14 +39,18 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
     if let Some(character) = world.find(who) {
         return Ok(Card::of(character));
     }
-    kept(config, who, &world).await?.with_context(|| {
+    from_catalogue(config, who, &world).await?.with_context(|| {
         let (name, cast) = (&world.name, worlds::cast_list(&world));
         format!("there is no '{who}' in the world '{name}'; its cast: {cast}")
     })
 }
 
 /// The card of a character in the world's catalogue, with its picture.
-async fn kept(config: &Config, who: &str, world: &World) -> anyhow::Result<Option<Arc<Card>>> {
+async fn from_catalogue(
+    config: &Config,
+    who: &str,
+    world: &World,
+) -> anyhow::Result<Option<Arc<Card>>> {
     let store = open_store(config).await?;
     let listed = store.catalogue(&world.name).await?;
     let Some(found) = catalogue::pick(&world.name, &listed, who)? else {

@@ -37,7 +37,7 @@ struct StandIn {
 impl StudyRespondents for StandIn {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
         let one = |question: &CrowdQuestion| {
-            let (model, prompt, key) = self.choice.put(condition, question);
+            let (model, prompt, key) = self.choice.prepare(condition, question);
             let kept = self.journal.get(&key);
             let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
             let mut forecast = self.forecast.lock();
@@ -110,7 +110,7 @@ pub(super) async fn print(
     let is_priced = choice.is_priced() || likely.calls == 0;
     let mut whole = choice.spent(&stand_in.journal);
     whole += likely;
-    let cap = choice.caps.broken_by(whole);
+    let cap = choice.caps.exceeded_by(whole);
     if as_json {
         let estimate = serde_json::json!({
             "experiment": study.name,

@@ -63,13 +63,13 @@ struct OpenTable {
     table: Table,
     file: String,
     rows: u64,
-    sheet: Box<dyn TableWriter>,
+    writer: Box<dyn TableWriter>,
 }
 
 /// A directory to which the results are written run by run.
 pub(super) struct Export {
     dir: PathBuf,
-    sheets: Vec<OpenTable>,
+    tables: Vec<OpenTable>,
     /// The graphs of this many runs are written.
     graphs: u32,
     report: Option<StudyReport>,
@@ -81,38 +81,38 @@ impl Export {
     pub(super) fn create(
         dir: &Path,
         study: &Study,
-        forms: &[ResultFormat],
+        formats: &[ResultFormat],
         graphs: u32,
     ) -> anyhow::Result<Self> {
         clear(dir)?;
-        let mut sheets = Vec::new();
+        let mut tables = Vec::new();
         for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
             let columns = table.columns(study);
-            for form in forms {
-                let ending = match form {
+            for format in formats {
+                let ending = match format {
                     ResultFormat::Csv => "csv",
                     ResultFormat::Parquet => "parquet",
                     ResultFormat::Graphml | ResultFormat::Html => continue,
                 };
                 let file = format!("{}.{ending}", table.name());
                 let path = dir.join(&file);
-                let sheet: Box<dyn TableWriter> = if *form == ResultFormat::Parquet {
+                let writer: Box<dyn TableWriter> = if *format == ResultFormat::Parquet {
                     Box::new(Parquet::create(&path, &columns)?)
                 } else {
                     Box::new(Csv::create(&path, &columns)?)
                 };
-                sheets.push(OpenTable {
+                tables.push(OpenTable {
                     table,
                     file,
                     rows: 0,
-                    sheet,
+                    writer,
                 });
             }
         }
-        let has = |form| forms.contains(&form);
+        let has = |format| formats.contains(&format);
         Ok(Self {
             dir: dir.to_path_buf(),
-            sheets,
+            tables,
             graphs: if has(ResultFormat::Graphml) {
                 graphs
             } else {
@@ -124,11 +124,11 @@ impl Export {
     }
 
     pub(super) fn add(&mut self, run: &FinishedRun<'_>) -> anyhow::Result<()> {
-        for open in &mut self.sheets {
-            let (sheet, rows) = (&mut open.sheet, &mut open.rows);
+        for open in &mut self.tables {
+            let (writer, rows) = (&mut open.writer, &mut open.rows);
             open.table.rows(run, &mut |cells| {
                 *rows += 1;
-                sheet.row(cells)
+                writer.row(cells)
             })?;
         }
         if let Some(report) = &mut self.report {
@@ -175,13 +175,13 @@ impl Export {
         study: &Study,
         comparison: &Comparison,
     ) -> anyhow::Result<Vec<FileDigest>> {
-        let mut files = Vec::with_capacity(self.sheets.len() + self.written.len());
-        for mut open in self.sheets {
+        let mut files = Vec::with_capacity(self.tables.len() + self.written.len());
+        for mut open in self.tables {
             open.table.closing_rows(study, comparison, &mut |cells| {
                 open.rows += 1;
-                open.sheet.row(cells)
+                open.writer.row(cells)
             })?;
-            open.sheet.close()?;
+            open.writer.close()?;
             files.push((open.file, Some(open.rows)));
         }
         files.extend(self.written.into_iter().map(|file| (file, None)));
@@ -194,7 +194,7 @@ impl Export {
 }
 
 /// Creates the directory. A non-empty one is accepted with `force`, or with `resume` if it holds results.
-pub(super) fn make_room(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
+pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
     let shown = dir.display();
     std::fs::create_dir_all(dir).with_context(|| format!("'{shown}' can't be made"))?;
     let mut entries = std::fs::read_dir(dir).with_context(|| format!("'{shown}' can't be read"))?;

@@ -1,7 +1,7 @@
 //! `parlor experiment interview`: replays a run from its stored replies up to a given moment, and asks some of its
 //! accounts questions.
 
-use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
+use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels};
 use super::runs::{self, StudyRespondents};
 use super::stop::StopSignal;
 use super::table_writer::as_text;
@@ -125,28 +125,28 @@ impl InterviewArgs {
 
 /// Feeds the run its stored replies, and asks only the interview's questions.
 struct Interviewer {
-    answering: Arc<Answering>,
+    service: Arc<AnswerService>,
     condition: usize,
     /// The run reached a decision that has no stored reply.
-    has_strayed: AtomicBool,
+    has_diverged: AtomicBool,
 }
 
 impl Respondents for Interviewer {
     fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
         let is_survey = |one: &CrowdQuestion| matches!(one.task, CrowdTask::Answer(..));
         if questions.iter().all(is_survey) {
-            return self.answering.answer(self.condition, questions);
+            return self.service.answer(self.condition, questions);
         }
         let kept: Option<_> = questions
             .iter()
-            .map(|question| self.answering.kept(self.condition, question))
+            .map(|question| self.service.kept(self.condition, question))
             .collect();
-        self.has_strayed.store(kept.is_none(), Ordering::Relaxed);
+        self.has_diverged.store(kept.is_none(), Ordering::Relaxed);
         kept
     }
 
     fn measured(&self) -> bool {
-        !self.answering.is_stopped()
+        !self.service.is_stopped()
     }
 }
 
@@ -164,7 +164,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         "there are no results in '{}': run the experiment first, or say where they are with --out",
         out.display()
     );
-    let (seed, repeats, models) = manifest::terms_of(&out);
+    let (seed, repeats, models) = manifest::settings_of(&out);
     study.seed = flags.seed.or(seed).unwrap_or(study.seed);
     study.repeats = repeats.unwrap_or(study.repeats);
     let count = runs::count(&study);
@@ -172,29 +172,29 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         (1..=count).contains(&args.run),
         "--run: there are runs 1 to {count}"
     );
-    let (condition, repeat) = runs::place_of(&study, args.run - 1);
+    let (condition, repeat) = runs::condition_and_repeat(&study, args.run - 1);
     let plan = &mut study.conditions[condition].experiment;
     (plan.surveys, plan.ends_with_survey) = (vec![args.survey(plan)?], true);
     let (plan, seed) = (Arc::new(plan.clone()), study.seed_of(repeat));
     let choice = StudyModels::of(&study, flags, args.caps)?;
     choice.check(false)?;
     let mut journal = ReplyJournal::default();
-    journal.keep_in(&out, false)?;
+    journal.store_in(&out, false)?;
     let stop = StopSignal::with_signals()?;
-    let answering = Arc::new(Answering::new(choice, journal, None, stop));
+    let service = Arc::new(AnswerService::new(choice, journal, None, stop));
     let interviewer = Interviewer {
-        answering: answering.clone(),
+        service: service.clone(),
         condition,
-        has_strayed: AtomicBool::new(false),
+        has_diverged: AtomicBool::new(false),
     };
     let own = Arc::clone(&plan);
     let ran = tokio::task::spawn_blocking(move || {
         let outcome = own.run(seed, &interviewer);
-        (outcome, interviewer.has_strayed.into_inner())
+        (outcome, interviewer.has_diverged.into_inner())
     });
-    let (outcome, has_strayed) = ran.await?;
-    answering.close().await?;
-    if has_strayed {
+    let (outcome, has_diverged) = ran.await?;
+    service.close().await?;
+    if has_diverged {
         let models = match models.join(", ").as_str() {
             "" => String::new(),
             names => format!(" ({names})"),
@@ -212,7 +212,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         .collect();
     append(&out.join(INTERVIEWS), &rows)?;
     print(args, &rows)?;
-    answering.stop.status("ask again")
+    service.stop.status("ask again")
 }
 
 fn row(args: &InterviewArgs, plan: &Experiment, answer: &SurveyAnswer) -> Value {

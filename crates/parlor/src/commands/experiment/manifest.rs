@@ -1,6 +1,6 @@
 //! What was run, so that somebody else can run it again.
 
-use super::asking::Answering;
+use super::asking::AnswerService;
 use super::export::{COPY, FileDigest, MANIFEST};
 use super::read::Inputs;
 use super::runs;
@@ -35,7 +35,7 @@ impl<'a> Manifest<'a> {
         study: &'a Study,
         inputs: &Inputs,
         results: Vec<FileDigest>,
-        answering: &Answering,
+        service: &AnswerService,
     ) -> Self {
         let mut columns = Map::new();
         for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
@@ -50,8 +50,8 @@ impl<'a> Manifest<'a> {
                 .map(|(file, bytes)| FileDigest::of(file, bytes))
                 .collect(),
             runs: runs::count(study),
-            stopped: answering.stop.reason().map(ToString::to_string),
-            models: answering.choice.names(),
+            stopped: service.stop.reason().map(ToString::to_string),
+            models: service.choice.names(),
             study,
             results,
             columns,
@@ -69,7 +69,7 @@ impl<'a> Manifest<'a> {
 }
 
 /// The seed, repetitions and models of the results in a directory, if it has a manifest.
-pub(super) fn terms_of(out: &Path) -> (Option<u64>, Option<u32>, Vec<String>) {
+pub(super) fn settings_of(out: &Path) -> (Option<u64>, Option<u32>, Vec<String>) {
     let bytes = std::fs::read(out.join(MANIFEST)).unwrap_or_default();
     let manifest: Value = serde_json::from_slice(&bytes).unwrap_or_default();
     let repeats = manifest["study"]["repeats"]

@@ -37,12 +37,12 @@ mod code {
 struct ColumnBuffer {
     column: Column,
     /// For each row whether there is a value.
-    there: Vec<bool>,
+    has_value: Vec<bool>,
     /// Numbers, in plain encoding.
     plain: Vec<u8>,
     /// The dictionary of distinct texts, and each value's index into it.
     texts: Vec<u8>,
-    places: HashMap<String, u32>,
+    indexes: HashMap<String, u32>,
     values: Vec<u32>,
 }
 
@@ -50,10 +50,10 @@ impl ColumnBuffer {
     fn new(column: &Column) -> Self {
         Self {
             column: column.clone(),
-            there: Vec::new(),
+            has_value: Vec::new(),
             plain: Vec::new(),
             texts: Vec::new(),
-            places: HashMap::new(),
+            indexes: HashMap::new(),
             values: Vec::new(),
         }
     }
@@ -63,34 +63,38 @@ impl ColumnBuffer {
             (Holds::Whole, Cell::Whole(number)) => self.plain.extend(number.to_le_bytes()),
             (Holds::Real, Cell::Real(number)) => self.plain.extend(number.to_le_bytes()),
             (Holds::Text, Cell::Text(text)) => {
-                let place = self.place_of(text);
-                self.values.push(place);
+                let index = self.index_of(text);
+                self.values.push(index);
             }
-            _ => return self.there.push(false),
+            _ => return self.has_value.push(false),
         }
-        self.there.push(true);
+        self.has_value.push(true);
     }
 
-    fn place_of(&mut self, text: &str) -> u32 {
-        if let Some(place) = self.places.get(text) {
-            return *place;
+    fn index_of(&mut self, text: &str) -> u32 {
+        if let Some(index) = self.indexes.get(text) {
+            return *index;
         }
-        let place = count(self.places.len());
-        self.places.insert(text.to_owned(), place);
+        let index = count(self.indexes.len());
+        self.indexes.insert(text.to_owned(), index);
         self.texts.extend(count(text.len()).to_le_bytes());
         self.texts.extend(text.as_bytes());
-        place
+        index
     }
 
     /// The contents of a data page: which rows have a value, then the values.
     fn page(&self) -> Vec<u8> {
-        let levels: Vec<u32> = self.there.iter().map(|there| u32::from(*there)).collect();
+        let levels: Vec<u32> = self
+            .has_value
+            .iter()
+            .map(|has_value| u32::from(*has_value))
+            .collect();
         let levels = hybrid(&levels, 1);
         let mut page = Vec::with_capacity(levels.len() + self.plain.len() + self.values.len());
         page.extend(count(levels.len()).to_le_bytes());
         page.extend(levels);
         if self.column.holds == Holds::Text {
-            let width = 32 - count(self.places.len().saturating_sub(1)).leading_zeros();
+            let width = 32 - count(self.indexes.len().saturating_sub(1)).leading_zeros();
             let width = u8::try_from(width.max(1)).unwrap_or(32);
             page.push(width);
             page.extend(hybrid(&self.values, width));
@@ -101,10 +105,10 @@ impl ColumnBuffer {
     }
 
     fn clear(&mut self) {
-        self.there.clear();
+        self.has_value.clear();
         self.plain.clear();
         self.texts.clear();
-        self.places.clear();
+        self.indexes.clear();
         self.values.clear();
     }
 }
@@ -202,7 +206,7 @@ impl Parquet {
         let is_text = column.column.holds == Holds::Text;
         if is_text {
             let header = Struct::new()
-                .int(1, long(column.places.len()))
+                .int(1, long(column.indexes.len()))
                 .int(2, code::PLAIN);
             size += self.write_page(code::DICTIONARY_PAGE, 7, header, &column.texts)?;
         }

@@ -1,9 +1,9 @@
 //! `parlor experiment run`.
 
 use super::asking::page::ParticipantPage;
-use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
+use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels};
 use super::estimate;
-use super::export::{Export, REPORT, ResultFormat, make_room};
+use super::export::{Export, REPORT, ResultFormat, prepare_dir};
 use super::manifest::Manifest;
 use super::read::{self, Inputs};
 use super::runs::{self, RunOptions};
@@ -109,7 +109,7 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     if args.estimate {
         let mut journal = ReplyJournal::default();
         if args.resume {
-            journal.look_into(&out)?;
+            journal.read_from(&out)?;
         }
         if let Some(file) = &args.replies {
             journal.borrow(file)?;
@@ -117,8 +117,8 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         estimate::print(&study, choice, journal, args.options(), args.json).await?;
         return Ok(ExitStatus::Well);
     }
-    let answering = begin(&study, &out, choice, args).await?;
-    let (comparison, warnings) = write(&study, &inputs, &out, &answering, args).await?;
+    let service = begin(&study, &out, choice, args).await?;
+    let (comparison, warnings) = write(&study, &inputs, &out, &service, args).await?;
     let seconds = begun.elapsed().as_secs_f64();
     if args.json {
         let summary = serde_json::json!({
@@ -128,13 +128,13 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
             "out": out,
             "posts": summary::posts(&study, &comparison),
             "differences": summary::differences(&study, &comparison),
-            "asked": answering.asked(),
-            "stopped": answering.stop.reason().map(|reason| reason.to_string()),
+            "asked": service.asked(),
+            "stopped": service.stop.reason().map(|reason| reason.to_string()),
         });
         say(&summary.to_string())?;
     } else {
         let lines = summary::lines(&study, &comparison, seconds);
-        for line in lines.iter().chain(&answering.in_words()) {
+        for line in lines.iter().chain(&service.in_words()) {
             say(line)?;
         }
         let mut line = format!("results in {}", out.display());
@@ -146,7 +146,7 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     for warning in warnings {
         eprintln!("warning: {warning}");
     }
-    answering.stop.status("go on with --resume")
+    service.stop.status("go on with --resume")
 }
 
 /// Does all setup that can fail, before any model is asked and before any results are deleted.
@@ -155,27 +155,29 @@ async fn begin(
     out: &Path,
     choice: StudyModels,
     args: &ExperimentArgs,
-) -> anyhow::Result<Arc<Answering>> {
+) -> anyhow::Result<Arc<AnswerService>> {
     // No key is needed if all replies are already stored.
     choice.check(!args.resume && args.replies.is_none())?;
     let mut journal = ReplyJournal::default();
     if let Some(file) = &args.replies {
         journal.borrow(file)?;
     }
-    let held = study.conditions[0].experiment.participants.as_ref();
-    let page = match held {
-        Some(held) => Some(ParticipantPage::serve(held, args.port.unwrap_or(0)).await?),
+    let participants = study.conditions[0].experiment.participants.as_ref();
+    let page = match participants {
+        Some(participants) => {
+            Some(ParticipantPage::serve(participants, args.port.unwrap_or(0)).await?)
+        }
         None => None,
     };
-    make_room(out, args.force, args.resume)?;
-    if held.is_some() || study.any(|plan| plan.asks_model()) {
-        journal.keep_in(out, args.force)?;
+    prepare_dir(out, args.force, args.resume)?;
+    if participants.is_some() || study.any(|plan| plan.asks_model()) {
+        journal.store_in(out, args.force)?;
     }
     for (number, link) in (1..).zip(page.iter().flat_map(|page| page.links())) {
         args.print(&format!("participant {number}: {link}"))?;
     }
     let stop = StopSignal::with_signals()?;
-    Ok(Arc::new(Answering::new(choice, journal, page, stop)))
+    Ok(Arc::new(AnswerService::new(choice, journal, page, stop)))
 }
 
 /// Runs everything and writes the results. Returns the comparison and the warnings.
@@ -183,7 +185,7 @@ async fn write(
     study: &Arc<Study>,
     inputs: &Inputs,
     out: &Path,
-    answering: &Arc<Answering>,
+    service: &Arc<AnswerService>,
     args: &ExperimentArgs,
 ) -> anyhow::Result<(Comparison, Vec<String>)> {
     let mut export = Export::create(out, study, &args.format, args.graphs)?;
@@ -193,17 +195,17 @@ async fn write(
         // A person can only take part in one run at a time.
         options.threads = 1;
     }
-    let ended = runs::all(study, answering.clone(), options, &mut |run| {
+    let ended = runs::all(study, service.clone(), options, &mut |run| {
         comparison.add(run);
         warnings.add(run);
         export.add(run)
     })
     .await;
-    answering.close().await?;
+    service.close().await?;
     ended?;
     let warnings = warnings.lines(study);
-    export.report(study, &comparison, &answering.choice.names(), &warnings)?;
+    export.report(study, &comparison, &service.choice.names(), &warnings)?;
     let results = export.close(study, &comparison)?;
-    Manifest::new(study, inputs, results, answering).write(out, inputs)?;
+    Manifest::new(study, inputs, results, service).write(out, inputs)?;
     Ok((comparison, warnings))
 }

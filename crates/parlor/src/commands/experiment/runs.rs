@@ -49,7 +49,7 @@ pub(super) fn count(study: &Study) -> u32 {
 }
 
 /// The condition and repetition of a run (all numbered from 0).
-pub(super) fn place_of(study: &Study, number: u32) -> (usize, u32) {
+pub(super) fn condition_and_repeat(study: &Study, number: u32) -> (usize, u32) {
     let repeats = study.repeats.max(1);
     ((number / repeats) as usize, number % repeats)
 }
@@ -66,7 +66,7 @@ pub(super) async fn all(
     let planned = plans.map(|plan| plan.measurements()).sum::<u64>() * u64::from(study.repeats);
     let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
     let one = |number: u32| {
-        let (study, (condition, repeat)) = (Arc::clone(study), place_of(study, number));
+        let (study, (condition, repeat)) = (Arc::clone(study), condition_and_repeat(study, number));
         let respondents = RunRespondents {
             all: Arc::clone(&respondents),
             condition,
@@ -91,7 +91,7 @@ pub(super) async fn all(
         };
         let Some(done) = next else { return Ok(()) };
         let (number, outcome) = done?;
-        let (condition, repeat) = place_of(study, number);
+        let (condition, repeat) = condition_and_repeat(study, number);
         take(&FinishedRun {
             study,
             number: number + 1,

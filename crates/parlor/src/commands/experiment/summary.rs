@@ -49,9 +49,9 @@ pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
 
 /// As JSON: an entry for each pair of conditions and each headline measure.
 pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
-    let mut chief = comparison.differences(study);
-    chief.retain(|one| one.measure.is_headline());
-    let entries = chief.into_iter().map(|one| {
+    let mut headlines = comparison.differences(study);
+    headlines.retain(|one| one.measure.is_headline());
+    let entries = headlines.into_iter().map(|one| {
         json!({
             "settings": settings(study, one.condition),
             "against": settings(study, one.against),
@@ -85,12 +85,12 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         return vec!["no post was followed: add [[posts]]".to_owned()];
     }
     let widths = posted(comparison).map(|(_, post)| post.chars().count().max(12));
-    let Some(wide) = widths.max() else {
+    let Some(width) = widths.max() else {
         return Vec::new();
     };
     let heads: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
     let mut lines = vec![format!(
-        "{:wide$}{heads}",
+        "{:width$}{heads}",
         if study.repeats > 1 { "mean ± sd" } else { "" }
     )];
     let mut last = None;
@@ -108,17 +108,17 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
             let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
             format!("{:>17}", format!("{mean:.digits$}{spread}"))
         });
-        lines.push(format!("{post:wide$}{}", figures.collect::<String>()));
+        lines.push(format!("{post:width$}{}", figures.collect::<String>()));
     }
     lines
 }
 
 fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
-    let mut chief = comparison.differences(study);
-    chief.retain(|one| one.measure.is_headline() && one.estimate.n > 1);
+    let mut headlines = comparison.differences(study);
+    headlines.retain(|one| one.measure.is_headline() && one.estimate.n > 1);
     let mut lines = Vec::new();
     let mut last = None;
-    for one in chief.iter().take(DIFFERENCES_MAX) {
+    for one in headlines.iter().take(DIFFERENCES_MAX) {
         if last.is_none() {
             lines.push("paired differences [95% interval]".to_owned());
         }
@@ -130,7 +130,7 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         let (about, name) = (&one.measure.about, &one.measure.name);
         lines.push(format!("  {about} {name}: {}", one.estimate.in_words()));
     }
-    if chief.len() > DIFFERENCES_MAX {
+    if headlines.len() > DIFFERENCES_MAX {
         lines.push("the table 'differences' has the others".to_owned());
     }
     lines

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 static TEACHING: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../docs/teaching");
 /// Files from outside that folder that a lesson may include.
-const BORROWED: [(&str, &str); 3] = [
+const EXTRA_FILES: [(&str, &str); 3] = [
     (
         "alerts.yaml",
         include_str!("../../../../../deploy/observability/alerts.yaml"),
@@ -127,7 +127,7 @@ pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
 
 /// The contents of a lesson file; empty if it doesn't exist.
 pub(super) fn file(name: &str) -> &'static str {
-    if let Some((_, text)) = BORROWED.iter().find(|(known, _)| *known == name) {
+    if let Some((_, text)) = EXTRA_FILES.iter().find(|(known, _)| *known == name) {
         return text;
     }
     let file = TEACHING.get_file(name);

@@ -85,13 +85,13 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
         .timeout(ANSWER_WITHIN)
         .pool_max_idle_per_host(args.at_once.into())
         .build()?;
-    let crowd = ReaderPool::connect(&base, args).await?;
+    let readers = ReaderPool::connect(&base, args).await?;
     let started = Instant::now();
-    let figures = start_all(&client, &base, args, &crowd).await?;
-    let ended = crowd
-        .until_over(figures.started(), Duration::from_secs(args.patience))
+    let counters = start_all(&client, &base, args, &readers).await?;
+    let ended = readers
+        .until_over(counters.started(), Duration::from_secs(args.patience))
         .await;
-    let report = figures.report(started.elapsed(), &crowd.counters, ended);
+    let report = counters.report(started.elapsed(), &readers.counters, ended);
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
@@ -114,7 +114,7 @@ async fn start_all(
     client: &Client,
     base: &Url,
     args: &LoadArgs,
-    crowd: &ReaderPool,
+    readers: &ReaderPool,
 ) -> anyhow::Result<LoadCounters> {
     let url = base.join(&format!("/api/worlds/{}/conversations", args.world))?;
     let at_once = Arc::new(Semaphore::new(args.at_once.into()));
@@ -124,7 +124,7 @@ async fn start_all(
         pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Burst);
         pace
     });
-    let mut figures = LoadCounters::default();
+    let mut counters = LoadCounters::default();
     let mut requests = JoinSet::new();
     for _ in 0..args.conversations {
         if let Some(pace) = &mut pace {
@@ -145,14 +145,14 @@ async fn start_all(
         });
         while let Some(done) = requests.try_join_next() {
             let (id, took) = done?;
-            figures.count(id, took, crowd);
+            counters.count(id, took, readers);
         }
     }
     while let Some(done) = requests.join_next().await {
         let (id, took) = done?;
-        figures.count(id, took, crowd);
+        counters.count(id, took, readers);
     }
-    Ok(figures)
+    Ok(counters)
 }
 
 /// Starts a conversation. Returns its id, or the reason for the failure.

@@ -43,11 +43,16 @@ struct Quantiles {
 }
 
 impl LoadCounters {
-    pub(super) fn count(&mut self, id: Result<String, String>, took: Duration, crowd: &ReaderPool) {
+    pub(super) fn count(
+        &mut self,
+        id: Result<String, String>,
+        took: Duration,
+        readers: &ReaderPool,
+    ) {
         match id {
             Ok(id) => {
                 self.answers.push(took);
-                crowd.expect(id);
+                readers.wait_for(id);
             }
             Err(reason) => *self.failures.entry(reason).or_default() += 1,
         }

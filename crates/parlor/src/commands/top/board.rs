@@ -1,6 +1,6 @@
 //! The state of the screen: the server's data, the current view, and how keys change it. Does no I/O.
 
-use super::data::{MessageRow, Refused, ScreenData, WorldSnapshot};
+use super::data::{MessageRow, RefusalReason, ScreenData, WorldSnapshot};
 use super::panes::Tab;
 use super::table::{ColumnOrder, PaneRow, arrange};
 use super::transcript::LiveTranscript;
@@ -36,9 +36,9 @@ pub(super) enum ServerUpdate {
     Said(String, Vec<MessageRow>),
     Over(String),
     /// A conversation can't be followed for now, and why.
-    Interrupted(String, Refused),
+    Interrupted(String, RefusalReason),
     /// There are no new figures, and why.
-    Away(Refused),
+    Away(RefusalReason),
 }
 
 /// A pane's filter, sort order and selection.
@@ -58,9 +58,9 @@ pub(super) struct Board {
     /// The snapshot shown instead while the screen is frozen.
     held: Option<ScreenData>,
     /// Since when there have been no new figures, and why.
-    pub(super) away: Option<(DateTime<Utc>, Refused)>,
+    pub(super) away: Option<(DateTime<Utc>, RefusalReason)>,
     pub(super) tab: Tab,
-    looks: [PaneView; Tab::ALL.len()],
+    views: [PaneView; Tab::ALL.len()],
     pub(super) typing: bool,
     pub(super) help: bool,
     pub(super) transcript: Option<LiveTranscript>,
@@ -85,17 +85,17 @@ impl Board {
         self.held.is_some()
     }
 
-    pub(super) fn look(&self) -> &PaneView {
-        &self.looks[self.tab as usize]
+    pub(super) fn view(&self) -> &PaneView {
+        &self.views[self.tab as usize]
     }
 
-    fn look_mut(&mut self) -> &mut PaneView {
-        &mut self.looks[self.tab as usize]
+    fn view_mut(&mut self) -> &mut PaneView {
+        &mut self.views[self.tab as usize]
     }
 
     /// The query for the current state of the screen.
-    pub(super) fn wanted(&self) -> BoardQuery {
-        let people = &self.looks[Tab::People as usize].filter;
+    pub(super) fn query(&self) -> BoardQuery {
+        let people = &self.views[Tab::People as usize].filter;
         BoardQuery {
             world: self.world.clone(),
             tab: self.tab,
@@ -109,23 +109,23 @@ impl Board {
     pub(super) fn rows(&self) -> Option<Result<Vec<PaneRow>, &str>> {
         let rows = self.tab.rows(self.shown())?;
         Some(rows.map(|mut rows| {
-            let look = self.look();
-            arrange(&mut rows, &look.filter, look.sort);
+            let view = self.view();
+            arrange(&mut rows, &view.filter, view.sort);
             rows
         }))
     }
 
     /// The index of the selected row. The selection follows its row when that moves.
     pub(super) fn selected(&self, rows: &[PaneRow]) -> usize {
-        let look = self.look();
-        let key = look.key.as_ref();
+        let view = self.view();
+        let key = view.key.as_ref();
         let at = key.and_then(|key| rows.iter().position(|row| row.key == *key));
-        at.unwrap_or(look.selected.min(rows.len().saturating_sub(1)))
+        at.unwrap_or(view.selected.min(rows.len().saturating_sub(1)))
     }
 
     /// Applies an update from the server.
-    pub(super) fn take(&mut self, news: ServerUpdate, now: DateTime<Utc>) {
-        match news {
+    pub(super) fn take(&mut self, update: ServerUpdate, now: DateTime<Utc>) {
+        match update {
             ServerUpdate::Figures(figures) => {
                 self.away = None;
                 self.figures(*figures, now);
@@ -245,19 +245,19 @@ impl Board {
             KeyCode::Char('/') => self.typing = true,
             KeyCode::Char('s') => self.sort_by_next(),
             KeyCode::Char('r') => {
-                let sort = &mut self.look_mut().sort;
+                let sort = &mut self.view_mut().sort;
                 *sort = sort.map(|(column, down)| (column, !down));
             }
             KeyCode::Char('w') => self.next_world(),
             KeyCode::Enter => self.open(),
-            KeyCode::Esc if !self.look().filter.is_empty() => self.look_mut().filter.clear(),
+            KeyCode::Esc if !self.view().filter.is_empty() => self.view_mut().filter.clear(),
             KeyCode::Esc if self.tab == Tab::Talks => self.with = None,
             _ => {}
         }
     }
 
     fn type_filter(&mut self, code: KeyCode) {
-        let filter = &mut self.looks[self.tab as usize].filter;
+        let filter = &mut self.views[self.tab as usize].filter;
         match code {
             KeyCode::Enter => self.typing = false,
             KeyCode::Esc => {
@@ -294,20 +294,20 @@ impl Board {
         let last = rows.len().saturating_sub(1);
         let at = self.selected(&rows).saturating_add_signed(by).min(last);
         let key = rows.get(at).map(|row| row.key.clone());
-        let look = self.look_mut();
-        (look.selected, look.key) = (at, key);
+        let view = self.view_mut();
+        (view.selected, view.key) = (at, key);
     }
 
     /// Sorts by the next column; after the last, returns to the server's order. Numbers sort descending first.
     fn sort_by_next(&mut self) {
         let columns = self.tab.columns().len();
-        let next = self.look().sort.map_or(0, |(column, _)| column + 1);
+        let next = self.view().sort.map_or(0, |(column, _)| column + 1);
         let Some(Ok(rows)) = self.tab.rows(self.shown()) else {
             return;
         };
         let cell = rows.first().and_then(|row| row.cells.get(next));
         let down = cell.is_some_and(|(cell, _)| cell.sorts_down());
-        self.look_mut().sort = (next < columns).then_some((next, down));
+        self.view_mut().sort = (next < columns).then_some((next, down));
     }
 
     fn next_world(&mut self) {
@@ -336,7 +336,7 @@ impl Board {
             }
             Tab::People => {
                 self.with = Some(key);
-                self.looks[Tab::Talks as usize] = PaneView::default();
+                self.views[Tab::Talks as usize] = PaneView::default();
                 self.latest.figures.talks = None;
                 self.held = None;
                 self.tab = Tab::Talks;

@@ -2,8 +2,8 @@
 
 use super::board::{BoardQuery, ServerUpdate};
 use super::data::{
-    CharacterRow, ConversationRow, MessageRow, PaneResult, PaneRows, Refused, ResidentRow, RoleRow,
-    RowList, WorldRow, WorldSnapshot, cast,
+    CharacterRow, ConversationRow, MessageRow, PaneResult, PaneRows, RefusalReason, ResidentRow,
+    RoleRow, RowList, WorldRow, WorldSnapshot, cast,
 };
 use super::panes::Tab;
 use crate::commands::watch::{SseEvent, SseParser};
@@ -23,18 +23,18 @@ const ANSWER_TIME_MAX: Duration = Duration::from_secs(10);
 /// How long a live stream may be silent; the server sends something every 15 seconds.
 const SILENCE_MAX: Duration = Duration::from_secs(40);
 /// Items per page of a list.
-const PART: usize = 200;
+const PAGE_SIZE: usize = 200;
 /// Most rows requested for the visible pane.
 const ROWS_MAX: usize = 1_000;
 /// How many closed conversations are shown below the active ones.
-const OVER: usize = 50;
+const CLOSED_MAX: usize = 50;
 /// Earlier lines fetched on starting to follow a conversation.
 const EARLIER_LINES: u64 = 300;
 
 enum RequestError {
     /// The server is unavailable.
     Away(String),
-    Refused(Refused),
+    Refused(RefusalReason),
 }
 
 type RequestResult<T> = Result<T, RequestError>;
@@ -77,44 +77,44 @@ impl ApiClient {
     /// Sends updates for the current query, indefinitely.
     pub(super) async fn follow(
         &self,
-        wanted: watch::Receiver<BoardQuery>,
-        news: mpsc::Sender<ServerUpdate>,
+        queries: watch::Receiver<BoardQuery>,
+        updates: mpsc::Sender<ServerUpdate>,
     ) {
         tokio::join!(
-            self.poll_figures(wanted.clone(), &news),
-            self.follow_lines(wanted, &news)
+            self.poll_figures(queries.clone(), &updates),
+            self.follow_lines(queries, &updates)
         );
     }
 
     async fn poll_figures(
         &self,
-        mut wanted: watch::Receiver<BoardQuery>,
-        news: &mpsc::Sender<ServerUpdate>,
+        mut queries: watch::Receiver<BoardQuery>,
+        updates: &mpsc::Sender<ServerUpdate>,
     ) {
         loop {
-            let wish = wanted.borrow_and_update().clone();
-            let update = match self.figures(&wish).await {
+            let board = queries.borrow_and_update().clone();
+            let update = match self.figures(&board).await {
                 Ok(figures) => ServerUpdate::Figures(Box::new(figures)),
                 Err(RequestError::Away(why) | RequestError::Refused(why)) => {
                     ServerUpdate::Away(why)
                 }
             };
-            if news.send(update).await.is_err() {
+            if updates.send(update).await.is_err() {
                 return;
             }
             tokio::select! {
                 () = tokio::time::sleep(EVERY) => {}
-                changed = wanted.changed() => if changed.is_err() { return },
+                changed = queries.changed() => if changed.is_err() { return },
             }
         }
     }
 
-    async fn figures(&self, wish: &BoardQuery) -> RequestResult<WorldSnapshot> {
+    async fn figures(&self, board: &BoardQuery) -> RequestResult<WorldSnapshot> {
         let worlds: RowList<WorldRow> = self.ask("api/worlds", &[]).await?;
         let names = worlds.items.iter();
         let names = names.map(|world| world.name.clone()).collect();
         let mut worlds = worlds.items.into_iter();
-        let world = match &wish.world {
+        let world = match &board.world {
             Some(name) => worlds.find(|world| world.name == *name),
             None => worlds.next(),
         };
@@ -124,7 +124,7 @@ impl ApiClient {
             worlds: names,
             ..WorldSnapshot::default()
         };
-        let roles = self.part::<RoleRow>("api/roles", &[], PART).await;
+        let roles = self.list::<RoleRow>("api/roles", &[], PAGE_SIZE).await;
         figures.roles = answer(roles)?;
         if !world.is_open() {
             let why = "people sign in to this world; only its roles are shown here".to_owned();
@@ -137,10 +137,10 @@ impl ApiClient {
         let of_world = [("world", world.name.as_str())];
         figures.stats = Some(self.ask("api/stats", &of_world).await?);
         // Inbox depths are recorded even while another pane is shown.
-        let inboxes = self.part("api/bus/inboxes", &of_world, rows_max(wish, Tab::Inboxes));
+        let inboxes = self.list("api/bus/inboxes", &of_world, rows_max(board, Tab::Inboxes));
         figures.inboxes = answer(inboxes.await)?;
-        figures.talks = answer(self.talks(&world, wish.with.as_deref()).await)?;
-        figures.people = answer(self.people(&world, wish, &figures).await)?;
+        figures.talks = answer(self.talks(&world, board.with.as_deref()).await)?;
+        figures.people = answer(self.people(&world, board, &figures).await)?;
         figures.world = world;
         Ok(figures)
     }
@@ -157,11 +157,13 @@ impl ApiClient {
             query.extend(with.map(|name| ("participant", name)));
             query
         };
-        let mut talks: PaneRows<ConversationRow> = self.part(&path, &query("ACTIVE"), PART).await?;
+        let mut talks: PaneRows<ConversationRow> =
+            self.list(&path, &query("ACTIVE"), PAGE_SIZE).await?;
         // A feed never ends, and is not a conversation between anyone.
         talks.items.retain(|talk| talk.kind != "feed");
         talks.count = talks.items.len();
-        let over: PaneRows<ConversationRow> = self.part(&path, &query("CLOSED"), OVER).await?;
+        let over: PaneRows<ConversationRow> =
+            self.list(&path, &query("CLOSED"), CLOSED_MAX).await?;
         talks.items.extend(over.items);
         Ok(talks)
     }
@@ -170,7 +172,7 @@ impl ApiClient {
     async fn people(
         &self,
         world: &WorldRow,
-        wish: &BoardQuery,
+        board: &BoardQuery,
         figures: &WorldSnapshot,
     ) -> RequestResult<PaneRows<ResidentRow>> {
         if !world.has_bots() {
@@ -190,12 +192,13 @@ impl ApiClient {
             });
         }
         let of_world = ("world", world.name.as_str());
-        let most = rows_max(wish, Tab::People);
-        let mut bots: PaneRows<ResidentRow> = self.part("api/directory", &[of_world], most).await?;
-        if bots.count > bots.items.len() && !wish.named.is_empty() {
+        let most = rows_max(board, Tab::People);
+        let mut bots: PaneRows<ResidentRow> = self.list("api/directory", &[of_world], most).await?;
+        if bots.count > bots.items.len() && !board.named.is_empty() {
             // Bots beyond the first pages are found by the server, by name prefix.
-            let query = [of_world, ("name", wish.named.trim())];
-            let named: PaneRows<ResidentRow> = self.part("api/directory", &query, PART).await?;
+            let query = [of_world, ("name", board.named.trim())];
+            let named: PaneRows<ResidentRow> =
+                self.list("api/directory", &query, PAGE_SIZE).await?;
             let known = bots.items.last().map(|bot| bot.name.clone());
             let is_later = |bot: &ResidentRow| Some(&bot.name) > known.as_ref();
             bots.items.extend(named.items.into_iter().filter(is_later));
@@ -205,22 +208,22 @@ impl ApiClient {
 
     async fn follow_lines(
         &self,
-        mut wanted: watch::Receiver<BoardQuery>,
-        news: &mpsc::Sender<ServerUpdate>,
+        mut queries: watch::Receiver<BoardQuery>,
+        updates: &mpsc::Sender<ServerUpdate>,
     ) {
         loop {
-            let talk = wanted.borrow_and_update().followed.clone();
-            let switched = wanted.wait_for(|wanted| wanted.followed != talk);
+            let talk = queries.borrow_and_update().followed.clone();
+            let switched = queries.wait_for(|query| query.followed != talk);
             let listening = async {
                 let Some(talk) = &talk else {
                     return std::future::pending().await;
                 };
                 // After a disconnection, the lines said in the meantime are fetched.
                 while let Err(RequestError::Away(why) | RequestError::Refused(why)) =
-                    self.listen(talk, news).await
+                    self.listen(talk, updates).await
                 {
                     // If the receiver is gone the user has quit, and this task ends too.
-                    let _ = news
+                    let _ = updates
                         .send(ServerUpdate::Interrupted(talk.clone(), why))
                         .await;
                     tokio::time::sleep(EVERY).await;
@@ -235,26 +238,26 @@ impl ApiClient {
     }
 
     /// Sends the lines of a conversation until it is over.
-    async fn listen(&self, id: &str, news: &mpsc::Sender<ServerUpdate>) -> RequestResult<()> {
+    async fn listen(&self, id: &str, updates: &mpsc::Sender<ServerUpdate>) -> RequestResult<()> {
         // Subscribe first, then fetch the earlier lines, so that none is missed in between.
         let stream = self.get("api/events", &[("conversation", id)]).await?;
         let talk: ConversationRow = self.ask(&format!("api/conversations/{id}"), &[]).await?;
         let after = talk.exchanges.saturating_sub(EARLIER_LINES).to_string();
         let path = format!("api/conversations/{id}/messages");
         let query = [("after", after.as_str())];
-        let before: PaneRows<MessageRow> = self.part(&path, &query, ROWS_MAX).await?;
-        send(news, ServerUpdate::Said(id.to_owned(), before.items)).await?;
+        let before: PaneRows<MessageRow> = self.list(&path, &query, ROWS_MAX).await?;
+        send(updates, ServerUpdate::Said(id.to_owned(), before.items)).await?;
         if !talk.goes_on() {
-            return send(news, ServerUpdate::Over(id.to_owned())).await;
+            return send(updates, ServerUpdate::Over(id.to_owned())).await;
         }
         let mut bytes = stream.bytes_stream();
         let mut parser = SseParser::default();
         while let Some(chunk) = bytes.next().await {
             let events = parser.feed(&chunk.map_err(away)?);
             for event in events.map_err(|error| RequestError::Away(error.to_string()))? {
-                if let Some(heard) = heard(id, &event) {
-                    let over = matches!(heard, ServerUpdate::Over(_));
-                    send(news, heard).await?;
+                if let Some(update) = update_of(id, &event) {
+                    let over = matches!(update, ServerUpdate::Over(_));
+                    send(updates, update).await?;
                     if over {
                         return Ok(());
                     }
@@ -265,13 +268,13 @@ impl ApiClient {
     }
 
     /// Fetches up to `most` items of a list, page by page.
-    async fn part<T: DeserializeOwned>(
+    async fn list<T: DeserializeOwned>(
         &self,
         path: &str,
         query: &[(&str, &str)],
         most: usize,
     ) -> RequestResult<PaneRows<T>> {
-        let limit = most.min(PART).to_string();
+        let limit = most.min(PAGE_SIZE).to_string();
         let mut items = Vec::new();
         let mut cursor: Option<String> = None;
         loop {
@@ -325,12 +328,16 @@ impl ApiClient {
     }
 }
 
-fn rows_max(wish: &BoardQuery, pane: Tab) -> usize {
-    if wish.tab == pane { ROWS_MAX } else { PART }
+fn rows_max(board: &BoardQuery, pane: Tab) -> usize {
+    if board.tab == pane {
+        ROWS_MAX
+    } else {
+        PAGE_SIZE
+    }
 }
 
 /// Converts an event of the followed conversation into an update.
-fn heard(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
+fn update_of(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
     match event.kind.as_str() {
         "message" => {
             let said = serde_json::from_str(&event.data).ok()?;
@@ -341,9 +348,9 @@ fn heard(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
     }
 }
 
-async fn send(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
+async fn send(updates: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
     let gone = |_| RequestError::Away("nobody listens any more".to_owned());
-    news.send(what).await.map_err(gone)
+    updates.send(what).await.map_err(gone)
 }
 
 /// Treats a refusal as an answer to show; only an unavailable server is an error.

@@ -6,7 +6,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 /// Why something can't be shown, in the server's words.
-pub(super) type Refused = String;
+pub(super) type RefusalReason = String;
 
 /// A page of a list.
 #[derive(Debug, Deserialize)]
@@ -142,7 +142,7 @@ pub(super) struct PaneRows<T> {
     pub(super) more: bool,
 }
 
-pub(super) type PaneResult<T> = Option<Result<Arc<PaneRows<T>>, Refused>>;
+pub(super) type PaneResult<T> = Option<Result<Arc<PaneRows<T>>, RefusalReason>>;
 
 /// A world as the server reported it at one moment. A `None` field was not requested.
 #[derive(Debug, Clone, Default)]

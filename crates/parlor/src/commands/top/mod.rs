@@ -34,7 +34,7 @@ use tokio::sync::{mpsc, watch};
 /// How often an idle screen is redrawn, since it shows how long ago things happened.
 const TICK: Duration = Duration::from_secs(1);
 /// Most updates waiting to be shown.
-const NEWS_MAX: usize = 64;
+const UPDATES_MAX: usize = 64;
 
 #[derive(Debug, Args)]
 pub(crate) struct TopArgs {
@@ -60,7 +60,7 @@ impl TopArgs {
 
 /// Shows the server at `url` until the user quits.
 pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> {
-    if args.json || !is_drawn_on() {
+    if args.json || !is_interactive() {
         bail!(
             "`parlor top` draws on a terminal, for people; `parlor watch --format jsonl` prints what is said, \
              and /api/stats, /api/bus/inboxes and /api/directory of the server have the figures as JSON"
@@ -69,15 +69,15 @@ pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> 
     let server = ApiClient::new(url)?;
     server.reach(args.world.as_deref()).await?;
     let board = Board::new(args.world);
-    let (wishes, wanted) = watch::channel(board.wanted());
-    let (news, heard) = mpsc::channel(NEWS_MAX);
+    let (set_query, query) = watch::channel(board.query());
+    let (send_update, updates) = mpsc::channel(UPDATES_MAX);
     let lifecycle = Lifecycle::new().context("signal handlers can't be installed")?;
     let mut hang_up = signal(SignalKind::hangup()).context("signal handlers can't be installed")?;
     let mut screen = Screen::open().context("the terminal can't be drawn on")?;
     // All in one task, so that if one of them panics the others end with it.
     tokio::select! {
-        () = show(&mut screen.0, board, &wishes, heard) => {}
-        () = server.follow(wanted, news) => {}
+        () = show(&mut screen.0, board, &set_query, updates) => {}
+        () = server.follow(query, send_update) => {}
         () = lifecycle.until_stopped() => {}
         _ = hang_up.recv() => {}
     }
@@ -85,7 +85,7 @@ pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> 
 }
 
 /// Whether standard input and output are an interactive terminal that can do more than print lines.
-fn is_drawn_on() -> bool {
+fn is_interactive() -> bool {
     let dumb = std::env::var_os("TERM").is_some_and(|kind| kind == "dumb");
     !dumb && std::io::stdout().is_terminal() && std::io::stdin().is_terminal()
 }
@@ -114,8 +114,8 @@ impl Drop for Screen {
 async fn show(
     terminal: &mut DefaultTerminal,
     mut board: Board,
-    wishes: &watch::Sender<board::BoardQuery>,
-    mut heard: mpsc::Receiver<ServerUpdate>,
+    set_query: &watch::Sender<board::BoardQuery>,
+    mut updates: mpsc::Receiver<ServerUpdate>,
 ) {
     let colours = render::colours(&std::io::stdout());
     let mut keys = EventStream::new();
@@ -124,7 +124,7 @@ async fn show(
         let drawn = terminal.draw(|frame| {
             view::draw(frame, &board, SystemClock.now());
             if !colours {
-                view::bleach(frame.buffer_mut());
+                view::strip_colours(frame.buffer_mut());
             }
         });
         if drawn.is_err() {
@@ -137,18 +137,18 @@ async fn show(
                 Some(Ok(_)) => {}
                 Some(Err(_)) | None => return,
             },
-            Some(news) = heard.recv() => {
-                board.take(news, SystemClock.now());
-                while let Ok(news) = heard.try_recv() {
-                    board.take(news, SystemClock.now());
+            Some(update) = updates.recv() => {
+                board.take(update, SystemClock.now());
+                while let Ok(update) = updates.try_recv() {
+                    board.take(update, SystemClock.now());
                 }
             }
             _ = tick.tick() => {}
         }
-        let wanted = board.wanted();
-        wishes.send_if_modified(|wish| {
-            let changed = *wish != wanted;
-            *wish = wanted;
+        let query = board.query();
+        set_query.send_if_modified(|current| {
+            let changed = *current != query;
+            *current = query;
             changed
         });
     }

@@ -79,7 +79,7 @@ impl Tab {
     }
 
     /// The text shown when the pane has no rows.
-    pub(super) fn nothing(self) -> &'static str {
+    pub(super) fn empty_text(self) -> &'static str {
         match self {
             Self::Inboxes => "The bus has no inboxes yet.",
             Self::People => "Nobody is there. `parlor run bot --world WORLD` brings one.",

@@ -185,7 +185,7 @@ fn a_wide_terminal_shows_more_rc20() {
 fn one_listens_to_a_conversation_and_comes_back_rc20d() {
     let mut board = board();
     press(&mut board, "3\n");
-    assert_eq!(board.wanted().followed.as_deref(), Some("one"));
+    assert_eq!(board.query().followed.as_deref(), Some("one"));
     let long = "What a queue! It goes round the house, twice, and nobody at its end remembers what it is for.";
     let lines = vec![said(1, "abc123", "Hello?"), said(2, "def456", long)];
     board.take(ServerUpdate::Said("one".to_owned(), lines), noon());
@@ -197,7 +197,7 @@ fn one_listens_to_a_conversation_and_comes_back_rc20d() {
     board.take(ServerUpdate::Over("one".to_owned()), noon());
     assert!(screen(&board, 80, 14).contains("they have finished"));
     press(&mut board, "\u{1b}");
-    assert_eq!(board.wanted().followed, None);
+    assert_eq!(board.query().followed, None);
     assert_eq!(board.tab, Tab::Talks);
 }
 
@@ -280,17 +280,17 @@ fn somebodys_conversations_are_one_key_away() {
     let mut board = board();
     press(&mut board, "2↓↓\n");
     assert_eq!(board.tab, Tab::Talks);
-    assert_eq!(board.wanted().with.as_deref(), Some("parrot"));
+    assert_eq!(board.query().with.as_deref(), Some("parrot"));
     assert!(screen(&board, 80, 14).contains("Asking"));
     press(&mut board, "\u{1b}");
-    assert_eq!(board.wanted().with, None);
+    assert_eq!(board.query().with, None);
 }
 
 #[test]
 fn worlds_follow_each_other() {
     let mut board = board();
     press(&mut board, "w");
-    assert_eq!(board.wanted().world.as_deref(), Some("friends"));
+    assert_eq!(board.query().world.as_deref(), Some("friends"));
 }
 
 #[test]
@@ -327,7 +327,7 @@ fn without_colours_the_screen_says_the_same() {
     let mut terminal = Terminal::new(TestBackend::new(80, 14)).unwrap();
     let drawn = terminal.draw(|frame| {
         view::draw(frame, &board(), noon());
-        view::bleach(frame.buffer_mut());
+        view::strip_colours(frame.buffer_mut());
     });
     let cells = &drawn.unwrap().buffer.content;
     assert!(cells.iter().all(|cell| cell.fg == Color::Reset));

@@ -1,6 +1,6 @@
 //! Listening in on one conversation.
 
-use super::data::{ConversationRow, MessageRow, Refused};
+use super::data::{ConversationRow, MessageRow, RefusalReason};
 use std::collections::{HashSet, VecDeque};
 
 /// Lines that are kept; earlier ones are forgotten.
@@ -12,7 +12,7 @@ pub(super) struct LiveTranscript {
     pub(super) talk: ConversationRow,
     pub(super) over: bool,
     /// Why no lines are arriving for now.
-    pub(super) interruption: Option<Refused>,
+    pub(super) interruption: Option<RefusalReason>,
     /// How many lines the view is scrolled back.
     back: usize,
     lines: VecDeque<MessageRow>,

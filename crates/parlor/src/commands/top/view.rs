@@ -70,11 +70,11 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     if board.help {
         draw_help(frame, area);
     }
-    disarm(frame.buffer_mut());
+    strip_controls(frame.buffer_mut());
 }
 
 /// Removes all terminal control characters from the screen, whatever their source.
-fn disarm(buffer: &mut Buffer) {
+fn strip_controls(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         if cell.symbol().contains(steers) {
             let seen: String = cell.symbol().chars().filter(|c| !steers(*c)).collect();
@@ -84,7 +84,7 @@ fn disarm(buffer: &mut Buffer) {
 }
 
 /// Removes the colours. Their meaning is also conveyed by words or bold text.
-pub(super) fn bleach(buffer: &mut Buffer) {
+pub(super) fn strip_colours(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         (cell.fg, cell.bg) = (Color::Reset, Color::Reset);
     }
@@ -173,8 +173,8 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
         Some(Ok(rows)) => rows,
     };
     if rows.is_empty() {
-        let text = if board.look().filter.is_empty() {
-            board.tab.nothing()
+        let text = if board.view().filter.is_empty() {
+            board.tab.empty_text()
         } else {
             "No row has these words."
         };
@@ -202,7 +202,7 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
 
 fn head(board: &Board, columns: &[(usize, &PaneColumn)], first: &PaneRow) -> widgets::Row<'static> {
     let cells = columns.iter().map(|(at, column)| {
-        let arrow = match board.look().sort {
+        let arrow = match board.view().sort {
             Some((by, true)) if by == *at => "↓",
             Some((by, false)) if by == *at => "↑",
             _ => "",
@@ -329,7 +329,7 @@ fn colour(name: &str) -> Color {
 }
 
 fn foot(board: &Board) -> Line<'static> {
-    let filter = &board.look().filter;
+    let filter = &board.view().filter;
     if board.typing {
         return Line::from(vec![
             "/".bold(),

@@ -39,18 +39,18 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     let cards = cards(&bundle.catalogue).with_context(context)?;
     let file = write(args, &world, &bundle)?;
     let mut ended = ExitStatus::Well;
-    let mut came = 0;
+    let mut imported = 0;
     if !args.no_catalogue && !cards.is_empty() {
         let store = open_store(config).await?;
         let there = store.catalogue(&world.name).await?;
         let mut importer = CardImporter::new(&*store, &world);
         for (slug, card) in cards {
-            if is_there(&*store, &world, &there, slug, &card).await? {
-                came += 1;
+            if is_in_catalogue(&*store, &world, &there, slug, &card).await? {
+                imported += 1;
                 continue;
             }
-            match keep(&mut importer, slug, &card, args.force).await {
-                Ok(()) => came += 1,
+            match import(&mut importer, slug, &card, args.force).await {
+                Ok(()) => imported += 1,
                 Err(error) => {
                     eprintln!("parlor: '{slug}' stays out of the catalogue: {error:#}");
                     ended = ExitStatus::FoundProblems;
@@ -60,7 +60,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
         store.close().await;
     }
     say(&format!(
-        "{} is in {}, {came} characters are in its catalogue: parlor up {}",
+        "{} is in {}, {imported} characters are in its catalogue: parlor up {}",
         world.title,
         file.parent().unwrap_or(Path::new(".")).display(),
         file.display()
@@ -81,7 +81,7 @@ fn cards(catalogue: &BTreeMap<Slug, BundledCharacter>) -> anyhow::Result<Vec<(&S
 }
 
 /// Whether the catalogue already has a byte-identical copy of this character.
-async fn is_there(
+async fn is_in_catalogue(
     store: &dyn Store,
     world: &World,
     there: &[CatalogueListing],
@@ -101,7 +101,7 @@ async fn is_there(
 }
 
 /// Imports a character into the catalogue, preferring its original slug.
-async fn keep(
+async fn import(
     importer: &mut CardImporter<'_, dyn Store>,
     slug: &Slug,
     card: &Card,

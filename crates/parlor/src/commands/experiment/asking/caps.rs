@@ -27,7 +27,7 @@ fn money(text: &str) -> Result<f64, &'static str> {
 
 impl CapArgs {
     /// These caps, with any missing flag defaulting to the lowest value in the file.
-    pub(super) fn or_those_of(self, study: &Study) -> Self {
+    pub(super) fn with_defaults_of(self, study: &Study) -> Self {
         let all = || study.conditions.iter().map(|one| &one.experiment.thinking);
         let calls = all().filter_map(|one| one.calls_max).min();
         let tokens = all().filter_map(|one| one.tokens_max).min();
@@ -40,7 +40,7 @@ impl CapArgs {
     }
 
     /// Describes the cap that `whole` exceeds, if any, and how to raise it.
-    pub(crate) fn broken_by(&self, whole: ModelSpending) -> Option<String> {
+    pub(crate) fn exceeded_by(&self, whole: ModelSpending) -> Option<String> {
         let calls = self.max_calls.filter(|max| whole.calls > *max);
         let tokens = self
             .max_tokens

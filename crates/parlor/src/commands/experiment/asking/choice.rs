@@ -76,7 +76,7 @@ impl StudyModels {
         let mut choice = Self {
             models: plans.clone().map(ChosenModel::none).collect(),
             prices: BTreeMap::new(),
-            caps: caps.or_those_of(study),
+            caps: caps.with_defaults_of(study),
             concurrency_max: 1,
         };
         if !study.any(Experiment::asks_model) {
@@ -158,7 +158,7 @@ impl StudyModels {
     }
 
     /// Returns the model for a question, its prompt, and the key under which the reply is stored.
-    pub(crate) fn put(
+    pub(crate) fn prepare(
         &self,
         condition: usize,
         question: &CrowdQuestion,

@@ -41,7 +41,7 @@ impl ReplyKey {
 
 /// A line of the file.
 #[derive(Serialize, Deserialize)]
-pub(super) struct KeptReply<'a> {
+pub(super) struct StoredReply<'a> {
     key: Cow<'a, str>,
     model: Cow<'a, str>,
     system: Cow<'a, str>,
@@ -51,7 +51,7 @@ pub(super) struct KeptReply<'a> {
     tokens_out: u64,
 }
 
-impl<'a> KeptReply<'a> {
+impl<'a> StoredReply<'a> {
     pub(super) fn new(
         key: ReplyKey,
         model: &'a str,
@@ -91,7 +91,7 @@ impl JournalFile {
     fn read(
         path: PathBuf,
         file: File,
-        count: &mut dyn FnMut(&KeptReply<'_>),
+        count: &mut dyn FnMut(&StoredReply<'_>),
     ) -> anyhow::Result<Self> {
         let (mut lines, mut line) = (BufReader::new(&file), Vec::new());
         let (mut entries, mut end, mut damaged) = (HashMap::new(), 0, 0);
@@ -101,7 +101,7 @@ impl JournalFile {
             > 0
             && line.ends_with(b"\n")
         {
-            let kept = serde_json::from_slice::<KeptReply<'_>>(&line).ok();
+            let kept = serde_json::from_slice::<StoredReply<'_>>(&line).ok();
             match kept.and_then(|kept| Some((u128::from_str_radix(&kept.key, 16).ok()?, kept))) {
                 Some((key, kept)) => {
                     count(&kept);
@@ -168,7 +168,7 @@ pub(crate) struct ReplyJournal {
 impl ReplyJournal {
     /// Stores replies in this directory from now on, locked for this process. With `anew`, existing replies are set
     /// aside.
-    pub(crate) fn keep_in(&mut self, dir: &Path, anew: bool) -> anyhow::Result<()> {
+    pub(crate) fn store_in(&mut self, dir: &Path, anew: bool) -> anyhow::Result<()> {
         let path = dir.join(REPLIES);
         let mut file = locked(&path)?;
         if anew && file.metadata()?.len() > 0 {
@@ -184,7 +184,7 @@ impl ReplyJournal {
     }
 
     /// Reads a directory's replies, if it has any, without changing them.
-    pub(crate) fn look_into(&mut self, dir: &Path) -> anyhow::Result<()> {
+    pub(crate) fn read_from(&mut self, dir: &Path) -> anyhow::Result<()> {
         let path = dir.join(REPLIES);
         File::open(&path).map_or(Ok(()), |file| self.read_own(path, file))
     }
@@ -231,7 +231,7 @@ impl ReplyJournal {
         Ok(self.get(key).map(str::to_owned))
     }
 
-    pub(super) fn add(&mut self, key: ReplyKey, kept: &KeptReply<'_>) -> anyhow::Result<()> {
+    pub(super) fn add(&mut self, key: ReplyKey, kept: &StoredReply<'_>) -> anyhow::Result<()> {
         let mut line = serde_json::to_vec(kept)?;
         line.push(b'\n');
         self.own

@@ -19,7 +19,7 @@ use super::runs::StudyRespondents;
 use super::stop::{StopReason, StopSignal};
 use choice::ChosenModel;
 use futures::{StreamExt, stream};
-use journal::{KeptReply, PERSON};
+use journal::{PERSON, StoredReply};
 use page::ParticipantPage;
 use parking_lot::Mutex;
 use parlor_dialect::llm::model::ModelFault;
@@ -34,16 +34,16 @@ use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
 
 /// How many times a call waits out a provider's rate limit, beyond the client's own retries.
-const PATIENCE: u32 = 10;
+const RATE_LIMIT_WAITS_MAX: u32 = 10;
 /// The wait when the provider doesn't specify one, and the longest wait.
 const PAUSE: Duration = Duration::from_secs(15);
 const PAUSE_MAX: Duration = Duration::from_secs(120);
 
 /// The bookkeeping of calls, under one lock so that nothing is asked twice and no cap is exceeded.
 #[derive(Default)]
-struct CallBooks {
+struct CallLedger {
     journal: ReplyJournal,
-    under_way: HashSet<ReplyKey>,
+    in_flight: HashSet<ReplyKey>,
     /// The most that the calls in flight may cost.
     reserved: ModelSpending,
     /// What this process has spent.
@@ -60,19 +60,19 @@ enum CallVerdict {
 }
 
 /// Answers questions from stored replies, language models and people.
-pub(super) struct Answering {
+pub(super) struct AnswerService {
     pub(super) choice: StudyModels,
     pub(super) stop: StopSignal,
     page: Option<Arc<ParticipantPage>>,
     /// The cost of the replies that existed at the start.
     earlier: ModelSpending,
-    books: Mutex<CallBooks>,
+    ledger: Mutex<CallLedger>,
     call_ended: Notify,
     slots: Semaphore,
     runtime: Handle,
 }
 
-impl StudyRespondents for Answering {
+impl StudyRespondents for AnswerService {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
         let some = |of_people: bool, at_once: usize| {
             let some = questions
@@ -100,7 +100,7 @@ impl StudyRespondents for Answering {
     }
 }
 
-impl Answering {
+impl AnswerService {
     pub(super) fn new(
         choice: StudyModels,
         journal: ReplyJournal,
@@ -109,9 +109,9 @@ impl Answering {
     ) -> Self {
         Self {
             earlier: choice.spent(&journal),
-            books: Mutex::new(CallBooks {
+            ledger: Mutex::new(CallLedger {
                 journal,
-                ..CallBooks::default()
+                ..CallLedger::default()
             }),
             call_ended: Notify::new(),
             slots: Semaphore::new(choice.concurrency_max),
@@ -124,18 +124,18 @@ impl Answering {
 
     /// The answer from a stored reply, if there is one.
     pub(super) fn kept(&self, condition: usize, question: &CrowdQuestion) -> Option<CrowdAnswer> {
-        let (_, _, key) = self.choice.put(condition, question);
-        let books = self.books.lock();
-        Some(reply::read(question, books.journal.get(&key)?))
+        let (_, _, key) = self.choice.prepare(condition, question);
+        let ledger = self.ledger.lock();
+        Some(reply::read(question, ledger.journal.get(&key)?))
     }
 
     /// The reply to a question; `None` after a stop.
     async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
-        let (model, prompt, key) = self.choice.put(condition, question);
+        let (model, prompt, key) = self.choice.prepare(condition, question);
         if question.seat.is_some() && self.page.is_none() {
             // A model never answers for a person.
-            let books = self.books.lock();
-            return Some(books.journal.get(&key).unwrap_or_default().to_owned());
+            let ledger = self.ledger.lock();
+            return Some(ledger.journal.get(&key).unwrap_or_default().to_owned());
         }
         let most = match question.seat {
             Some(_) => ModelSpending::default(),
@@ -157,24 +157,24 @@ impl Answering {
             }
             None => (model.name.as_str(), self.call(model, &prompt).await),
         };
-        let mut books = self.books.lock();
-        books.under_way.remove(&key);
-        books.reserved -= most;
+        let mut ledger = self.ledger.lock();
+        ledger.in_flight.remove(&key);
+        ledger.reserved -= most;
         self.call_ended.notify_waiters();
         let (text, spending) = got?;
-        books.asked += spending;
-        let line = KeptReply::new(key, name, &prompt, &text, spending);
-        if let Err(error) = books.journal.add(key, &line) {
+        ledger.asked += spending;
+        let line = StoredReply::new(key, name, &prompt, &text, spending);
+        if let Err(error) = ledger.journal.add(key, &line) {
             self.stop.give(StopReason::Failure(format!("{error:#}")));
         }
         Some(text)
     }
 
     fn verdict(&self, key: ReplyKey, most: ModelSpending) -> CallVerdict {
-        let mut books = self.books.lock();
-        match books.journal.take(&key) {
+        let mut ledger = self.ledger.lock();
+        match ledger.journal.take(&key) {
             Ok(Some(text)) => {
-                books.reused += 1;
+                ledger.reused += 1;
                 return CallVerdict::Kept(text);
             }
             Ok(None) => {}
@@ -184,20 +184,25 @@ impl Answering {
             return CallVerdict::Stop;
         }
         let mut whole = self.earlier;
-        for part in [books.asked, books.reserved, most] {
+        for part in [ledger.asked, ledger.reserved, most] {
             whole += part;
         }
-        match self.choice.caps.broken_by(whole).filter(|_| most.calls > 0) {
-            _ if books.under_way.contains(&key) => CallVerdict::Wait,
+        match self
+            .choice
+            .caps
+            .exceeded_by(whole)
+            .filter(|_| most.calls > 0)
+        {
+            _ if ledger.in_flight.contains(&key) => CallVerdict::Wait,
             // Calls in flight usually cost less than was reserved for them.
-            Some(_) if books.reserved.calls > 0 => CallVerdict::Wait,
+            Some(_) if ledger.reserved.calls > 0 => CallVerdict::Wait,
             Some(cap) => {
                 self.stop.give(StopReason::Cap(cap));
                 CallVerdict::Stop
             }
             None => {
-                books.under_way.insert(key);
-                books.reserved += most;
+                ledger.in_flight.insert(key);
+                ledger.reserved += most;
                 CallVerdict::Ask
             }
         }
@@ -223,7 +228,9 @@ impl Answering {
                 Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
                     return Some((String::new(), model.spending(prompt.tokens_in(), 0)));
                 }
-                Err(error) if error.kind == ModelFault::RateLimited && waits < PATIENCE => {
+                Err(error)
+                    if error.kind == ModelFault::RateLimited && waits < RATE_LIMIT_WAITS_MAX =>
+                {
                     waits += 1;
                     let pause = error.retry_after.unwrap_or(PAUSE).min(PAUSE_MAX);
                     let _ = tokio::time::timeout(pause, self.stop.given()).await;
@@ -239,19 +246,19 @@ impl Answering {
         if let Some(page) = &self.page {
             page.close().await;
         }
-        self.books.lock().journal.sort()
+        self.ledger.lock().journal.sort()
     }
 
     /// This process's model usage, as JSON.
     pub(super) fn asked(&self) -> Value {
-        let CallBooks { asked, reused, .. } = *self.books.lock();
+        let CallLedger { asked, reused, .. } = *self.ledger.lock();
         let cost = self.choice.is_priced().then_some(asked.cost);
         json!({ "calls": asked.calls, "tokens_in": asked.tokens_in, "tokens_out": asked.tokens_out, "cost": cost, "kept": reused })
     }
 
     /// This process's model usage as one line, if a model takes part.
     pub(super) fn in_words(&self) -> Option<String> {
-        let CallBooks { asked, reused, .. } = *self.books.lock();
+        let CallLedger { asked, reused, .. } = *self.ledger.lock();
         let names = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
         let [calls, read, written, reused] =
             [asked.calls, asked.tokens_in, asked.tokens_out, reused].map(grouped);

@@ -11,7 +11,7 @@ use parlor_experiments::questions::{
 /// Most tokens in a prompt and its schema, by an estimate that errs on the high side.
 const TOKENS_IN_MAX: usize = 800;
 /// Token budgets for one quoted text, tried in this order until the prompt fits.
-const ROOMS: [usize; 12] = [400, 120, 80, 60, 48, 38, 30, 24, 18, 12, 6, 1];
+const TOKEN_BUDGETS: [usize; 12] = [400, 120, 80, 60, 48, 38, 30, 24, 18, 12, 6, 1];
 const STANCES: [&str; 5] = [
     "strongly against",
     "rather against",
@@ -42,8 +42,8 @@ impl CrowdPrompt {
             schema: schema(&question.task),
             tokens_out_max,
         };
-        for room in ROOMS {
-            let words = PromptWriter { room };
+        for budget in TOKEN_BUDGETS {
+            let words = PromptWriter { budget };
             prompt.system = words.system(&question.portrait, setting);
             prompt.user = format!(
                 "It is {}.\n{}{}",
@@ -158,9 +158,9 @@ fn schema(task: &CrowdTask) -> String {
     }
 }
 
-/// Writes a prompt with a budget of `room` tokens per post, and proportional budgets for everything else.
+/// Writes a prompt with a budget of `budget` tokens per post, and proportional budgets for everything else.
 struct PromptWriter {
-    room: usize,
+    budget: usize,
 }
 
 /// Reduces a text to one line without double quotes, of at most `tokens_max` tokens.
@@ -180,7 +180,7 @@ fn cut(text: &str, tokens_max: usize) -> String {
 
 impl PromptWriter {
     fn name(&self, name: &str) -> String {
-        cut(name, (self.room / 2).clamp(3, 24))
+        cut(name, (self.budget / 2).clamp(3, 24))
     }
 
     fn system(&self, who: &AccountPortrait, setting: &str) -> String {
@@ -189,10 +189,10 @@ impl PromptWriter {
             self.name(&who.name)
         );
         if !setting.is_empty() {
-            text += &format!(" {}", cut(setting, self.room * 2));
+            text += &format!(" {}", cut(setting, self.budget * 2));
         }
         if !who.persona.is_empty() {
-            text += &format!("\nAbout you: \"{}\"", cut(&who.persona, self.room * 5));
+            text += &format!("\nAbout you: \"{}\"", cut(&who.persona, self.budget * 5));
         }
         if let Some(group) = &who.group {
             text += &format!("\nYour group: {}.", self.name(group));
@@ -227,7 +227,7 @@ impl PromptWriter {
             author += &format!(" (reposted by {})", self.name(via));
         }
         match &post.text {
-            Some(text) => format!("{author}: \"{}\"", cut(text, self.room)),
+            Some(text) => format!("{author}: \"{}\"", cut(text, self.budget)),
             None => format!("{author}: a post{}{}", self.on(&post.topic), leaning(post)),
         }
     }
@@ -240,7 +240,7 @@ impl PromptWriter {
         let wrote = who
             .wrote
             .iter()
-            .map(|text| format!("You wrote: \"{}\"\n", cut(text, self.room / 2 + 1)));
+            .map(|text| format!("You wrote: \"{}\"\n", cut(text, self.budget / 2 + 1)));
         seen.chain(wrote).collect()
     }
 
@@ -274,14 +274,14 @@ impl PromptWriter {
                     AnswerForm::Options(options) => {
                         let options: Vec<_> = options
                             .iter()
-                            .map(|one| format!("\"{}\"", cut(one, self.room * 4)))
+                            .map(|one| format!("\"{}\"", cut(one, self.budget * 4)))
                             .collect();
                         format!("with one of {}", options.join(", "))
                     }
                 };
                 format!(
                     "A researcher asks you: {}\nAnswer {how}. Form: {{\"answer\":..}}",
-                    cut(text, self.room * 20)
+                    cut(text, self.budget * 20)
                 )
             }
         }

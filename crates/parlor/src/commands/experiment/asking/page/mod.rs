@@ -20,9 +20,9 @@ use std::time::Duration;
 use tokio::sync::{Notify, oneshot};
 
 /// How long a request waits for the next question before the page says that there is none.
-const HELD: Duration = Duration::from_secs(10);
+const LONG_POLL: Duration = Duration::from_secs(10);
 /// How long the page stays up after the end, so that participants who are present see that it is over.
-const FAREWELL: Duration = Duration::from_secs(3);
+const LINGER: Duration = Duration::from_secs(3);
 const FORM_BYTES_MAX: usize = 256 * 1024;
 
 struct OpenQuestion {
@@ -33,7 +33,7 @@ struct OpenQuestion {
 }
 
 #[derive(Default)]
-struct SeatState {
+struct ParticipantState {
     open: Option<OpenQuestion>,
     asked: u64,
     /// The participant has loaded the page and has not missed a question since.
@@ -44,8 +44,8 @@ struct SeatState {
 }
 
 #[derive(Default)]
-struct ParticipantSeat {
-    state: Mutex<SeatState>,
+struct ParticipantSession {
+    state: Mutex<ParticipantState>,
     changed: Notify,
     /// Serialises the questions, in the order they were asked.
     turn: tokio::sync::Mutex<()>,
@@ -53,24 +53,29 @@ struct ParticipantSeat {
 
 pub(crate) struct ParticipantPage {
     address: SocketAddr,
-    /// The seats, each with the secret part of its link.
-    seats: Vec<(String, ParticipantSeat)>,
+    /// One for each participant, with the secret part of its link.
+    sessions: Vec<(String, ParticipantSession)>,
     wait: Duration,
 }
 
 impl ParticipantPage {
     /// Listens on loopback until the process ends.
-    pub(crate) async fn serve(held: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
+    pub(crate) async fn serve(participants: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
         let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
         let listener = listener.with_context(|| {
             format!("the page for participants can't have port {port}: choose another with --port")
         })?;
         let page = Arc::new(Self {
             address: listener.local_addr()?,
-            seats: (0..held.seats)
-                .map(|_| (random_id().simple().to_string(), ParticipantSeat::default()))
+            sessions: (0..participants.seats)
+                .map(|_| {
+                    (
+                        random_id().simple().to_string(),
+                        ParticipantSession::default(),
+                    )
+                })
                 .collect(),
-            wait: Duration::from_millis(held.wait_ms),
+            wait: Duration::from_millis(participants.wait_ms),
         });
         let routes = Router::new()
             .route("/{secret}", get(show).post(take))
@@ -82,29 +87,29 @@ impl ParticipantPage {
     }
 
     pub(crate) fn links(&self) -> impl Iterator<Item = String> {
-        self.seats
+        self.sessions
             .iter()
             .map(|(secret, _)| format!("http://{}/{secret}", self.address))
     }
 
-    fn seat(&self, secret: &str) -> Option<&ParticipantSeat> {
-        self.seats
+    fn session(&self, secret: &str) -> Option<&ParticipantSession> {
+        self.sessions
             .iter()
             .find(|(own, _)| own == secret)
-            .map(|(_, seat)| seat)
+            .map(|(_, session)| session)
     }
 
     /// A person's reply, empty where none came in time; `None` after a stop.
     pub(crate) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
-        let (_, seat) = self.seats.get(question.seat?)?;
-        let _turn = seat.turn.lock().await;
+        let (_, session) = self.sessions.get(question.seat?)?;
+        let _turn = session.turn.lock().await;
         if stop.reason().is_some() {
             // Don't report an absence: that would be stored, and the question never asked again.
             return None;
         }
         let (answered, answer) = oneshot::channel();
         {
-            let mut state = seat.state.lock();
+            let mut state = session.state.lock();
             if state.is_away {
                 return Some(String::new());
             }
@@ -115,13 +120,13 @@ impl ParticipantPage {
                 answered,
             });
         }
-        seat.changed.notify_waiters();
+        session.changed.notify_waiters();
         let reply = tokio::select! {
             biased;
             reply = tokio::time::timeout(self.wait, answer) => Some(reply.ok().and_then(Result::ok).unwrap_or_default()),
             () = stop.given() => None,
         };
-        let mut state = seat.state.lock();
+        let mut state = session.state.lock();
         if state.open.take().is_some() {
             (state.is_away, state.is_present) = (true, false);
         }
@@ -131,14 +136,14 @@ impl ParticipantPage {
     /// Tells the participants who are present that the experiment is over.
     pub(crate) async fn close(&self) {
         let mut is_watched = false;
-        for (_, seat) in &self.seats {
-            let mut state = seat.state.lock();
+        for (_, session) in &self.sessions {
+            let mut state = session.state.lock();
             state.is_over = true;
             is_watched |= state.is_present;
-            seat.changed.notify_waiters();
+            session.changed.notify_waiters();
         }
         if is_watched {
-            tokio::time::sleep(FAREWELL).await;
+            tokio::time::sleep(LINGER).await;
         }
     }
 }
@@ -161,11 +166,11 @@ fn unknown() -> Response {
 }
 
 async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<String>) -> Response {
-    let Some(seat) = page.seat(&secret) else {
+    let Some(session) = page.session(&secret) else {
         return unknown();
     };
     let now = || {
-        let mut state = seat.state.lock();
+        let mut state = session.state.lock();
         (state.is_away, state.is_present) = (false, true);
         match &state.open {
             Some(open) => Some(form::question(&open.question, open.number, None)),
@@ -174,9 +179,9 @@ async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<Strin
                 .then(|| form::notice("The experiment is over. Thank you for taking part.", false)),
         }
     };
-    let changed = seat.changed.notified();
+    let changed = session.changed.notified();
     if now().is_none() {
-        let _ = tokio::time::timeout(HELD, changed).await;
+        let _ = tokio::time::timeout(LONG_POLL, changed).await;
     }
     let text = "The others are still at it. This page goes on by itself.";
     let shown = now().unwrap_or_else(|| form::notice(text, true));
@@ -188,10 +193,10 @@ async fn take(
     Path(secret): Path<String>,
     Form(fields): Form<HashMap<String, String>>,
 ) -> Response {
-    let Some(seat) = page.seat(&secret) else {
+    let Some(session) = page.session(&secret) else {
         return unknown();
     };
-    let mut state = seat.state.lock();
+    let mut state = session.state.lock();
     let number = fields
         .get("question")
         .and_then(|number| number.parse().ok());
