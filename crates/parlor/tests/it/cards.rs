@@ -1,4 +1,4 @@
-//! `parlor card`, and a card in a world, as a person meets them.
+//! `parlor card`, and cards in world files.
 
 use crate::cli::{dir, parlor, text};
 use serde_json::{Value, json};
@@ -43,7 +43,7 @@ fn a_card_goes_into_a_picture_and_comes_out_the_same() {
     assert!(output.status.success(), "{}", text(&output.stderr));
     let back = parlor(dir.path(), &["card", "export", "marla.png", "--json"]);
     assert_eq!(json_of(&back), marla());
-    // A picture that is there is filled, and with --out left as it is.
+    // The card goes into an existing picture; with --out that picture is left unchanged.
     let before = fs::read(dir.path().join("marla.png")).unwrap();
     let args = [
         "card",

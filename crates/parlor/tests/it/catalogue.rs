@@ -1,4 +1,4 @@
-//! The catalogue, as a person meets it: cards come in, act, and go.
+//! The catalogue: cards are imported, join the cast, and are removed.
 
 use crate::cli::{dir, parlor, text};
 use crate::server::{DEADLINE, Server};
@@ -30,7 +30,7 @@ fn card(name: &str, says: &str) -> String {
     .to_string()
 }
 
-fn well(output: &Output) -> String {
+fn stdout_of(output: &Output) -> String {
     assert!(output.status.success(), "{}", text(&output.stderr));
     text(&output.stdout)
 }
@@ -51,7 +51,9 @@ fn a_card_comes_in_is_replaced_and_goes() {
     let run = |args: &[&str]| parlor(dir.path(), &[args, &["--data-dir", "data"]].concat());
     let import = ["card", "import", "marla.json", "--world", "coast.toml"];
 
-    assert!(well(&run(&import)).starts_with("Marla Quince (marla-quince) is in the catalogue"));
+    assert!(
+        stdout_of(&run(&import)).starts_with("Marla Quince (marla-quince) is in the catalogue")
+    );
     let again = run(&import);
     assert_eq!(again.status.code(), Some(1));
     let asked = text(&again.stderr);
@@ -61,17 +63,19 @@ fn a_card_comes_in_is_replaced_and_goes() {
             .all(|words| asked.contains(words)),
         "{asked}"
     );
-    let replaced = well(&run(&[&import[..], &["--replace"]].concat()));
+    let replaced = stdout_of(&run(&[&import[..], &["--replace"]].concat()));
     assert!(
         replaced.contains("has been replaced in the catalogue of coast"),
         "{replaced}"
     );
     let second = [&import[..], &["--as", "marla-too"]].concat();
-    assert!(well(&run(&second)).starts_with("Marla Quince 2 (marla-too) is in"));
+    assert!(stdout_of(&run(&second)).starts_with("Marla Quince 2 (marla-too) is in"));
     let second = ["card", "remove", "marla quince 2", "--world", "coast"];
-    well(&run(&second));
-    let listed: Value =
-        serde_json::from_str(&well(&run(&["card", "list", "--world", "coast", "--json"]))).unwrap();
+    stdout_of(&run(&second));
+    let listed: Value = serde_json::from_str(&stdout_of(&run(&[
+        "card", "list", "--world", "coast", "--json",
+    ])))
+    .unwrap();
     assert_eq!(listed["slug"], "marla-quince");
     let export = [
         "card",
@@ -81,12 +85,12 @@ fn a_card_comes_in_is_replaced_and_goes() {
         "coast.toml",
         "--json",
     ];
-    let exported: Value = serde_json::from_str(&well(&run(&export))).unwrap();
+    let exported: Value = serde_json::from_str(&stdout_of(&run(&export))).unwrap();
     let read: Value =
         serde_json::from_str(&card("Marla Quince", "Mind the step, {{user}}.")).unwrap();
     assert_eq!(exported, read);
     let remove = ["card", "remove", "marla-quince", "--world", "coast"];
-    well(&run(&remove));
+    stdout_of(&run(&remove));
     let gone = run(&remove);
     assert!(!gone.status.success());
     assert!(text(&gone.stderr).contains("there is no 'marla-quince'"));
@@ -103,9 +107,9 @@ fn names_in_every_script_come_in_beside_each_other() {
     }
     let files: Vec<_> = files.iter().map(String::as_str).collect();
     let words = ["card", "import", "--world=coast.toml", "--data-dir=data"];
-    well(&parlor(dir.path(), &[&words[..], &files].concat()));
+    stdout_of(&parlor(dir.path(), &[&words[..], &files].concat()));
     let list = ["card", "list", "--world=coast.toml", "--data-dir=data"];
-    let listed = well(&parlor(dir.path(), &list));
+    let listed = stdout_of(&parlor(dir.path(), &list));
     assert!(
         names.iter().all(|name| listed.contains(name)) && listed.contains("li-bai-v2"),
         "{listed}"
@@ -146,7 +150,7 @@ fn a_character_of_the_catalogue_acts_after_the_next_start() {
     {
         // Beside a running server, which has the store open.
         let _server = Server::start(dir.path(), &["coast.toml", "--data-dir", "data"]);
-        well(&parlor(
+        stdout_of(&parlor(
             dir.path(),
             &[&import[..], &["--data-dir", "data"]].concat(),
         ));
@@ -187,32 +191,32 @@ fn a_world_goes_into_one_file_and_comes_out_of_it_with_its_catalogue() {
     fs::write(here.path().join("words/banter.json"), grammar).unwrap();
     let data = ["--data-dir", "data"];
     let run = |at: &Path, args: &[&str]| parlor(at, &[args, &data].concat());
-    well(&run(
+    stdout_of(&run(
         here.path(),
         &["card", "import", "marla.json", "--world", "coast.toml"],
     ));
 
     let packed = run(here.path(), &["world", "export", "coast.toml"]);
-    assert!(well(&packed).contains("1 files that it names, 1 characters"));
+    assert!(stdout_of(&packed).contains("1 files that it names, 1 characters"));
     fs::copy(
         here.path().join("coast.world.zip"),
         there.path().join("coast.world.zip"),
     )
     .unwrap();
     let import = ["world", "import", "coast.world.zip"];
-    well(&run(there.path(), &import));
+    stdout_of(&run(there.path(), &import));
 
-    well(&parlor(there.path(), &["check", "coast/coast.toml"]));
-    let said = well(&parlor(
+    stdout_of(&parlor(there.path(), &["check", "coast/coast.toml"]));
+    let said = stdout_of(&parlor(
         there.path(),
         &["play", "coast/coast.toml", "--seed", "7"],
     ));
     assert!(said.contains("The tide is out."), "{said}");
-    let listed = well(&run(there.path(), &["card", "list", "--world", "coast"]));
+    let listed = stdout_of(&run(there.path(), &["card", "list", "--world", "coast"]));
     assert!(listed.starts_with("marla-quince"), "{listed}");
     let again = run(there.path(), &import);
     assert!(text(&again.stderr).contains("is there already"));
-    well(&run(there.path(), &[&import[..], &["--force"]].concat()));
+    stdout_of(&run(there.path(), &[&import[..], &["--force"]].concat()));
 
     let packed = fs::File::options()
         .read(true)

@@ -1,11 +1,11 @@
-//! The command line, as a person or a script meets it. No server is needed.
+//! The command line, as people and scripts use it. No server is needed.
 
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 use tempfile::TempDir;
 
-/// Runs the binary in `dir` with nothing of this machine's settings.
+/// Runs the binary in `dir` without any of this machine's settings.
 pub(crate) fn parlor(dir: &Path, args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_parlor"))
         .args(args)
@@ -319,7 +319,7 @@ fn completions_and_doctor_without_a_server() {
 }
 
 /// A world of two whose characters speak through a language model.
-const VOICED: &str = r#"[world]
+const LLM_WORLD: &str = r#"[world]
 name = "voiced"
 [llm]
 [dialects.small]
@@ -408,7 +408,7 @@ fn a_model_without_its_key_is_refused_at_once_with_the_variable() {
 #[test]
 fn an_address_in_a_world_file_needs_the_operators_leave() {
     let dir = dir();
-    let world = VOICED.replace(
+    let world = LLM_WORLD.replace(
         "[llm]",
         "[llm]\nmodel = \"openai:any@http://127.0.0.1:9/v1\"",
     );

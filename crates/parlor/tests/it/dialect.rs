@@ -9,13 +9,13 @@ const CHAT: &str = "12/31/23, 11:59\u{202f}PM - Ann Lee: Did you feed the cat?\n
     1/1/24, 12:01\u{202f}AM - Ben Okri: <Media omitted>\n\
     1/13/24, 12:02\u{202f}AM - Ann Lee: Call me at +49 170 1234567\n";
 
-fn good(dir: &Path, args: &[&str]) -> String {
+fn stdout_of(dir: &Path, args: &[&str]) -> String {
     let output = parlor(dir, args);
     assert!(output.status.success(), "{}", text(&output.stderr));
     text(&output.stdout)
 }
 
-fn fault(dir: &Path, args: &[&str]) -> String {
+fn error_of(dir: &Path, args: &[&str]) -> String {
     let output = parlor(dir, args);
     assert_eq!(output.status.code(), Some(2));
     text(&output.stderr)
@@ -32,7 +32,7 @@ fn world(dir: &Path, kind: &str, file: &str) {
 }
 
 fn lines(dir: &Path) -> Vec<String> {
-    let output = good(dir, &["play", "w.toml", "--seed", "7", "--format", "jsonl"]);
+    let output = stdout_of(dir, &["play", "w.toml", "--seed", "7", "--format", "jsonl"]);
     let line = |line: &str| serde_json::from_str::<serde_json::Value>(line).unwrap();
     let said = output
         .lines()
@@ -49,7 +49,7 @@ fn a_trained_text_speaks_in_a_world() {
         "The cat sat on the mat. The dog ate the cake.",
     )
     .unwrap();
-    let said = good(
+    let said = stdout_of(
         dir,
         &[
             "dialect",
@@ -69,7 +69,7 @@ fn a_trained_text_speaks_in_a_world() {
         said.contains("kind = \"markov\"\n  file = \"cats.markov\""),
         "{said}"
     );
-    let tried = good(
+    let tried = stdout_of(
         dir,
         &[
             "dialect",
@@ -84,7 +84,7 @@ fn a_trained_text_speaks_in_a_world() {
     assert_eq!(tried.lines().count(), 5);
     assert_eq!(
         tried,
-        good(
+        stdout_of(
             dir,
             &[
                 "dialect",
@@ -98,7 +98,7 @@ fn a_trained_text_speaks_in_a_world() {
         )
     );
     world(dir, "markov", "cats.markov");
-    assert_eq!(good(dir, &["check", "w.toml"]), "w.toml: good\n");
+    assert_eq!(stdout_of(dir, &["check", "w.toml"]), "w.toml: good\n");
     let words = [
         "The", "the", "cat", "sat", "on", "mat", "dog", "ate", "cake",
     ];
@@ -112,7 +112,7 @@ fn a_trained_text_speaks_in_a_world() {
 fn an_export_is_shown_and_changes_nothing() {
     let dir = dir();
     fs::write(dir.path().join("chat.txt"), CHAT).unwrap();
-    let shown = good(dir.path(), &["dialect", "import", "chat.txt"]);
+    let shown = stdout_of(dir.path(), &["dialect", "import", "chat.txt"]);
     for part in [
         "chat.txt: WhatsApp chat",
         "3 messages of 2 people, 2023-12-31 to 2024-01-13, 1 conversation",
@@ -121,7 +121,7 @@ fn an_export_is_shown_and_changes_nothing() {
     ] {
         assert!(shown.contains(part), "{part}: {shown}");
     }
-    let json = good(dir.path(), &["dialect", "import", "chat.txt", "--json"]);
+    let json = stdout_of(dir.path(), &["dialect", "import", "chat.txt", "--json"]);
     let json: serde_json::Value = serde_json::from_str(&json).unwrap();
     assert_eq!(json["messages"], 3);
     assert_eq!(json["people"][1]["name"], "Ben Okri");
@@ -144,7 +144,7 @@ fn a_chat_becomes_a_private_replay_that_speaks_in_a_world() {
         "--out",
         "c.replay",
     ];
-    let said = good(dir, &make);
+    let said = stdout_of(dir, &make);
     assert!(said.contains("wrote c.replay (3 messages"), "{said}");
     let replay = fs::read_to_string(dir.join("c.replay")).unwrap();
     for private in ["Ann", "Lee", "Ben", "Okri", "170"] {
@@ -155,7 +155,7 @@ fn a_chat_becomes_a_private_replay_that_speaks_in_a_world() {
     for line in lines(dir) {
         assert!(replay.contains(&line), "{line}");
     }
-    assert!(fault(dir, &make).contains("is there already"));
+    assert!(error_of(dir, &make).contains("is there already"));
 }
 
 #[test]
@@ -182,14 +182,18 @@ fn the_printed_lines_work_as_printed() {
             "elm.replay",
             "--force",
         ];
-        let said = good(dir, &make);
+        let said = stdout_of(dir, &make);
         let (_, advice) = said.split_once("beside it:\n").unwrap();
         let world = format!(
             "[world]\nname = \"w\"\n{advice}\n[mechanics.exchange_limit]\nmax = 4\n\
              [[characters]]\nname = \"A\"\ndialect = \"elm\"\n[[characters]]\nname = \"B\"\ndialect = \"elm\"\n"
         );
         fs::write(dir.join("w.toml"), &world).unwrap();
-        assert_eq!(good(dir, &["check", "w.toml"]), "w.toml: good\n", "{world}");
+        assert_eq!(
+            stdout_of(dir, &["check", "w.toml"]),
+            "w.toml: good\n",
+            "{world}"
+        );
         let replay = fs::read_to_string(dir.join("elm.replay")).unwrap();
         let theirs = |line: &&str| line.starts_with(who);
         let theirs: Vec<&str> = replay.lines().filter(theirs).collect();
@@ -208,9 +212,9 @@ fn what_parlor_writes_it_reads() {
     let play = [
         "play", "friends", "--from", "ross", "--to", "rachel", "--seed", "7", "--format", "jsonl",
     ];
-    let talk = good(dir.path(), &play);
+    let talk = stdout_of(dir.path(), &play);
     fs::write(dir.path().join("talk.jsonl"), &talk).unwrap();
-    let shown = good(dir.path(), &["dialect", "import", "talk.jsonl", "--json"]);
+    let shown = stdout_of(dir.path(), &["dialect", "import", "talk.jsonl", "--json"]);
     let shown: serde_json::Value = serde_json::from_str(&shown).unwrap();
     assert_eq!(shown["files"][0]["format"], "Parlor");
     assert_eq!(shown["messages"], talk.lines().count());
@@ -270,7 +274,7 @@ fn mistakes_are_told_in_words() {
             "not a markov model",
         ),
     ] {
-        let said = fault(dir, &[&["dialect"], args].concat());
+        let said = error_of(dir, &[&["dialect"], args].concat());
         assert!(said.contains(part), "{part}: {said}");
     }
     assert!(!dir.join("x.markov").exists());

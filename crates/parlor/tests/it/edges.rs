@@ -1,4 +1,4 @@
-//! Which crate may know which. The walls of the house: an edge that is not listed here is a mistake
+//! Which crate may depend on which. An edge that is not listed here is a mistake
 //! in the code, or a decision that belongs in `docs/decisions/`.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -51,7 +51,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("parlor", BINARY),
 ];
 
-/// Crates for development, which may know everything and which nobody may know.
+/// Crates for development, which may depend on any crate, and on which none may depend.
 const DEVELOPMENT: &[&str] = &["parlor-sandbox", "parlor-blackbox", "parlor-bench"];
 
 #[test]

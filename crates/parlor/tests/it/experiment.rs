@@ -1,4 +1,4 @@
-//! `parlor experiment`, as somebody meets it who studies crowds.
+//! `parlor experiment`: its results, its manifest and its errors.
 
 use crate::cli::{dir, parlor, text};
 use std::collections::BTreeMap;
@@ -122,7 +122,7 @@ fn a_run_begins_with_what_was_read_of_a_graph() {
         "{}",
         text(&first.stderr)
     );
-    // What experiments write is read again.
+    // A graph that an experiment wrote can be read by another.
     let second = text(&file("second", "first/follows-1.graphml").stdout);
     assert!(second.starts_with("3 accounts, 3 follows, "), "{second}");
 }

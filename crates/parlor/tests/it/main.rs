@@ -1,4 +1,4 @@
-//! Tests of the binary's crate: the house's walls, the command line without a server.
+//! Tests of the binary's crate: the dependencies between crates, and the command line without a server.
 
 #![expect(clippy::unwrap_used, reason = "in a test a panic is the report")]
 

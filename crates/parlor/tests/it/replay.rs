@@ -1,4 +1,4 @@
-//! A run that was recorded comes again without any model, to the byte.
+//! A recorded run is replayed byte for byte, without any model.
 
 use crate::cli::{dir, parlor, text};
 use crate::server::{DEADLINE, Server};
@@ -20,7 +20,7 @@ fn recorded(dir: &Path) -> Vec<String> {
     lines(dir, &[&PLAY[..], &["run.jsonl"]].concat())
 }
 
-fn complaint(dir: &Path, args: &[&str]) -> String {
+fn error_of(dir: &Path, args: &[&str]) -> String {
     let output = parlor(dir, args);
     assert_eq!(output.status.code(), Some(2));
     text(&output.stderr)
@@ -145,12 +145,12 @@ fn what_does_not_fit_the_recording_is_named() {
         whole.replacen("\"sentiment\":", "\"sentiment\":0.1234,\"x\":", 1),
     )
     .unwrap();
-    assert!(complaint(dir.path(), &replay).contains("comes out differently: sentiment is"));
+    assert!(error_of(dir.path(), &replay).contains("comes out differently: sentiment is"));
     fs::write(&path, whole.replacen("\"prompt\"", "\"prompts\"", 1)).unwrap();
-    assert!(complaint(dir.path(), &replay).contains("line 3 of the recording"));
+    assert!(error_of(dir.path(), &replay).contains("line 3 of the recording"));
     let order = whole.replacen("\"order\":2,", "\"order\":3,", 1);
     fs::write(&path, order).unwrap();
-    assert!(complaint(dir.path(), &replay).contains("comes out differently: order is 2"));
+    assert!(error_of(dir.path(), &replay).contains("comes out differently: order is 2"));
     let lenient = ["replay", "run.jsonl", "--lenient"];
     assert!(parlor(dir.path(), &lenient).status.success());
     fs::write(
@@ -158,16 +158,16 @@ fn what_does_not_fit_the_recording_is_named() {
         whole.replacen("{\"recording\":", "{\"recording\":9", 1),
     )
     .unwrap();
-    assert!(complaint(dir.path(), &replay).contains("version 9"));
+    assert!(error_of(dir.path(), &replay).contains("version 9"));
     fs::write(&path, "hello\n").unwrap();
-    assert!(complaint(dir.path(), &replay).contains("not a recording"));
+    assert!(error_of(dir.path(), &replay).contains("not a recording"));
     fs::write(&path, vec![b'x'; 1 << 20]).unwrap();
-    assert!(complaint(dir.path(), &replay).contains("not a recording"));
+    assert!(error_of(dir.path(), &replay).contains("not a recording"));
     fs::write(&path, &whole).unwrap();
     let unknown = ["replay", "run.jsonl", "--until", "nobody:1"];
-    assert!(complaint(dir.path(), &unknown).contains("no message 'nobody:1'"));
+    assert!(error_of(dir.path(), &unknown).contains("no message 'nobody:1'"));
     let again = [&PLAY[..], &["run.jsonl"]].concat();
-    assert!(complaint(dir.path(), &again).contains("is there already"));
+    assert!(error_of(dir.path(), &again).contains("is there already"));
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn a_servers_recording_goes_on_in_its_own_store_alone() {
         "--listen=127.0.0.1:0",
         "--data-dir=another",
     ];
-    assert!(complaint(dir.path(), &up).contains("holds a run of another store"));
+    assert!(error_of(dir.path(), &up).contains("holds a run of another store"));
     assert!(fs::read(&file).unwrap() == before);
     talk();
 }

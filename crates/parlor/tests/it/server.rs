@@ -1,4 +1,4 @@
-//! A running server, for what a command does beside it.
+//! A running server, for testing commands that work alongside one.
 
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Lines, Read, Write};
@@ -7,19 +7,19 @@ use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 
-/// No server or conversation takes longer, on a slow machine either.
+/// Long enough for a server or a conversation, even on a slow machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 
 /// A server that ends with the test.
 pub(crate) struct Server {
     child: Child,
     address: String,
-    /// A server whose reader is gone ends.
+    /// Kept open, because a server ends when its output is closed.
     _lines: Lines<BufReader<ChildStdout>>,
 }
 
 impl Server {
-    /// `parlor up` with these words, in a directory of its own.
+    /// `parlor up` with these arguments, in a directory of its own.
     pub(crate) fn start(dir: &Path, args: &[&str]) -> Self {
         let mut child = Command::new(env!("CARGO_BIN_EXE_parlor"))
             .arg("up")

@@ -40,7 +40,7 @@ fn a_day_of_the_friends_has_whole_conversations_at_all_hours() {
             .values()
             .all(|o| o.iter().copied().eq(1..=o.len() as u64))
     );
-    // Four who begin once an hour.
+    // Four characters, who each open a conversation once an hour.
     let whole = orders.values().filter(|orders| orders.len() == 10).count();
     assert!((70..=125).contains(&whole), "{whole}");
     let expected = format!("{} conversations, {} lines", orders.len(), said.len());

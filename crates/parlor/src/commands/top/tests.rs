@@ -311,7 +311,7 @@ fn no_size_of_a_terminal_and_no_words_break_the_screen() {
     }
 }
 
-/// Where everything and everybody is called so.
+/// A snapshot in which everything and everybody has this name.
 fn called(name: &str) -> WorldSnapshot {
     let mut figures = figures();
     figures.world.title = name.to_owned();
