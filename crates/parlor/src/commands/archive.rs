@@ -60,7 +60,7 @@ pub(crate) async fn run(config: &Config, args: ArchiveArgs) -> anyhow::Result<Ex
     match (&args.restore, args.before) {
         (Some(file), _) => restore(&*store, file).await?,
         (None, Some(before)) => archive(&*store, before, &args.dir).await?,
-        (None, None) => bail!("say --before DATE, or --restore FILE"),
+        (None, None) => bail!("give --before DATE or --restore FILE"),
     }
     store.close().await;
     Ok(ExitStatus::Well)

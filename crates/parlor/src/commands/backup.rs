@@ -63,7 +63,7 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
     ))?;
     let key = config.settings.data_dir.join("signing-key.pem");
     eprintln!(
-        "note: it holds the store, with accounts and API keys. Keep beside it: world files, parlor.toml, .env, and the key \
+        "note: the backup holds the store, with accounts and API keys. Also back up the world files, parlor.toml, .env, and the key \
          that signs tokens (usually {}), without which people's tokens must be renewed",
         key.display()
     );
@@ -119,7 +119,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     for world in &worlds {
         let requeued = requeue::world(&*store, world, &SystemClock).await?;
         say(&format!(
-            "{requeued} conversations of {} go on when a server starts",
+            "{requeued} conversations of {} will resume when a server starts",
             world.name
         ))?;
     }
@@ -135,7 +135,7 @@ async fn report_other_worlds(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow
         let tally = store.tally(std::slice::from_ref(&name)).await?;
         if !is_named && tally.active > 0 {
             eprintln!(
-                "note: conversations of {name} were going on, too: 'parlor restore --rouse --world \
+                "note: {name} had active conversations too: 'parlor restore --rouse --world \
                  {name}' (or its file) resumes them"
             );
         }

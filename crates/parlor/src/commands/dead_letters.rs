@@ -55,8 +55,8 @@ fn exit_status(world: &World, done: u64, ids: &[String]) -> ExitStatus {
         _ => format!("{} of these ids", wanted - done),
     };
     eprintln!(
-        "parlor: nothing was done for {wrong}: 'parlor dead-letters list' shows what there is of \
-         '{}'; what another program sent can't be sent again",
+        "parlor: nothing was done for {wrong}: 'parlor dead-letters list' shows those of \
+         '{}'; messages from other programs can't be sent again",
         world.name
     );
     ExitStatus::FoundProblems

@@ -213,9 +213,9 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
         Ok(depth) => Finding::bad(
             "outbox",
             format!("{depth} on their way"),
-            "see that a relay runs (`parlor run relay`) and that no world is paused",
+            "check that a relay is running (`parlor run relay`) and that no world is paused",
         ),
-        Err(error) => Finding::bad("outbox", error, "see the store"),
+        Err(error) => Finding::bad("outbox", error, "check the store"),
     }
 }
 
@@ -223,7 +223,7 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
 async fn words(store: &dyn Store, clock: &dyn Clock) -> Finding {
     let behind = match Recall::unindexed_since(store).await {
         Ok(since) => since.map_or(0, |since| (clock.now() - since).num_seconds()),
-        Err(error) => return Finding::bad("words", error, "see the store"),
+        Err(error) => return Finding::bad("words", error, "check the store"),
     };
     if behind <= WORDS_BEHIND_SECONDS {
         let detail = format!("what was said up to {behind} s ago can be searched and recalled");
@@ -232,7 +232,7 @@ async fn words(store: &dyn Store, clock: &dyn Clock) -> Finding {
     Finding::bad(
         "words",
         format!("what was said in the last {behind} s can't be searched or recalled yet"),
-        "see that a server or a relay runs (`parlor run relay`); under load it catches up later",
+        "check that a server or a relay is running (`parlor run relay`); under load it catches up later",
     )
 }
 
@@ -283,9 +283,9 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
     }
     let name = &world.name;
     Some(match bus.owner(&world.owner_mark(), store).await {
-        Ok(Ownership::Ours) => Finding::good("owner", format!("{name} is this store's")),
+        Ok(Ownership::Ours) => Finding::good("owner", format!("{name} belongs to this store")),
         Ok(Ownership::Nobodys) => {
-            Finding::good("owner", format!("no server has begun with {name} here yet"))
+            Finding::good("owner", format!("no server has run {name} here yet"))
         }
         Ok(Ownership::Theirs) => Finding::bad(
             "owner",
@@ -299,7 +299,7 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
             "owner",
             format!("the bus does not say who owns {name}: {why}"),
         ),
-        Err(error) => Finding::bad("owner", error, "see the bus"),
+        Err(error) => Finding::bad("owner", error, "check the bus"),
     })
 }
 
@@ -308,7 +308,7 @@ async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
     let name = &world.name;
     let letters = bus.dead_letters(name, DEAD_LETTERS_MAX).await.ok()?;
     let Some(oldest) = letters.first() else {
-        let detail = format!("{name} has no dead letter");
+        let detail = format!("{name} has no dead letters");
         return Some(Finding::good("letters", detail));
     };
     let more = if letters.len() == DEAD_LETTERS_MAX {
@@ -319,7 +319,7 @@ async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
     Some(Finding::bad(
         "letters",
         format!(
-            "dead letters of {name}: {}{more}, the oldest of {}",
+            "dead letters of {name}: {}{more}, the oldest from {}",
             letters.len(),
             minute(oldest.at)
         ),
@@ -332,7 +332,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
     let names: Vec<_> = bindings.map(|binding| binding.inbox).collect();
     let inboxes = match bus.inboxes(&names).await {
         Ok(inboxes) => inboxes,
-        Err(error) => return vec![Finding::bad("inboxes", error, "see the bus")],
+        Err(error) => return vec![Finding::bad("inboxes", error, "check the bus")],
     };
     let list = |pick: fn(&InboxStatus) -> bool| {
         let picked = inboxes.iter().filter(|inbox| pick(inbox));

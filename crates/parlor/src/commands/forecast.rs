@@ -61,7 +61,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
     let year = SystemClock.now().year();
     let first = args.from.or(NaiveDate::from_ymd_opt(year, 1, 1));
-    let first = first.context("a year begins")?;
+    let first = first.context("the first day of this year is not a valid date: give --from")?;
     let begun = first.and_time(chrono::NaiveTime::MIN).and_utc();
     let clock = Arc::new(ManualClock::new(begun));
     let scratch = ScratchDir::new()?;

@@ -56,7 +56,7 @@ pub(crate) struct GenerateArgs {
     /// Workers that share the run [default: 4, or 2 while a server uses the store]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=64))]
     workers: Option<u64>,
-    /// Print no bar; the last line is the summary as JSON
+    /// Show no progress bar; the last line is the summary as JSON
     #[arg(long)]
     json: bool,
 }
@@ -64,7 +64,7 @@ pub(crate) struct GenerateArgs {
 fn percent(text: &str) -> Result<f64, String> {
     match text.trim_end_matches('%').parse() {
         Ok(number @ 0.0..=100.0) => Ok(number),
-        Ok(_) => Err("a share is 0 to 100".to_owned()),
+        Ok(_) => Err("write a percentage from 0 to 100".to_owned()),
         Err(_) => Err("not a number".to_owned()),
     }
 }

@@ -109,7 +109,7 @@ fn show_once(key: &ApiKey, record: &KeyRecord, as_json: bool) -> anyhow::Result<
     }
     say(key.reveal())?;
     eprintln!(
-        "this is the only time the key is shown; 'parlor key list' knows it as {}",
+        "this is the only time the key is shown; 'parlor key list' shows it as {}",
         record.prefix
     );
     Ok(())

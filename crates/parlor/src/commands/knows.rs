@@ -58,7 +58,11 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there is nothing to search: see --store");
     }
-    let world = known_world::find(&*store, &args.world.context("say where: --world NAME")?).await?;
+    let world = known_world::find(
+        &*store,
+        &args.world.context("name a world with --world NAME")?,
+    )
+    .await?;
     let text = args.text.join(" ");
     let request = KnowledgeRequest {
         text: &text,
@@ -82,7 +86,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
     out.flush()?;
     if !knowledge.complete {
         eprintln!(
-            "there are more lines than were looked at, so some may have known it earlier: name more words"
+            "not all matching lines were read, so some may have known it earlier: add more words"
         );
     }
     Ok(ExitStatus::Well)

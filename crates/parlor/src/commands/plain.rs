@@ -39,7 +39,7 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
     } else {
         "new.toml.template"
     };
-    let template = bundled::text(template).context("the template is in the program")?;
+    let template = bundled::text(template).context("the template is missing from this program")?;
     let title = if slug.as_str() == name {
         title_of(name)
     } else {

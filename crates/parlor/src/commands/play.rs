@@ -48,7 +48,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     if let Some(path) = &args.record {
         if std::fs::metadata(path).is_ok_and(|file| file.len() > 0) {
             bail!(
-                "'{}' is there already: name another file, or go on with it by `parlor replay {} --resume`",
+                "'{}' is there already: name another file, or continue it with `parlor replay {} --resume`",
                 path.display(),
                 path.display()
             );

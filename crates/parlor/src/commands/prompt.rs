@@ -178,7 +178,7 @@ fn print_text(
 
 fn scripted(prompt: &parlor_model::Prompt) -> String {
     format!(
-        "none is asked: the dialect '{}' speaks without one; this is what one would be asked",
+        "none: the dialect '{}' uses no model; this is the prompt that one would get",
         prompt.speaker.dialect
     )
 }

@@ -26,7 +26,7 @@ pub(crate) struct SeedArgs {
     /// How many companions each person gets
     #[arg(long, value_name = "N", default_value_t = 8, value_parser = clap::value_parser!(u64).range(1..=COMPANIONS_MAX as u64))]
     companions: u64,
-    /// Instead: give the companions to the person with this username
+    /// Give the companions to the person with this username instead
     #[arg(long, value_name = "USERNAME", conflicts_with = "users")]
     account: Option<String>,
     /// Coins to give the person as well

@@ -15,7 +15,7 @@ const COPIED_SETTINGS: [&str; 2] = ["data_dir", "listen"];
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct ServiceArgs {
-    /// For which system
+    /// The service manager
     manager: ServiceManager,
     /// World files, or names of bundled worlds
     #[arg(value_name = "WORLD", default_value = "friends")]

@@ -95,7 +95,7 @@ async fn add(
     }
     say(&secret_text(&webhook.secret))?;
     eprintln!(
-        "this is the only time the secret is shown; 'parlor webhook list' knows it as {}",
+        "this is the only time the secret is shown; 'parlor webhook list' shows its webhook as {}",
         webhook.id
     );
     Ok(())

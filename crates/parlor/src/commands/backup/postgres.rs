@@ -30,7 +30,7 @@ pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Res
     command.arg("--no-privileges").arg(file);
     run("pg_restore", command).await.with_context(|| {
         format!(
-            "nothing was changed. Where {} is not empty, stop the servers and add --replace, which \
+            "nothing was changed. If {} is not empty, stop the servers and add --replace, which \
              deletes what is in it",
             redact(store)
         )

@@ -86,7 +86,7 @@ async fn import_one(
         "is in the catalogue of"
     };
     say(&format!(
-        "{} ({}) {done} {}; running servers take it into the cast",
+        "{} ({}) {done} {}; running servers add it to the cast",
         imported.name, imported.address, world.name
     ))?;
     if imported.name != card.name() {
@@ -192,7 +192,7 @@ pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result
         bail!("there is no '{who}' in the catalogue of '{world}' ({help})");
     };
     say(&format!(
-        "{slug} is out of the catalogue of {world}; running servers let it go"
+        "{slug} is out of the catalogue of {world}; running servers remove it from the cast"
     ))?;
     Ok(ExitStatus::Well)
 }
@@ -224,7 +224,7 @@ pub(super) fn pick<'a>(
             _ => {
                 let ids: Vec<_> = meant.iter().map(|one| id(one)).collect();
                 bail!(
-                    "several people have a '{who}' of their own: say which by the id ({})",
+                    "several people have a '{who}' of their own: choose one by its id ({})",
                     ids.join(", ")
                 );
             }

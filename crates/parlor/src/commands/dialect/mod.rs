@@ -106,7 +106,7 @@ pub(crate) struct TryArgs {
     /// For replay: whose lines
     #[arg(long, value_name = "NAME")]
     who: Option<String>,
-    /// The line to answer, each time anew; without it two people talk
+    /// A line to answer repeatedly; without it two people talk
     #[arg(long, value_name = "TEXT")]
     heard: Option<String>,
     /// What they talk about
@@ -119,7 +119,7 @@ pub(crate) struct TryArgs {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ImportKind {
-    /// The lines as they stand
+    /// The lines, unchanged
     Replay,
     /// A chain of their words
     Markov,

@@ -54,7 +54,7 @@ pub(super) fn write(
         ))?;
     }
     if stats.thinned {
-        say("forgot the rarest runs of words, to keep the model small")?;
+        say("dropped the rarest word sequences, to keep the model small")?;
     }
     say(&format!(
         "wrote {} ({})\n{}",

@@ -39,7 +39,7 @@ pub(super) fn finding(settings: &Settings) -> Option<Finding> {
         Finding::bad(
             "disk",
             seen,
-            "make room, move old months out (`parlor archive`), or set --data-dir: on a full disk nothing is said",
+            "make room, move old months out (`parlor archive`), or set --data-dir: conversations stop when the disk is full",
         )
     } else {
         Finding::good("disk", seen)

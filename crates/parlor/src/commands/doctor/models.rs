@@ -29,7 +29,7 @@ pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Find
     let models = match models::unmetered(config, Arc::new(SystemClock)) {
         Ok(models) => models,
         Err(error) => {
-            let remedy = "mend the setting llm, or the variable or file that holds the key";
+            let remedy = "correct the setting llm, or the variable or file that holds the key";
             return vec![Finding::bad(CHECK, format!("{error:#}"), remedy)];
         }
     };
@@ -92,9 +92,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World) -> Finding {
     let refused = model.refused_settings();
     if !refused.is_empty() {
         let refused = refused.join(", ");
-        detail.push_str(&format!(
-            "; lines are asked for without {refused}, which it refuses"
-        ));
+        detail.push_str(&format!("; requests leave out {refused}, which it refuses"));
     }
     Finding::good(CHECK, detail)
 }
@@ -103,14 +101,14 @@ fn remedy(fault: ModelFault, spec: &ModelSpec) -> String {
     let provider = spec.named().map(|named| named.provider());
     let variable = provider.map_or("the key's variable", Provider::key_variable);
     match fault {
-        ModelFault::BadKey => format!("set {variable} to a key that the provider takes"),
-        ModelFault::UnknownModel => "look the model's name up at the provider".to_owned(),
+        ModelFault::BadKey => format!("set {variable} to a key that the provider accepts"),
+        ModelFault::UnknownModel => "check the model's name with the provider".to_owned(),
         ModelFault::RateLimited => "wait, or raise the limit at the provider".to_owned(),
         ModelFault::Timeout | ModelFault::Unreachable => {
-            "see that the address is right and can be reached from here".to_owned()
+            "check that the address is right and can be reached from here".to_owned()
         }
         ModelFault::BadRequest | ModelFault::Garbage => {
-            "see that the address speaks the provider's API, or name another model".to_owned()
+            "check that the address serves the provider's API, or name another model".to_owned()
         }
         _ => "try again later; until then the fallbacks speak".to_owned(),
     }

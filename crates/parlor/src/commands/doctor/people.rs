@@ -87,7 +87,7 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
 async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     let keys = match AccountStore::public_keys(store).await {
         Ok(keys) => keys,
-        Err(error) => return Finding::bad("token", error, "see the store"),
+        Err(error) => return Finding::bad("token", error, "check the store"),
     };
     let read = Verifier::of(&keys).read(token, now);
     if let Ok(checked) = &read
@@ -157,7 +157,7 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
     match (closed.ok().flatten(), token) {
         (Some(UNAUTHORIZED), None) => Finding::good(
             "chat-ws",
-            format!("{base} takes WebSockets (with --token: whether it takes that)"),
+            format!("{base} takes WebSockets (add --token to check a token too)"),
         ),
         (Some(NOT_FOUND), Some(_)) => Finding::good(
             "chat-ws",

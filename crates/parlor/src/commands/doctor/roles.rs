@@ -28,7 +28,7 @@ impl RunningRoles {
     pub(super) async fn read(store: &dyn Store, now: DateTime<Utc>) -> Result<Self, Finding> {
         match Presence::roles(store, ROLES_MAX).await {
             Ok(records) => Ok(Self { records, now }),
-            Err(error) => Err(Finding::bad("roles", error, "see the store")),
+            Err(error) => Err(Finding::bad("roles", error, "check the store")),
         }
     }
 
@@ -100,7 +100,7 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
         "roles",
         format!("{}: nobody is {names}", world.name),
         format!(
-            "start them (`parlor run ROLE --world {}`), or see in their logs why they ended",
+            "start them (`parlor run ROLE --world {}`), or check their logs for why they ended",
             world.name
         ),
     )

@@ -157,7 +157,7 @@ pub(super) async fn print(
         Some(format!("money       {money}")),
         (kept > 0).then(|| {
             format!(
-                "besides, {} replies are kept and cost nothing",
+                "besides, {} replies are already stored and cost nothing",
                 grouped(kept)
             )
         }),

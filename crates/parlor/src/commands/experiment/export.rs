@@ -205,7 +205,7 @@ pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Resu
         return Ok(());
     }
     let go_on = if has_results {
-        ", go on by --resume"
+        ", continue with --resume"
     } else {
         ""
     };

@@ -45,7 +45,7 @@ pub(crate) struct InterviewArgs {
         required_unless_present = "sample"
     )]
     who: Vec<String>,
-    /// Instead: ask this many accounts, drawn by the dice
+    /// Ask this many randomly chosen accounts instead
     #[arg(long, value_name = "N", conflicts_with = "who", value_parser = clap::value_parser!(u32).range(1..))]
     sample: Option<u32>,
     /// When: 30m, 12h, 2d [default: at the end]

@@ -62,7 +62,7 @@ pub(crate) struct ExperimentArgs {
     /// How many runs execute at once [default: one for each processor]
     #[arg(long, value_name = "N")]
     threads: Option<NonZeroUsize>,
-    /// Print no bar; the last line is the summary as JSON
+    /// Show no progress bar; the last line is the summary as JSON
     #[arg(long)]
     json: bool,
 }

@@ -46,7 +46,7 @@ impl StopSignal {
             tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
             own.give(StopReason::Signal);
             eprintln!(
-                "stopping: what is under way is finished and kept; interrupt again to stop at once"
+                "stopping: work in progress is finished and saved; interrupt again to stop at once"
             );
             tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
             std::process::exit(INTERRUPTED);

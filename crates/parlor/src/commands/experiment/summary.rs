@@ -199,7 +199,7 @@ impl RunWarnings {
             lines.push(format!("in {count} of {whole} runs {what}"));
         }
         if unreadable > 0 {
-            lines.push(format!("{unreadable} of {asked} replies could not be read and count as doing nothing: see replies.jsonl, or take another model"));
+            lines.push(format!("{unreadable} of {asked} replies could not be read and count as doing nothing: see replies.jsonl, or use another model"));
         }
         if absent > 0 {
             lines.push(format!(

@@ -138,7 +138,7 @@ fn at_host(url: &str, host: &str) -> String {
 pub(super) fn leave(home: &Path) -> anyhow::Result<()> {
     std::fs::remove_file(home.join(FILE))
         .ok()
-        .context("you are in no class")?;
+        .context("you have not joined a class")?;
     say("You have left the class.")
 }
 

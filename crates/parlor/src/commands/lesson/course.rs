@@ -115,7 +115,7 @@ pub(super) fn numbered(number: u32) -> Option<&'static Lesson> {
 pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
     let Ok(wanted) = number.trim_end_matches('.').parse::<u32>() else {
         let hint = suggest(number, "the commands", ACTIONS).unwrap_or_default();
-        bail!("'{number}' is no lesson's number (parlor lesson lists them): {hint}");
+        bail!("'{number}' is not the number of a lesson (parlor lesson lists them): {hint}");
     };
     let last = all().len();
     numbered(wanted).with_context(|| {

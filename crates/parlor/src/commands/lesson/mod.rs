@@ -28,7 +28,7 @@ use std::ffi::OsString;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct LessonArgs {
-    /// The lesson to set up; none: list them
+    /// The lesson to set up; leave it out to list them
     #[arg(value_name = "NUMBER")]
     lesson: Option<String>,
     #[command(subcommand)]
@@ -39,7 +39,7 @@ pub(crate) struct LessonArgs {
 enum LessonAction {
     /// Say whether a lesson is done and understood, with a hint
     Check {
-        /// Which [default: the one you are in]
+        /// Which lesson [default: the one you are in]
         #[arg(value_name = "NUMBER")]
         lesson: Option<String>,
         /// Your answer to its question: a, b or c
@@ -47,7 +47,7 @@ enum LessonAction {
     },
     /// Print a lesson without setting it up
     Show {
-        /// Which [default: the one you are in]
+        /// Which lesson [default: the one you are in]
         #[arg(value_name = "NUMBER")]
         lesson: Option<String>,
     },
@@ -60,7 +60,7 @@ enum LessonAction {
     },
     /// Join a class: use its servers, and appear on its board
     Join {
-        /// What the teacher's board has printed
+        /// The address that the teacher's board printed
         address: String,
         /// Your name on the board
         #[arg(long)]

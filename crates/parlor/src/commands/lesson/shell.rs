@@ -42,7 +42,7 @@ pub(super) async fn begin(
 ) -> anyhow::Result<()> {
     if let Some(current) = LessonAttempt::current().filter(LessonAttempt::is_owned) {
         bail!(
-            "you are in lesson {} still: leave it with exit",
+            "you are still in lesson {}: leave it with exit",
             current.lesson()?.number
         );
     }

@@ -78,7 +78,7 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
     if !args.yes_i_own_this && !is_this_machine(&base) {
         bail!(
             "{base} is not this machine. Load costs its owner money and may take it down: if that is \
-             you, say --yes-i-own-this"
+             you, add --yes-i-own-this"
         );
     }
     let client = client_for(&base)

@@ -108,7 +108,7 @@ impl WorldBundle {
                 .filter(|_| file.is_file())
                 .with_context(|| format!("'{shown}' does not belong in a packed world"))?;
             if file.size() / RATIO_MAX > file.compressed_size() {
-                bail!("'{shown}' is packed more than {RATIO_MAX} times smaller than it is");
+                bail!("'{shown}' is packed more than {RATIO_MAX} to 1");
             }
             let max = place.bytes_max().min(left);
             let mut unpacked = Vec::new();

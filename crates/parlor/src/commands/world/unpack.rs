@@ -52,7 +52,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
             match import(&mut importer, slug, &card, args.force).await {
                 Ok(()) => imported += 1,
                 Err(error) => {
-                    eprintln!("parlor: '{slug}' stays out of the catalogue: {error:#}");
+                    eprintln!("parlor: '{slug}' was not added to the catalogue: {error:#}");
                     ended = ExitStatus::FoundProblems;
                 }
             }
@@ -123,7 +123,7 @@ async fn import(
     })?;
     if imported.address != *slug {
         eprintln!(
-            "note: {} is found by '{}' here: somebody else has '{slug}'",
+            "note: {} has the slug '{}' here: somebody else has '{slug}'",
             imported.name, imported.address
         );
     }

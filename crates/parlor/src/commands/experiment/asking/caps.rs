@@ -50,7 +50,7 @@ impl CapArgs {
             .or(tokens.map(|max| (format!("{max} tokens"), "tokens")))
             .or(cost.map(|max| (format!("{max} in money"), "cost")))?;
         Some(format!(
-            "the cap of {cap} is reached (raise it by --max-{what}, or '{what}_max' under [thinking])"
+            "the cap of {cap} is reached (raise it with --max-{what}, or '{what}_max' under [thinking])"
         ))
     }
 }

@@ -268,7 +268,7 @@ impl AnswerService {
             String::new()
         };
         Some(format!(
-            "{names}: {calls} calls, {read} tokens in, {written} out{cost}; {reused} times a kept reply was used"
+            "{names}: {calls} calls, {read} tokens in, {written} out{cost}; stored replies were used {reused} times"
         ))
     }
 }

@@ -63,7 +63,9 @@ impl ParticipantPage {
     pub(crate) async fn serve(participants: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
         let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
         let listener = listener.with_context(|| {
-            format!("the page for participants can't have port {port}: choose another with --port")
+            format!(
+                "the page for participants can't listen on port {port}: choose another with --port"
+            )
         })?;
         let page = Arc::new(Self {
             address: listener.local_addr()?,
@@ -183,7 +185,7 @@ async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<Strin
     if now().is_none() {
         let _ = tokio::time::timeout(LONG_POLL, changed).await;
     }
-    let text = "The others are still at it. This page goes on by itself.";
+    let text = "Waiting for the others. This page updates by itself.";
     let shown = now().unwrap_or_else(|| form::notice(text, true));
     html(StatusCode::OK, shown)
 }
