@@ -47,12 +47,11 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
             continue;
         }
         for (shown, card) in cards {
-            let add_books = |card| {
-                books
-                    .iter()
-                    .try_fold(card, |card: Card, book| card.with_lorebook(book))
-            };
-            let imported = match card.and_then(add_books) {
+            let joined = card.and_then(|card| {
+                let mut books = books.iter();
+                books.try_fold(card, |card, book| card.with_lorebook(book))
+            });
+            let imported = match joined {
                 Ok(card) => import_one(&mut importer, args, &world, &shown, &card).await,
                 Err(error) => Err(anyhow!("{shown}: {error}")),
             };

@@ -84,11 +84,7 @@ impl ColumnBuffer {
 
     /// The contents of a data page: which rows have a value, then the values.
     fn page(&self) -> Vec<u8> {
-        let levels: Vec<u32> = self
-            .has_value
-            .iter()
-            .map(|has_value| u32::from(*has_value))
-            .collect();
+        let levels: Vec<u32> = self.has_value.iter().copied().map(u32::from).collect();
         let levels = hybrid(&levels, 1);
         let mut page = Vec::with_capacity(levels.len() + self.plain.len() + self.values.len());
         page.extend(count(levels.len()).to_le_bytes());

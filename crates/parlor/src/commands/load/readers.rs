@@ -67,7 +67,7 @@ impl ReaderPool {
     }
 
     /// Registers a started conversation whose end will be waited for.
-    pub(super) fn wait_for(&self, conversation: String) {
+    pub(super) fn register(&self, conversation: String) {
         self.ours.lock().insert(conversation);
     }
 

@@ -52,7 +52,7 @@ impl LoadCounters {
         match id {
             Ok(id) => {
                 self.answers.push(took);
-                readers.wait_for(id);
+                readers.register(id);
             }
             Err(reason) => *self.failures.entry(reason).or_default() += 1,
         }
