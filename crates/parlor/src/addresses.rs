@@ -47,18 +47,21 @@ pub(crate) fn url(text: &str) -> String {
 }
 
 /// The URL at which this machine reaches a server that listens on `listen`.
-pub(crate) fn url_of(listen: SocketAddr) -> String {
+pub(crate) fn url_of(mut listen: SocketAddr) -> String {
+    if listen.port() == 0 {
+        listen.set_port(USUAL.port());
+    }
+    format!("http://{}", reached_at(listen))
+}
+
+/// The address at which processes on this machine reach a listener.
+pub(crate) fn reached_at(listen: SocketAddr) -> SocketAddr {
     let ip = match listen.ip() {
-        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => USUAL.ip(),
+        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => Ipv4Addr::LOCALHOST.into(),
         IpAddr::V6(Ipv6Addr::UNSPECIFIED) => Ipv6Addr::LOCALHOST.into(),
         ip => ip,
     };
-    let port = if listen.port() == 0 {
-        USUAL.port()
-    } else {
-        listen.port()
-    };
-    format!("http://{}", SocketAddr::new(ip, port))
+    SocketAddr::new(ip, listen.port())
 }
 
 #[cfg(test)]

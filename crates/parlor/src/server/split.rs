@@ -3,6 +3,7 @@
 
 use super::supervisor::{self, RoleProcess};
 use crate::ExitStatus;
+use crate::addresses::{USUAL, reached_at};
 use crate::args::{SettingsArgs, UpArgs};
 use crate::config::{Config, Settings, redact};
 use crate::ids::random_id;
@@ -15,10 +16,11 @@ use crate::server::wiring::{self, ProcessKind};
 use crate::server::workers::Starts;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
-use parlor_model::world::{InboxKind, Place};
+use parlor_model::world::InboxKind;
 use parlor_model::{Character, Clock, Origin, Slug, World};
 use parlor_workers::StepRunner;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::fmt::{Debug, Display};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::net::TcpSocket;
@@ -26,7 +28,7 @@ use tokio::sync::mpsc;
 
 /// The default ports of the gateway and of the roles that it forwards requests to. Each role has its port, its name,
 /// and the variable that tells others its address.
-const GATEWAY_PORT: u16 = 8000;
+const GATEWAY_PORT: u16 = USUAL.port();
 const AUTH: RoleAddress = (3001, "auth", "PARLOR_AUTH_ADDR");
 const CHARACTERS: RoleAddress = (3000, "characters", "PARLOR_CHARACTERS_ADDR");
 const CHAT: RoleAddress = (8004, "chat-ws", "PARLOR_CHAT_ADDR");
@@ -61,47 +63,43 @@ pub(crate) async fn run(
     let purpose = ProcessKind {
         worlds: &args.worlds,
         apart: true,
-        tries_usual_broker: false,
-        sweeps: false,
         no_migrate: args.no_migrate,
-        record: None,
-        has_faults: false,
+        ..ProcessKind::default()
     };
     let parts = wiring::assemble(config, purpose).await?;
     let settings = &parts.settings;
     let seed = parts.seeds.first().copied().unwrap_or_default();
     let program = std::env::current_exe().context("the program can't find itself")?;
     let mut env = environment(settings, flags, &parts.worlds, seed);
-    let (listen, _reserved) = reserve(settings.listen)
-        .with_context(|| format!("no free port at {}", settings.listen.ip()))?;
+    let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
-    let has_workers = |world: &Arc<World>| workers_of(&args, world).is_some();
-    let has_workers = args.workers.is_some() || parts.worlds.iter().any(has_workers);
+    let uses_workers = |world: &Arc<World>| workers_of(&args, world).is_some();
+    let has_workers = args.workers.is_some() || parts.worlds.iter().any(uses_workers);
     let usual = has_workers.then_some(wiring::CHAIN);
     if let Some(chain) = settings.tuning.chain.or(usual) {
         env.push(("PARLOR_TUNING__CHAIN", chain.to_string()));
     }
-    let mut found = RoleAddresses::default();
-    found.add(AUTH, settings.auth_addr.as_ref(), listen)?;
+    let mut addresses = RoleAddresses::default();
+    addresses.add(AUTH, settings.auth_addr.as_ref(), listen)?;
     if parts.worlds.iter().any(|world| world.has_chat()) {
-        found.add(CHARACTERS, settings.characters_addr.as_ref(), listen)?;
-        found.add(CHAT, settings.chat_addr.as_ref(), listen)?;
+        addresses.add(CHARACTERS, settings.characters_addr.as_ref(), listen)?;
+        addresses.add(CHAT, settings.chat_addr.as_ref(), listen)?;
     }
-    env.append(&mut found.env);
+    env.append(&mut addresses.env);
     let now = parts.clock.now();
     let mut spawner = RoleSpawner {
         program,
         env,
         restart: !args.no_restart,
         worlds: parts.worlds.clone(),
-        wanted: settings.listen,
+        requested: settings.listen,
         gateway: listen,
         started: 0,
-        taken: found.here.iter().map(|(_, at)| at.port()).collect(),
+        taken: addresses.here.iter().map(|(_, at)| at.port()).collect(),
     };
-    plans.extend(found.here.iter().map(|(role, listen)| RolePlan {
+    plans.extend(addresses.here.iter().map(|(role, listen)| RolePlan {
         listen: Some(*listen),
-        ..RolePlan::helper(role, &args)
+        ..RolePlan::of_all(role, &args)
     }));
     let roles: Vec<_> = plans
         .into_iter()
@@ -114,16 +112,11 @@ pub(crate) async fn run(
         roles.len()
     )))?;
     say(&format!("  address    http://{listen}   (API: /docs)"))?;
-    say(&format!(
-        "  runs on    bus {} · store {}",
-        redact(&settings.bus),
-        redact(&settings.store)
-    ))?;
+    let (bus, store) = (redact(&settings.bus), redact(&settings.store));
+    say(&format!("  runs on    bus {bus} · store {store}"))?;
     if let Some(world) = parts.worlds.first() {
-        say(&format!(
-            "  next       {}",
-            Starts::of(!args.no_start, args.keep_going).in_words(world)
-        ))?;
+        let starts = Starts::of(!args.no_start, args.keep_going);
+        say(&format!("  next       {}", starts.in_words(world)))?;
     }
     say("  try        kill one by hand and watch the others go on")?;
     let is_unpaced = |world: &Arc<World>| {
@@ -162,69 +155,59 @@ fn environment(
     worlds: &[Arc<World>],
     seed: u64,
 ) -> Vec<(&'static str, String)> {
-    let mut env = vec![
-        ("PARLOR_BUS", settings.bus.clone()),
-        ("PARLOR_BUS_PREFIX", settings.bus_prefix.clone().into()),
-        ("PARLOR_STORE", settings.store.clone()),
-        ("PARLOR_CACHE", settings.cache.clone()),
-        ("PARLOR_LLM", settings.llm.clone()),
-        ("PARLOR_LLM_TIMEOUT", settings.llm_timeout.to_string()),
-        (
-            "PARLOR_LLM_ATTEMPTS_MAX",
-            settings.llm_attempts_max.to_string(),
-        ),
-        (
-            "PARLOR_LLM_CONCURRENCY_MAX",
-            settings.llm_concurrency_max.to_string(),
-        ),
-        ("PARLOR_LLM_ENDPOINTS", settings.llm_endpoints.join(",")),
-        ("PARLOR_DATA_DIR", settings.data_dir.display().to_string()),
-        ("PARLOR_LOG", settings.log.clone()),
-        (
-            "PARLOR_LOG_FORMAT",
-            format!("{:?}", settings.log_format).to_lowercase(),
-        ),
-        ("PARLOR_ALLOWED_HOSTS", settings.allowed_hosts.join(",")),
-        ("PARLOR_ALLOWED_ORIGINS", settings.allowed_origins.join(",")),
-        ("PARLOR_TRUSTED_PROXIES", settings.trusted_proxies.join(",")),
-        ("PARLOR_WEB", settings.web.to_string()),
-        ("PARLOR_OPS", format!("{:?}", settings.ops).to_lowercase()),
-        (
-            "PARLOR_LIMITS__MESSAGE_BYTES",
-            settings.limits.message_bytes.to_string(),
-        ),
-        (
-            "PARLOR_LIMITS__BODY_BYTES",
-            settings.limits.body_bytes.to_string(),
-        ),
-        (
-            "PARLOR_LIMITS__LINES_PER_MINUTE",
-            settings.limits.lines_per_minute.to_string(),
-        ),
-        (
-            "PARLOR_LIMITS__CONNECTIONS_PER_PERSON",
-            settings.limits.connections_per_person.to_string(),
-        ),
-        (
-            "PARLOR_TUNING__PREFETCH",
-            settings.tuning.prefetch.to_string(),
-        ),
-        ("PARLOR_TUNING__BATCH", settings.tuning.batch.to_string()),
-        ("PARLOR_TUNING__LANES", settings.tuning.lanes.to_string()),
-        (
-            "PARLOR_TUNING__STORE_CONNECTIONS",
-            settings.tuning.store_connections.to_string(),
-        ),
-    ];
+    let (limits, tuning) = (&settings.limits, &settings.tuning);
+    let mut env = Vec::new();
+    let mut set = |variable, value: &dyn Display| env.push((variable, value.to_string()));
+    let lower_case = |variant: &dyn Debug| format!("{variant:?}").to_lowercase();
+    set("PARLOR_BUS", &settings.bus);
+    set(
+        "PARLOR_BUS_PREFIX",
+        &String::from(settings.bus_prefix.clone()),
+    );
+    set("PARLOR_STORE", &settings.store);
+    set("PARLOR_CACHE", &settings.cache);
+    set("PARLOR_LLM", &settings.llm);
+    set("PARLOR_LLM_TIMEOUT", &settings.llm_timeout);
+    set("PARLOR_LLM_ATTEMPTS_MAX", &settings.llm_attempts_max);
+    set("PARLOR_LLM_CONCURRENCY_MAX", &settings.llm_concurrency_max);
+    set("PARLOR_LLM_ENDPOINTS", &settings.llm_endpoints.join(","));
+    set("PARLOR_DATA_DIR", &settings.data_dir.display());
+    set("PARLOR_LOG", &settings.log);
+    set("PARLOR_LOG_FORMAT", &lower_case(&settings.log_format));
+    set("PARLOR_ALLOWED_HOSTS", &settings.allowed_hosts.join(","));
+    set(
+        "PARLOR_ALLOWED_ORIGINS",
+        &settings.allowed_origins.join(","),
+    );
+    set(
+        "PARLOR_TRUSTED_PROXIES",
+        &settings.trusted_proxies.join(","),
+    );
+    set("PARLOR_WEB", &settings.web);
+    set("PARLOR_OPS", &lower_case(&settings.ops));
+    set("PARLOR_LIMITS__MESSAGE_BYTES", &limits.message_bytes);
+    set("PARLOR_LIMITS__BODY_BYTES", &limits.body_bytes);
+    set("PARLOR_LIMITS__LINES_PER_MINUTE", &limits.lines_per_minute);
+    set(
+        "PARLOR_LIMITS__CONNECTIONS_PER_PERSON",
+        &limits.connections_per_person,
+    );
+    set("PARLOR_TUNING__PREFETCH", &tuning.prefetch);
+    set("PARLOR_TUNING__BATCH", &tuning.batch);
+    set("PARLOR_TUNING__LANES", &tuning.lanes);
+    set(
+        "PARLOR_TUNING__STORE_CONNECTIONS",
+        &tuning.store_connections,
+    );
     if let Some(pace) = settings.pace {
-        env.push(("PARLOR_PACE", pace.to_string()));
+        set("PARLOR_PACE", &pace);
     }
     // Every process must roll the same dice; a world's own seed is in its file.
     if settings.seed.is_some() || worlds.iter().any(|w| w.seed.is_none()) {
-        env.push(("PARLOR_SEED", seed.to_string()));
+        set("PARLOR_SEED", &seed);
     }
     if let Some(file) = &flags.config {
-        env.push(("PARLOR_CONFIG", file.display().to_string()));
+        set("PARLOR_CONFIG", &file.display());
     }
     env
 }
@@ -244,26 +227,20 @@ impl RoleAddresses {
     fn add(
         &mut self,
         (port, role, variable): RoleAddress,
-        upstreams: Option<&String>,
+        configured: Option<&String>,
         gateway: SocketAddr,
     ) -> anyhow::Result<()> {
-        let at = match upstreams {
-            Some(address) => address.clone(),
-            None => {
-                // Use the role's default port if the gateway uses its own default, and otherwise any port.
-                let port = if gateway.port() == GATEWAY_PORT {
-                    port
-                } else {
-                    0
-                };
-                let (at, reserved) = reserve(SocketAddr::new(gateway.ip(), port))
-                    .with_context(|| format!("no free port at {}", gateway.ip()))?;
-                self.here.push((role, at));
-                self.reserved.push(reserved);
-                reached_at(at).to_string()
-            }
-        };
-        self.env.push((variable, at));
+        if let Some(address) = configured {
+            self.env.push((variable, address.clone()));
+            return Ok(());
+        }
+        // Use the role's default port if the gateway uses its own default, and otherwise any port.
+        let is_usual = gateway.port() == GATEWAY_PORT;
+        let port = if is_usual { port } else { 0 };
+        let (at, reserved) = reserve(SocketAddr::new(gateway.ip(), port))?;
+        self.here.push((role, at));
+        self.reserved.push(reserved);
+        self.env.push((variable, reached_at(at).to_string()));
         Ok(())
     }
 }
@@ -275,7 +252,7 @@ struct RoleSpawner {
     restart: bool,
     worlds: Vec<Arc<World>>,
     /// The gateway's requested address, and its actual one.
-    wanted: SocketAddr,
+    requested: SocketAddr,
     gateway: SocketAddr,
     /// Processes so far.
     started: u16,
@@ -287,14 +264,14 @@ impl RoleSpawner {
     fn process(&mut self, mut plan: RolePlan, now: DateTime<Utc>) -> RoleProcess {
         let mut n = self.started;
         let listen = plan.listen.unwrap_or_else(|| {
-            let own = plan.port.filter(|_| self.wanted.port() != 0);
+            let own = plan.port.filter(|_| self.requested.port() != 0);
             if let Some(port) = own {
-                return SocketAddr::new(self.wanted.ip(), port);
+                return SocketAddr::new(self.requested.ip(), port);
             }
-            let mut at = address(self.wanted, self.gateway, n);
+            let mut at = address(self.requested, self.gateway, n);
             while at.port() != 0 && self.taken.contains(&at.port()) {
                 n = n.saturating_add(1);
-                at = address(self.wanted, self.gateway, n);
+                at = address(self.requested, self.gateway, n);
             }
             self.started = n.saturating_add(1);
             at
@@ -330,8 +307,8 @@ impl RoleSpawner {
         newcomers: mpsc::Sender<RoleProcess>,
     ) {
         let mut changes = runner.worlds().changes();
-        let places = self.worlds.iter().zip(0..);
-        let mut alone: Vec<_> = places
+        let numbered = self.worlds.iter().zip(0..);
+        let mut alone: Vec<_> = numbered
             .filter(|(world, _)| !world.has_chat())
             // Where places have the inboxes, newcomers need no process.
             .filter(|(world, _)| world.routing.inbox != InboxKind::Place)
@@ -384,9 +361,9 @@ struct RolePlan {
 impl RolePlan {
     /// The gateway first: its port is the one that people know.
     fn all(args: &UpArgs, worlds: &[Arc<World>]) -> Vec<Self> {
-        let mut plans = vec![Self::helper("gateway", args), Self::helper("relay", args)];
+        let mut plans = vec![Self::of_all("gateway", args), Self::of_all("relay", args)];
         if !args.no_start {
-            let mut jobs = Self::helper("jobs", args);
+            let mut jobs = Self::of_all("jobs", args);
             let starts = if args.keep_going {
                 "--keep-going"
             } else {
@@ -396,31 +373,31 @@ impl RolePlan {
             plans.push(jobs);
         }
         if worlds.iter().any(|world| world.has_chat()) {
-            plans.extend(["mind", "dispatcher"].map(|role| Self::helper(role, args)));
+            plans.extend(["mind", "dispatcher"].map(|role| Self::of_all(role, args)));
         }
         for (n, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
             if world.has_chat() {
                 continue;
             }
             if world.has_bots() {
-                plans.push(Self::of_world("directory", n, file, Vec::new()));
+                plans.push(Self::of_world("directory", n, file, &[]));
                 let usual = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
                 let count = args.bots.map_or(usual, u64::from);
                 plans.extend(Self::bots(n, file, count, args.workers.unwrap_or(1)));
             }
-            let apart = world.places.iter().map(|place| Self::place(place, n, file));
-            plans.extend(apart);
-            if let Some(workers) = workers_of(args, world) {
-                let worker =
-                    |i| Self::actor(format!("{}-{i}", world.name), n, file, [], Vec::new());
-                plans.extend((1..=workers).map(worker));
-                continue;
-            }
-            plans.extend(with_inboxes(world).map(|character| {
-                let slug = character.slug.to_string();
-                let name = ["--name".to_owned(), slug.clone()];
-                Self::actor(slug.clone(), n, file, name, vec![slug])
+            plans.extend(world.places.iter().map(|place| Self {
+                port: place.port,
+                ..Self::of_one("place", n, file, &place.slug)
             }));
+            if let Some(workers) = workers_of(args, world) {
+                plans.extend((1..=workers).map(|i| Self {
+                    name: format!("{}-{i}", world.name),
+                    ..Self::of_world("character", n, file, &[])
+                }));
+            } else {
+                let cast = with_inboxes(world);
+                plans.extend(cast.map(|one| Self::of_one("character", n, file, &one.slug)));
+            }
         }
         plans
     }
@@ -429,61 +406,42 @@ impl RolePlan {
     fn bots(n: usize, file: &str, count: u64, processes: u32) -> impl Iterator<Item = Self> {
         let processes = u64::from(processes);
         let shares = (0..processes).map(move |i| (count + i) / processes);
-        shares.filter(|share| *share > 0).map(move |share| {
-            let count = vec!["--count".to_owned(), share.to_string()];
-            Self::of_world("bot", n, file, count)
-        })
+        shares
+            .filter(|share| *share > 0)
+            .map(move |share| Self::of_world("bot", n, file, &["--count", &share.to_string()]))
     }
 
     /// Acts for all newcomers of a world: there may be thousands, who come and go.
     fn newcomers(world: &World, n: usize, file: &str) -> Self {
-        let name = format!("{}-catalogue", world.name);
-        Self::actor(name, n, file, ["--newcomers".to_owned()], Vec::new())
-    }
-
-    /// A role that receives the arrivals at a place.
-    fn place(place: &Place, world: usize, file: &str) -> Self {
-        let slug = place.slug.to_string();
-        let args = ["place", "--world", file, "--name", &slug];
         Self {
-            role: "place",
-            args: args.map(str::to_owned).to_vec(),
-            port: place.port,
-            ..Self::actor(slug.clone(), world, file, [], vec![slug])
+            name: format!("{}-catalogue", world.name),
+            ..Self::of_world("character", n, file, &["--newcomers"])
         }
     }
 
-    /// A role that acts for characters of a world.
-    fn actor(
-        name: String,
-        world: usize,
-        file: &str,
-        whom: impl IntoIterator<Item = String>,
-        characters: Vec<String>,
-    ) -> Self {
-        let of_world = ["character", "--world", file].map(str::to_owned);
+    /// A role for one character or place.
+    fn of_one(role: &'static str, n: usize, file: &str, slug: &Slug) -> Self {
         Self {
-            name,
-            role: "character",
-            world: Some(world),
-            args: of_world.into_iter().chain(whom).collect(),
-            characters,
+            name: slug.to_string(),
+            characters: vec![slug.to_string()],
+            ..Self::of_world(role, n, file, &["--name", slug.as_str()])
+        }
+    }
+
+    /// A role for the `n`-th world.
+    fn of_world(role: &'static str, n: usize, file: &str, flags: &[&str]) -> Self {
+        let args = [&[role, "--world", file], flags].concat();
+        Self {
+            name: role.to_owned(),
+            role,
+            world: Some(n),
+            args: args.into_iter().map(str::to_owned).collect(),
             ..Self::default()
         }
     }
 
-    /// A role for one world.
-    fn of_world(role: &'static str, n: usize, file: &str, more: Vec<String>) -> Self {
-        let args = [role, "--world", file].map(str::to_owned);
-        Self {
-            role,
-            args: args.into_iter().chain(more).collect(),
-            ..Self::actor(role.to_owned(), n, file, [], Vec::new())
-        }
-    }
-
     /// A role for all worlds.
-    fn helper(role: &'static str, args: &UpArgs) -> Self {
+    fn of_all(role: &'static str, args: &UpArgs) -> Self {
         let worlds = args.worlds.iter();
         let worlds = worlds.flat_map(|world| ["--world".to_owned(), world.clone()]);
         Self {
@@ -524,38 +482,31 @@ fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
 
 /// Where the `n`-th role listens: the first at the gateway's port, and the others at the following ports, or at any
 /// port if the gateway's was 0.
-fn address(wanted: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
-    let port = match (n, wanted.port()) {
+fn address(requested: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
+    let port = match (n, requested.port()) {
         (0, _) => gateway.port(),
         (_, 0) => 0,
         (n, port) => port.saturating_add(n),
     };
-    SocketAddr::new(wanted.ip(), port)
-}
-
-/// The address at which processes on this machine reach a listener.
-fn reached_at(listen: SocketAddr) -> SocketAddr {
-    let ip = match listen.ip() {
-        ip if !ip.is_unspecified() => ip,
-        IpAddr::V4(_) => Ipv4Addr::LOCALHOST.into(),
-        IpAddr::V6(_) => Ipv6Addr::LOCALHOST.into(),
-    };
-    SocketAddr::new(ip, listen.port())
+    SocketAddr::new(requested.ip(), port)
 }
 
 /// Picks a port if none was given, because a restarted gateway must come back at the same port. While the socket is
 /// held, nobody else is assigned the port. It is only held on Linux, where that doesn't stop our own process from
 /// listening there.
-fn reserve(address: SocketAddr) -> std::io::Result<(SocketAddr, Option<TcpSocket>)> {
+fn reserve(address: SocketAddr) -> anyhow::Result<(SocketAddr, Option<TcpSocket>)> {
     if address.port() != 0 {
         return Ok((address, None));
     }
-    let socket = match address {
-        SocketAddr::V4(_) => TcpSocket::new_v4(),
-        SocketAddr::V6(_) => TcpSocket::new_v6(),
-    }?;
-    socket.set_reuseaddr(true)?;
-    socket.bind(address)?;
-    let chosen = socket.local_addr()?;
-    Ok((chosen, cfg!(target_os = "linux").then_some(socket)))
+    let bind = || -> std::io::Result<_> {
+        let socket = match address {
+            SocketAddr::V4(_) => TcpSocket::new_v4(),
+            SocketAddr::V6(_) => TcpSocket::new_v6(),
+        }?;
+        socket.set_reuseaddr(true)?;
+        socket.bind(address)?;
+        let chosen = socket.local_addr()?;
+        Ok((chosen, cfg!(target_os = "linux").then_some(socket)))
+    };
+    bind().with_context(|| format!("no free port at {}", address.ip()))
 }

@@ -75,6 +75,7 @@ pub(crate) struct ServerParts {
 const USUAL_BROKER: &str = "amqp://guest:guest@localhost:5672";
 
 /// What kind of process to assemble.
+#[derive(Default)]
 pub(crate) struct ProcessKind<'a> {
     pub(crate) worlds: &'a [String],
     /// Roles run apart, so bus and store must be shared.
