@@ -2,15 +2,17 @@
 
 use crate::early_end::CallLimit;
 use clap::{Args, Subcommand, ValueEnum};
+use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
 /// Settings that every command takes; each is also a key of the settings file and a variable.
-#[derive(Debug, Args, Default)]
+#[derive(Debug, Args, Default, Serialize)]
 #[command(next_help_heading = "Settings (also in parlor.toml, .env, or as PARLOR_.. variables)")]
 pub(crate) struct SettingsArgs {
     /// Settings file [default: parlor.toml, if there is one]
     #[arg(long, global = true, value_name = "FILE", env = "PARLOR_CONFIG")]
+    #[serde(skip)]
     pub(crate) config: Option<PathBuf>,
     /// Message bus: embedded, amqp://.., or kafka://..
     #[arg(long, global = true, value_name = "URL")]
@@ -31,6 +33,7 @@ pub(crate) struct SettingsArgs {
     pub(crate) llm: Option<String>,
     /// Directory for the SQLite database and the server's other files
     #[arg(long, global = true, value_name = "DIR")]
+    #[serde(skip)]
     pub(crate) data_dir: Option<PathBuf>,
     /// Pause between lines: 0, 30ms, 1s, ..
     #[arg(long, global = true, value_name = "TIME")]
@@ -43,6 +46,7 @@ pub(crate) struct SettingsArgs {
     pub(crate) listen: Option<SocketAddr>,
     /// Serve the API alone, without the web page
     #[arg(long, global = true)]
+    #[serde(skip)]
     pub(crate) no_web: bool,
     /// Where people sign in, when that is another process: HOST:PORT of the role auth [default: here]
     #[arg(long, global = true, value_name = "HOST:PORT")]
@@ -65,7 +69,7 @@ pub(crate) struct SettingsArgs {
     pub(crate) log_format: Option<LogFormat>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum LogFormat {
     /// For people
@@ -75,9 +79,8 @@ pub(crate) enum LogFormat {
 }
 
 /// Who may stop and start roles, replay and drop dead letters.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
-#[serde(rename_all = "lowercase")]
-#[serde(rename = "Ops")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
+#[serde(rename = "Ops", rename_all = "lowercase")]
 pub(crate) enum OpsSetting {
     /// Anybody who can reach the server
     Open,

@@ -166,11 +166,11 @@ fn command_config(flags: &SettingsArgs) -> anyhow::Result<Config> {
 }
 
 /// Loads the settings and starts a server's log, which may go to a file.
-fn server_config(flags: &SettingsArgs, is_talkative: bool) -> anyhow::Result<Config> {
+fn server_config(flags: &SettingsArgs, is_verbose: bool) -> anyhow::Result<Config> {
     let config = Config::load(flags)?;
     let settings = &config.settings;
-    let filter = if is_talkative {
-        config.log_of_talkative()
+    let filter = if is_verbose {
+        config.verbose_log()
     } else {
         settings.log.clone()
     };

@@ -238,18 +238,17 @@ impl Config {
         if file.is_file() {
             figment = figment.merge(Toml::file_exact(file));
         }
-        for (variable, key) in ALIASES {
+        let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
+        let own = env
+            .keys()
+            .filter_map(|name| Some((name.as_str(), setting_of(name)?)));
+        for (variable, key) in aliases.into_iter().chain(own) {
             if let Some((value, origin)) = env.get(variable) {
-                figment = figment.merge(Layer::one(&format!("{variable} in {origin}"), key, value));
+                let name = format!("{variable} in {origin}");
+                figment = figment.merge(Layer::one(&name, &key, value));
             }
         }
-        for (variable, (value, origin)) in &env {
-            if let Some(key) = setting_of(variable) {
-                figment =
-                    figment.merge(Layer::one(&format!("{variable} in {origin}"), &key, value));
-            }
-        }
-        let mut figment = figment.merge(flags(args));
+        let mut figment = figment.merge(flags(args)?);
         for server in SERVERS {
             if let Some(address) = server.address(&env)
                 && figment.find_metadata(server.key).is_none_or(is_default)
@@ -280,12 +279,11 @@ impl Config {
 
     /// Every setting with its value (secrets redacted) and its origin.
     pub(crate) fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
-        let origin = |key: &str| match self.figment.find_metadata(key) {
-            Some(metadata) if !is_default(metadata) => layer_name(metadata),
-            _ => "default".to_owned(),
-        };
         let row = |(key, value): (String, String)| {
-            let origin = origin(&key);
+            let origin = match self.figment.find_metadata(&key) {
+                Some(metadata) if !is_default(metadata) => layer_name(metadata),
+                _ => "default".to_owned(),
+            };
             (key, redact(&value), origin)
         };
         Ok(self.values()?.into_iter().map(row).collect())
@@ -299,7 +297,7 @@ impl Config {
     }
 
     /// The log filter for a command that should report what it does, unless the user set another.
-    pub(crate) fn log_of_talkative(&self) -> String {
+    pub(crate) fn verbose_log(&self) -> String {
         if self.is_set("log") {
             self.settings.log.clone()
         } else {
@@ -332,26 +330,16 @@ impl Config {
 
     /// Variables that have Parlor's prefix but match no setting.
     pub(crate) fn unknown_variables(&self) -> Vec<String> {
-        let known = self.values().unwrap_or_default();
-        self.env
-            .keys()
-            .filter(|name| {
-                setting_of(name).is_some_and(|key| {
-                    !known.iter().any(|(k, _)| *k == key) && !UNSET.contains(&key.as_str())
-                })
-            })
-            .cloned()
-            .collect()
+        let values = self.values().unwrap_or_default();
+        let is_known = |key: &str| values.iter().any(|(k, _)| k == key) || UNSET.contains(&key);
+        let is_unknown = |name: &&String| setting_of(name).is_some_and(|key| !is_known(&key));
+        self.env.keys().filter(is_unknown).cloned().collect()
     }
 }
 
 impl Settings {
     fn defaults(env: &Environment) -> Self {
-        let var = |name: &str| {
-            env.get(name)
-                .map(|(v, _)| v.as_str())
-                .filter(|v| !v.is_empty())
-        };
+        let var = |name: &str| env.get(name).map(|(value, _)| value.as_str());
         let data_dir = match (var("XDG_DATA_HOME"), var("HOME")) {
             (Some(data), _) => Path::new(data).join("parlor"),
             (None, Some(home)) => Path::new(home).join(".local/share/parlor"),
@@ -437,54 +425,27 @@ fn is_default(metadata: &Metadata) -> bool {
 
 /// `PARLOR_LIMITS__BODY_BYTES` → `limits.body_bytes`.
 fn setting_of(variable: &str) -> Option<String> {
+    let is_password = |(_, name): &(&str, &str)| variable.trim_end_matches("_FILE") == *name;
     let special = NOT_SETTINGS.contains(&variable)
-        || PASSWORDS
-            .iter()
-            .any(|(_, name)| variable.trim_end_matches("_FILE") == *name)
-        || NOT_SETTINGS_PREFIX
-            .iter()
-            .any(|prefix| variable.starts_with(prefix));
+        || PASSWORDS.iter().any(is_password)
+        || NOT_SETTINGS_PREFIX.iter().any(|p| variable.starts_with(p));
     let key = variable.strip_prefix("PARLOR_").filter(|_| !special)?;
     Some(key.to_lowercase().replace("__", "."))
 }
 
-fn flags(args: &SettingsArgs) -> Layer {
-    let mut layer = Layer {
-        name: "flag".into(),
-        values: Dict::new(),
-    };
-    let mut set = |key: &str, value: Option<String>| {
-        if let Some(value) = value {
-            layer.values.insert(key.to_owned(), Value::from(value));
-        }
-    };
-    set("bus", args.bus.clone());
-    set("bus_prefix", args.bus_prefix.clone());
-    set("store", args.store.clone());
-    set("cache", args.cache.clone());
-    set("llm", args.llm.clone());
-    set(
-        "data_dir",
-        args.data_dir.as_ref().map(|d| d.display().to_string()),
-    );
-    set("pace", args.pace.clone());
-    set("listen", args.listen.map(|a| a.to_string()));
-    set("auth_addr", args.auth_addr.clone());
-    set("characters_addr", args.characters_addr.clone());
-    set("chat_addr", args.chat_addr.clone());
-    set("ops", args.ops.map(|o| format!("{o:?}").to_lowercase()));
-    set("log", args.log.clone());
-    set(
-        "log_format",
-        args.log_format.map(|f| format!("{f:?}").to_lowercase()),
-    );
+/// The flags that were given. Each is named like the setting that it overrides.
+fn flags(args: &SettingsArgs) -> anyhow::Result<Layer> {
+    let mut values = Value::serialize(args)?.into_dict().unwrap_or_default();
+    values.retain(|_, value| !matches!(value, Value::Empty(..)));
+    if let Some(dir) = &args.data_dir {
+        // Serializing would refuse a path that is not UTF-8.
+        values.insert("data_dir".into(), dir.display().to_string().into());
+    }
     if args.no_web {
-        layer.values.insert("web".into(), Value::from(false));
+        values.insert("web".into(), false.into());
     }
-    if let Some(seed) = args.seed {
-        layer.values.insert("seed".into(), Value::from(seed));
-    }
-    layer
+    let name = "flag".into();
+    Ok(Layer { name, values })
 }
 
 /// One layer of values with a name that people understand.

@@ -1,7 +1,7 @@
 //! Settings about the people who talk with characters: where they come from, and what they may cost.
 
 use super::Settings;
-use anyhow::bail;
+use anyhow::{Context, bail};
 use parlor_dialect::llm::SpendingRules;
 use parlor_gateway::auth::{Issuer, IssuerOptions};
 use parlor_ports::person_usage::PersonLimits;
@@ -27,20 +27,15 @@ impl IssuerSettings {
     /// # Errors
     /// Fails if a setting is missing, or an address is not a URL.
     pub(crate) fn issuer(&self) -> anyhow::Result<Issuer> {
-        let Some(url) = self.url.clone() else {
-            bail!("setting 'issuer.url' is missing: write what the issuer's tokens have as 'iss'");
-        };
-        let Some(audience) = self.audience.clone() else {
-            bail!(
-                "setting 'issuer.audience' is missing: write what tokens for this server have as 'aud'"
-            );
-        };
-        let name_claim = self.name_claim.clone().unwrap_or_else(|| "name".to_owned());
         let options = IssuerOptions {
-            url,
+            url: self.url.clone().context(
+                "setting 'issuer.url' is missing: write what the issuer's tokens have as 'iss'",
+            )?,
+            audience: self.audience.clone().context(
+                "setting 'issuer.audience' is missing: write what tokens for this server have as 'aud'",
+            )?,
             jwks_url: self.jwks_url.clone(),
-            audience,
-            name_claim,
+            name_claim: self.name_claim.as_deref().unwrap_or("name").to_owned(),
         };
         Issuer::new(options).map_err(anyhow::Error::msg)
     }
@@ -73,11 +68,6 @@ impl Settings {
         if cost_max.is_some_and(|sum| !is_money(sum)) {
             bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");
         }
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "checked above"
-        )]
         let cost_micros_max = cost_max.map(|sum| (sum * 1e6).round() as u64);
         Ok(SpendingRules {
             prices: prices.clone(),
