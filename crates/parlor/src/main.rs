@@ -62,10 +62,7 @@ fn main() -> ExitCode {
     {
         eprintln!("parlor: can't lower its priority, and continues: {error}");
     }
-    let runtime = match tokio::runtime::Builder::new_multi_thread()
-        .enable_all()
-        .build()
-    {
+    let runtime = match tokio::runtime::Runtime::new() {
         Ok(runtime) => runtime,
         Err(error) => {
             eprintln!("parlor: threads can't be started: {error}");
@@ -195,9 +192,6 @@ fn server_url(named: Option<&str>, flags: &SettingsArgs) -> String {
 
 /// Somebody closed our standard output (`parlor export | head`): nothing to complain about.
 fn is_broken_pipe(error: &anyhow::Error) -> bool {
-    error.chain().any(|cause| {
-        cause
-            .downcast_ref::<std::io::Error>()
-            .is_some_and(|io| io.kind() == std::io::ErrorKind::BrokenPipe)
-    })
+    let mut causes = error.chain().filter_map(|cause| cause.downcast_ref());
+    causes.any(|cause: &std::io::Error| cause.kind() == std::io::ErrorKind::BrokenPipe)
 }

@@ -67,7 +67,7 @@ impl Terminal {
     }
 
     fn opened(self, conversation: &Conversation) -> String {
-        let who = conversation.participants.join(" and ");
+        let who = plain(&conversation.participants.join(" and "));
         let topic = conversation
             .topic
             .as_ref()
@@ -77,20 +77,13 @@ impl Terminal {
         } else {
             ""
         };
-        self.dim(&format!(
-            "{} ── {what}{}{topic}",
-            tag(conversation.id),
-            plain(&who)
-        ))
+        self.dim(&format!("{} ── {what}{who}{topic}", tag(conversation.id)))
     }
 
     fn closed(self, conversation: &Conversation) -> String {
         let lines = conversation.lines();
-        let s = if lines == 1 { "" } else { "s" };
-        self.dim(&format!(
-            "{} ── the end, after {lines} line{s}",
-            tag(conversation.id)
-        ))
+        let (tag, s) = (tag(conversation.id), plural(lines as usize));
+        self.dim(&format!("{tag} ── the end, after {lines} line{s}"))
     }
 
     fn message(self, message: &Message) -> String {
@@ -112,21 +105,14 @@ impl Terminal {
             }
             MessageKind::Scene => format!("{tag}   *  {text}{note}"),
             MessageKind::Line => {
-                let to = message
-                    .to
-                    .iter()
-                    .map(|n| self.name(n))
-                    .collect::<Vec<_>>()
-                    .join(", ");
+                let to: Vec<_> = message.to.iter().map(|name| self.name(name)).collect();
+                let (to, order) = (to.join(", "), message.order);
                 let indent = if message.parent_id.is_some() {
                     "   ~ "
                 } else {
                     ""
                 };
-                format!(
-                    "{tag} {indent}{:>2}  {from} → {to}: {text}{note}",
-                    message.order
-                )
+                format!("{tag} {indent}{order:>2}  {from} → {to}: {text}{note}")
             }
         }
     }
@@ -144,16 +130,17 @@ impl Terminal {
     }
 
     pub(crate) fn dim(self, text: &str) -> String {
-        if self.colours {
-            format!("\u{1b}[2m{text}\u{1b}[0m")
-        } else {
-            text.to_owned()
-        }
+        self.styled(2, text)
     }
 
     pub(crate) fn bold(self, text: &str) -> String {
+        self.styled(1, text)
+    }
+
+    /// `code` is a parameter of ANSI's "Select Graphic Rendition".
+    fn styled(self, code: u8, text: &str) -> String {
         if self.colours {
-            format!("\u{1b}[1m{text}\u{1b}[0m")
+            format!("\u{1b}[{code}m{text}\u{1b}[0m")
         } else {
             text.to_owned()
         }
@@ -192,13 +179,12 @@ fn tag(id: ConversationId) -> String {
 }
 
 pub(crate) fn markdown(conversation: &Conversation, messages: &[Message]) -> String {
-    let title = conversation
+    let names: Vec<_> = conversation
         .participants
         .iter()
         .map(|n| escape(n))
-        .collect::<Vec<_>>()
-        .join(" and ");
-    let mut text = format!("## {title}\n\n");
+        .collect();
+    let mut text = format!("## {}\n\n", names.join(" and "));
     let mut facts = vec![format!("conversation `{}`", conversation.id)];
     if let Some(parent) = conversation.parent_id {
         facts.push(format!("behind the back of `{parent}`"));
@@ -206,12 +192,8 @@ pub(crate) fn markdown(conversation: &Conversation, messages: &[Message]) -> Str
     if let Some(topic) = &conversation.topic {
         facts.push(format!("about {}", escape(topic)));
     }
-    facts.push(
-        conversation
-            .created_at
-            .format("%Y-%m-%d %H:%M:%S UTC")
-            .to_string(),
-    );
+    let began = conversation.created_at.format("%Y-%m-%d %H:%M:%S UTC");
+    facts.push(began.to_string());
     text.push_str(&format!("*{}*\n\n", facts.join(" · ")));
     for message in messages {
         let (from, words) = (escape(&message.from), escape(&message.text));

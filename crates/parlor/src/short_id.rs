@@ -1,5 +1,6 @@
 //! Finds conversations by a prefix of their id, as the terminal shows it.
 
+use crate::render::minute;
 use anyhow::bail;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::{ConversationFilter, Store};
@@ -53,13 +54,8 @@ pub(crate) fn begins(id: ConversationId, text: &str) -> bool {
 pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<Conversation> {
     if found.len() > 1 {
         let line = |one: &Conversation| {
-            let at = one.created_at.format("%Y-%m-%d %H:%M");
-            format!(
-                "\n  {}  {at}  {}: {}",
-                one.id,
-                one.world,
-                one.participants.join(", ")
-            )
+            let (at, who) = (minute(one.created_at), one.participants.join(", "));
+            format!("\n  {}  {at}  {}: {who}", one.id, one.world)
         };
         let latest: String = found.iter().take(NAMED_MAX).map(line).collect();
         bail!(

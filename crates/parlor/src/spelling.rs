@@ -88,13 +88,8 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
         let command = command_of(&words[..before]);
         let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
         let one_letter_off = |name: &&&str| {
-            name.len() == typed.len()
-                && name
-                    .bytes()
-                    .zip(typed.bytes())
-                    .filter(|(a, b)| a != b)
-                    .count()
-                    == 1
+            let letters = name.bytes().zip(typed.bytes());
+            name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
         };
         let near = names
             .iter()

@@ -166,8 +166,7 @@ fn find(name: &str) -> anyhow::Result<WorldSource> {
             dir: None,
         });
     }
-    let bundled = bundled_names();
-    let help = suggest(name, "there are", bundled.iter().copied()).unwrap_or_default();
+    let help = suggest(name, "there are", bundled_names()).unwrap_or_default();
     bail!("there is no world '{name}' ({help}): give the path of a world file")
 }
 

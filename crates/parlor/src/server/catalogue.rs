@@ -8,7 +8,6 @@ use parlor_model::world::{InboxKind, Topology};
 use parlor_model::{Character, Clock, ConversationStatus, Origin, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
-use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::{ConversationFilter, Store};
 use parlor_workers::{Casting, StepRunner, WorldRuntime};
@@ -16,6 +15,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
+use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 /// How often a process checks the catalogues for changes.
@@ -32,6 +32,7 @@ struct CatalogueState {
     /// The version of the catalogue that has been read; 0: none yet.
     version: u64,
     /// The characters whose cards have been read, by slug, each with the catalogue version of its last change.
+    /// `None` for a card that can't be parsed.
     cards: BTreeMap<Slug, (u64, Option<Arc<Character>>)>,
     /// The version of the directory that has been read; 0: none yet.
     directory: u64,
@@ -111,43 +112,29 @@ impl CatalogueState {
         let there: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
         self.cards.retain(|slug, _| there.contains(slug));
         for listed in &listed {
-            let read = self.cards.get(&listed.slug).map(|(version, _)| *version);
-            if read == Some(listed.version) {
+            let slug = &listed.slug;
+            if self.cards.get(slug).map(|(version, _)| *version) == Some(listed.version) {
                 continue;
             }
             // A card may have been removed in the meantime; the next check will see that.
-            if let Some(card) = self.card(store, listed).await? {
-                self.cards.insert(listed.slug.clone(), card);
-            }
-        }
-        Ok(())
-    }
-
-    /// Loads a character of the catalogue. The inner `None` means that its card can't be parsed.
-    async fn card(
-        &self,
-        store: &dyn Store,
-        listed: &CatalogueListing,
-    ) -> anyhow::Result<Option<(u64, Option<Arc<Character>>)>> {
-        let slug = &listed.slug;
-        let Some(kept) = store.kept_card(&self.world.name, slug).await? else {
-            return Ok(None);
-        };
-        let character = match Card::from_json(kept.card.as_bytes()) {
-            Ok(card) => Some(Arc::new(Character {
-                picture: kept.picture,
-                since: Some(listed.added_at),
-                ..self
-                    .world
-                    .newcomer(slug.clone(), kept.address, &Arc::new(card))
-            })),
-            Err(error) => {
+            let Some(kept) = store.kept_card(&self.world.name, slug).await? else {
+                continue;
+            };
+            let card = Card::from_json(kept.card.as_bytes()).inspect_err(|error| {
                 tracing::warn!(world.name = %self.world.name, character.slug = %slug, %error,
                     "a card of the catalogue can't be read");
-                None
-            }
-        };
-        Ok(Some((kept.version, character)))
+            });
+            let character = card.ok().map(|card| {
+                let card = Arc::new(card);
+                Arc::new(Character {
+                    picture: kept.picture,
+                    since: Some(listed.added_at),
+                    ..self.world.newcomer(slug.clone(), kept.address, &card)
+                })
+            });
+            self.cards.insert(slug.clone(), (kept.version, character));
+        }
+        Ok(())
     }
 
     /// Whether the number of known bots equals the number whose lease lasts until `at`.
@@ -224,11 +211,7 @@ impl CatalogueFollower {
     /// Checks periodically until shutdown.
     pub(crate) async fn run(self: Arc<Self>, shutdown: CancellationToken) {
         let mut pause = Duration::ZERO;
-        while shutdown
-            .run_until_cancelled(tokio::time::sleep(pause))
-            .await
-            .is_some()
-        {
+        while let Some(()) = shutdown.run_until_cancelled(sleep(pause)).await {
             let began = Instant::now();
             self.look(None).await;
             // Reading a large cast is slow, and in one someone is always joining or leaving.
@@ -352,12 +335,8 @@ fn difference(before: Option<&World>, now: &World) -> (Topology, Vec<String>) {
         return (new, gone.collect());
     }
     // A character that stays may share the inbox.
-    let kept: HashSet<_> = now
-        .topology()
-        .inboxes
-        .into_iter()
-        .map(|b| b.inbox)
-        .collect();
+    let kept = now.topology().inboxes.into_iter();
+    let kept: HashSet<_> = kept.map(|binding| binding.inbox).collect();
     (new, gone.filter(|inbox| !kept.contains(inbox)).collect())
 }
 

@@ -115,8 +115,8 @@ pub(crate) fn gateway(
     parts: &GatewayParts<'_>,
 ) -> anyhow::Result<()> {
     let options = gateway_options(lifecycle, parts)?;
-    if let Some(tunnel) = options.upstreams.chat.clone() {
-        lifecycle.helper(tunnel.ended());
+    if let Some(proxy) = options.upstreams.chat.clone() {
+        lifecycle.helper(proxy.ended());
     }
     let gateway = Gateway::new(options);
     let router = gateway.router();
@@ -125,10 +125,8 @@ pub(crate) fn gateway(
             listen_too(lifecycle, port, parts.settings, &listener, &router);
         }
     }
-    lifecycle.vital(
-        "gateway",
-        serve(listener, router, lifecycle.shutdown.clone()),
-    );
+    let shutdown = lifecycle.shutdown.clone();
+    lifecycle.vital("gateway", serve(listener, router, shutdown));
     Ok(())
 }
 

@@ -31,11 +31,7 @@ pub(crate) async fn poll(
 ) {
     let mut pause = tokio::time::interval(POLL_EVERY);
     pause.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-    loop {
-        tokio::select! {
-            () = shutdown.cancelled() => return,
-            _ = pause.tick() => {}
-        }
+    while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
         for world in worlds.all().iter() {
             poll_world(world, &*bus, &*store).await;
         }
@@ -50,16 +46,10 @@ async fn poll_world(world: &World, bus: &dyn Bus, store: &dyn Store) {
     let names: Vec<_> = inboxes.map(|bound| bound.inbox).collect();
     for inbox in bus.inboxes(&names).await.unwrap_or_default() {
         let labels = [("world", name.clone()), ("inbox", inbox.name)];
-        metrics::gauge!(metric::INBOX_WAITING, &labels).set(float(inbox.ready));
-        metrics::gauge!(metric::INBOX_CONSUMERS, &labels).set(float(inbox.consumers));
+        metrics::gauge!(metric::INBOX_WAITING, &labels).set(inbox.ready as f64);
+        metrics::gauge!(metric::INBOX_CONSUMERS, &labels).set(inbox.consumers as f64);
     }
     if let Ok(rows) = OutboxStore::outbox_depth(store, std::slice::from_ref(&world.name)).await {
-        metrics::gauge!(metric::OUTBOX_ROWS, "world" => name).set(float(rows));
+        metrics::gauge!(metric::OUTBOX_ROWS, "world" => name).set(rows as f64);
     }
-}
-
-/// Counts of things that wait are far below 2⁵³.
-#[expect(clippy::cast_precision_loss, reason = "see above")]
-fn float(count: u64) -> f64 {
-    count as f64
 }

@@ -158,8 +158,10 @@ pub(crate) fn of_worlds(
 ) -> anyhow::Result<BTreeMap<Slug, String>> {
     let keys = config.keys()?;
     let models = worlds.iter().filter_map(|world| {
-        let name = of_world(world, &config.settings, &keys)?;
-        Some((world.name.clone(), name))
+        let models = named(world, &config.settings, &keys);
+        let usable = models.iter().filter(|model| !lacks_key(model, &keys));
+        let names: Vec<String> = usable.map(NamedModel::name).collect();
+        (!names.is_empty()).then(|| (world.name.clone(), names.join(", ")))
     });
     Ok(models.collect())
 }
@@ -187,27 +189,17 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
     }
 }
 
-fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Option<String> {
-    let models = named(world, settings, keys);
-    let heard = models.iter().filter(|model| !lacks_key(model, keys));
-    let names: Vec<String> = heard.map(NamedModel::name).collect();
-    (!names.is_empty()).then(|| names.join(", "))
-}
-
 /// Describes the models in use, for the banner.
 pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys) -> String {
     let mut texts: Vec<String> = Vec::new();
     for model in worlds.iter().flat_map(|w| named(w, settings, keys)) {
-        let variable = model.provider().key_variable();
+        let (name, variable) = (model.name(), model.provider().key_variable());
         let text = match keys.origin(model.provider()) {
             _ if lacks_key(&model, keys) => {
-                format!(
-                    "{} (silent: set {variable}; its fallback speaks)",
-                    model.name()
-                )
+                format!("{name} (silent: set {variable}; its fallback speaks)")
             }
-            Some(origin) => format!("{} ({origin})", model.name()),
-            None => model.name(),
+            Some(origin) => format!("{name} ({origin})"),
+            None => name,
         };
         if !texts.contains(&text) {
             texts.push(text);
@@ -228,11 +220,8 @@ pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &Provid
 /// The warning for a world that would call a language model forever, whichever model it is. `None` if something
 /// limits the calls.
 pub(crate) fn endless(world: &World) -> Option<&'static str> {
-    let has_budget = world
-        .llm
-        .calls_per_day_max
-        .or(world.llm.tokens_per_day_max)
-        .is_some();
+    let llm = &world.llm;
+    let has_budget = llm.calls_per_day_max.is_some() || llm.tokens_per_day_max.is_some();
     // A world with unreadable settings is invalid, which is reported elsewhere.
     let ends = parlor_engine::mechanics::come_to_an_end(world).unwrap_or(true);
     (uses_model(world) && !has_budget && !ends).then_some(

@@ -48,9 +48,8 @@ pub(crate) async fn store_of_server(
 ) -> anyhow::Result<Arc<dyn Store>> {
     if let Some(mut options) = sqlite(settings)? {
         options.spares_disk = settings.spare_disk && options.location != Location::Memory;
-        return Ok(Arc::new(
-            SqliteStore::open(options, clock).await?.with_faults(faults),
-        ));
+        let store = SqliteStore::open(options, clock).await?;
+        return Ok(Arc::new(store.with_faults(faults)));
     }
     let options = PostgresOptions {
         connections_max: settings.tuning.store_connections,
@@ -96,9 +95,7 @@ pub(crate) fn sqlite(settings: &Settings) -> anyhow::Result<Option<SqliteOptions
             lines: LineRetention::Passing,
             ..SqliteOptions::memory()
         },
-        url if url.starts_with("sqlite:") => url
-            .parse()
-            .map_err(|reason: String| anyhow::anyhow!(reason))?,
+        url if url.starts_with("sqlite:") => url.parse().map_err(anyhow::Error::msg)?,
         url if url.starts_with("postgres://") || url.starts_with("postgresql://") => {
             return Ok(None);
         }

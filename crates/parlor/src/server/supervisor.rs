@@ -77,11 +77,11 @@ struct Supervisor {
 impl Supervisor {
     /// Starts a role and keeps it running.
     fn add(&mut self, role: RoleProcess) {
-        let (wish, wanted) = watch::channel(DesiredState::Running);
+        let (sender, desired) = watch::channel(DesiredState::Running);
         self.roles.push((role.id, role.report.clone()));
-        self.desired_states.push(wish);
+        self.desired_states.push(sender);
         let shutdown = self.lifecycle.shutdown.clone();
-        let task = supervise(role, wanted, self.store.clone(), shutdown);
+        let task = supervise(role, desired, self.store.clone(), shutdown);
         self.lifecycle.helper(task);
     }
 
@@ -103,9 +103,9 @@ impl Supervisor {
 
     async fn poll_desired_states(&self) {
         match self.store.look_after(&self.roles, self.clock.now()).await {
-            Ok(wanted) => {
-                for (wish, wanted) in self.desired_states.iter().zip(wanted) {
-                    wish.send_if_modified(|wish| std::mem::replace(wish, wanted) != wanted);
+            Ok(states) => {
+                for (sender, new) in self.desired_states.iter().zip(states) {
+                    sender.send_if_modified(|old| std::mem::replace(old, new) != new);
                 }
             }
             // The last known desired states still apply.
@@ -117,15 +117,15 @@ impl Supervisor {
 /// Keeps a role running while that is its desired state, and ends it at shutdown.
 async fn supervise(
     role: RoleProcess,
-    mut wanted: watch::Receiver<DesiredState>,
+    mut desired: watch::Receiver<DesiredState>,
     store: Arc<dyn Store>,
     shutdown: CancellationToken,
 ) {
     let mut pause = RESTART_AFTER;
-    while until(&mut wanted, DesiredState::Running, &shutdown).await {
+    while until(&mut desired, DesiredState::Running, &shutdown).await {
         let started = std::time::Instant::now();
         let ended = match role.spawn() {
-            Ok(child) => role.watch(child, &mut wanted, &shutdown).await,
+            Ok(child) => role.watch(child, &mut desired, &shutdown).await,
             Err(error) => format!("can't be started: {error}"),
         };
         // A role that crashed could not report its own departure.
@@ -133,7 +133,7 @@ async fn supervise(
         if shutdown.is_cancelled() {
             return;
         }
-        if *wanted.borrow() == DesiredState::Stopped {
+        if *desired.borrow() == DesiredState::Stopped {
             role.note(&format!("{ended}; it is stopped until somebody starts it"));
             pause = RESTART_AFTER;
             continue;
@@ -141,7 +141,7 @@ async fn supervise(
         if !role.restart {
             role.note(&format!("{ended}; it stays down (--no-restart)"));
             // Stopping and starting it brings it back.
-            if until(&mut wanted, DesiredState::Stopped, &shutdown).await {
+            if until(&mut desired, DesiredState::Stopped, &shutdown).await {
                 continue;
             }
             return;
@@ -160,14 +160,14 @@ async fn supervise(
 
 /// Waits until `what` is the desired state. Returns false if shutdown comes first.
 async fn until(
-    wanted: &mut watch::Receiver<DesiredState>,
+    desired: &mut watch::Receiver<DesiredState>,
     what: DesiredState,
     shutdown: &CancellationToken,
 ) -> bool {
     tokio::select! {
         biased;
         () = shutdown.cancelled() => false,
-        found = wanted.wait_for(|wanted| *wanted == what) => found.is_ok(),
+        found = desired.wait_for(|state| *state == what) => found.is_ok(),
     }
 }
 
@@ -182,7 +182,7 @@ impl RoleProcess {
     fn spawn(&self) -> std::io::Result<Child> {
         Command::new(&self.program)
             .args(&self.args)
-            .envs(self.env.iter().map(|(k, v)| (*k, v.as_str())))
+            .envs(self.env.clone())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
@@ -197,7 +197,7 @@ impl RoleProcess {
     async fn watch(
         &self,
         mut child: Child,
-        wanted: &mut watch::Receiver<DesiredState>,
+        desired: &mut watch::Receiver<DesiredState>,
         shutdown: &CancellationToken,
     ) -> String {
         let stdin = child.stdin.take();
@@ -207,14 +207,12 @@ impl RoleProcess {
         if let Some(err) = child.stderr.take() {
             tokio::spawn(forward_output(self.name.clone(), err));
         }
-        self.note(&format!(
-            "started as process {}",
-            child.id().unwrap_or_default()
-        ));
+        let pid = child.id().unwrap_or_default();
+        self.note(&format!("started as process {pid}"));
         tokio::select! {
             status = child.wait() => return describe(&status),
             // Either this role is to be stopped (true), or everything is shutting down (false).
-            _ = until(wanted, DesiredState::Stopped, shutdown) => {}
+            _ = until(desired, DesiredState::Stopped, shutdown) => {}
         }
         drop(stdin);
         match tokio::time::timeout(STOP_WITHIN, child.wait()).await {

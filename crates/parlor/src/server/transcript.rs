@@ -27,10 +27,8 @@ pub(crate) async fn transcript(
             Ok(changes) if !changes.is_empty() => {
                 for change in changes {
                     from = change.cursor;
-                    if terminal
-                        .happening(&change.what)
-                        .is_some_and(|line| say(&line).is_err())
-                    {
+                    let line = terminal.happening(&change.what);
+                    if line.is_some_and(|line| say(&line).is_err()) {
                         return;
                     }
                 }

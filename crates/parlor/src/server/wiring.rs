@@ -37,7 +37,7 @@ use tokio::sync::Mutex;
 /// The default pause between lines: slow enough to follow.
 pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
 
-/// Lines in a chain, unless the settings name a number or somebody may expect every line on a broker.
+/// The default number of lines in a chain. Not used where somebody may expect to see every line on a broker.
 pub(crate) const CHAIN: u16 = 32;
 
 /// The models that write whole conversations, by dialect.
@@ -121,7 +121,9 @@ pub(crate) async fn assemble(
     .await?;
     migrate(&*store, purpose.no_migrate).await?;
     if !store.keeps_lines() {
-        files.iter().try_for_each(|world| can_pass(world))?;
+        files
+            .iter()
+            .try_for_each(|world| check_needs_no_lines(world))?;
     }
     let is_old_store = store.predates_guests().await?;
     for (world, name) in files.iter_mut().zip(purpose.worlds) {
@@ -134,8 +136,8 @@ pub(crate) async fn assemble(
     }
     let mut casts = Casts::of(files.clone());
     let mut worlds = files.clone();
-    let restless = worlds.iter().find(|world| world.has_bots());
-    if let (Some(world), Some(_)) = (restless, purpose.record) {
+    let with_bots = worlds.iter().find(|world| world.has_bots());
+    if let (Some(world), Some(_)) = (with_bots, purpose.record) {
         bail!(
             "'{}' can't be recorded: its bots come and go as they like",
             world.name
@@ -189,11 +191,7 @@ pub(crate) async fn assemble(
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = models::assemble(config, ModelUse::BySettings, &meter, clock.clone())?;
     let authors = authors_of(&worlds, models.as_ref())?;
-    let recorded = purpose
-        .record
-        .map(recording::header_in)
-        .transpose()?
-        .flatten();
+    let recorded = purpose.record.map_or(Ok(None), recording::header_in)?;
     if let Some(recorded) = &recorded {
         for world in &mut worlds {
             *world = recording::as_recorded(world.clone(), recorded.recording);
@@ -203,14 +201,9 @@ pub(crate) async fn assemble(
         Some(header) => vec![header.seed; worlds.len()],
         None => worlds.iter().map(|w| seed_of(&settings, w)).collect(),
     };
-    let mut runtimes = worlds
-        .iter()
-        .zip(&seeds)
-        .map(|(world, seed)| {
-            let pace = pace_of(&settings, world);
-            runtime(world.clone(), *seed, pace, models.clone())
-        })
-        .collect::<anyhow::Result<Vec<_>>>()?;
+    let recast = recast(&settings, &worlds, &seeds, models.clone());
+    let runtimes = worlds.iter().cloned().map(&recast);
+    let mut runtimes = runtimes.collect::<anyhow::Result<Vec<_>>>()?;
     let mut recorder = None;
     if let Some(path) = purpose.record {
         let [name] = purpose.worlds else {
@@ -220,16 +213,16 @@ pub(crate) async fn assemble(
         let seed = seeds.first().copied().unwrap_or_default();
         let header = recording::header("up", &world, seed, pace_of(&settings, &world.world));
         let runtime = runtimes.pop().context("there is no world")?;
-        let (begun, listened) = recording::begin(path, &header, runtime)?;
-        if !begun.goes_on_in(&*store).await? {
+        let (opened, runtime) = recording::begin(path, &header, runtime)?;
+        if !opened.goes_on_in(&*store).await? {
             bail!(
                 "'{}' holds a run of another store, or of this one before it was deleted or restored: \
                  name another file, or start with the store of that run (--data-dir, --store)",
                 path.display()
             );
         }
-        runtimes.push(listened);
-        recorder = Some(begun);
+        runtimes.push(runtime);
+        recorder = Some(opened);
     }
     let runner = Arc::new(StepRunner::new(
         runtimes,
@@ -237,14 +230,14 @@ pub(crate) async fn assemble(
         clock.clone(),
         bus.capabilities().durable,
     ));
-    runner.let_decide(decision_models(&worlds, models.clone())?);
+    runner.let_decide(decision_models(&worlds, models)?);
     let follower = grows.then(|| {
         Arc::new(CatalogueFollower {
             store: store.clone(),
             bus: bus.clone(),
             clock: clock.clone(),
             runner: runner.clone(),
-            recast: recast(&settings, &worlds, &seeds, models),
+            recast,
             closes: purpose.sweeps,
             casts: Mutex::new(casts),
         })
@@ -260,7 +253,7 @@ pub(crate) async fn assemble(
     let (relay, relay_handle) = Relay::new(runner.clone(), bus.clone(), RelayOptions { sweeps });
     let director: Arc<dyn Director> =
         Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
-    let spoken = models::of_worlds(&worlds, config)?;
+    let models = models::of_worlds(&worlds, config)?;
     Ok(ServerParts {
         settings,
         worlds,
@@ -274,7 +267,7 @@ pub(crate) async fn assemble(
         relay_handle,
         director,
         authors,
-        models: spoken,
+        models,
         meter,
         recorder,
         follower,
@@ -301,18 +294,15 @@ async fn declare(bus: &dyn Bus, world: &mut Arc<World>, file: &Arc<World>) -> an
     Ok(())
 }
 
-/// Returns a function that rebuilds a world's runtime the same way as at startup.
+/// Returns the function that builds a world's runtime, at startup and whenever its cast changes.
 fn recast(
     settings: &Settings,
     worlds: &[Arc<World>],
     seeds: &[u64],
     models: Option<Arc<Models>>,
 ) -> Recast {
-    let seeds: HashMap<Slug, u64> = worlds
-        .iter()
-        .map(|world| world.name.clone())
-        .zip(seeds.iter().copied())
-        .collect();
+    let names = worlds.iter().map(|world| world.name.clone());
+    let seeds: HashMap<Slug, u64> = names.zip(seeds.iter().copied()).collect();
     let settings = settings.clone();
     Box::new(move |world| {
         let seed = seeds.get(&world.name).copied().unwrap_or_default();
@@ -352,11 +342,10 @@ fn decision_models(
     let options = BuildOptions { models };
     let mut decision_models = HashMap::new();
     for world in worlds {
-        let name = world
-            .mechanics
-            .get("travel")
-            .and_then(|t| t["mind"].as_str());
-        let Some(name) = name else { continue };
+        let travel = world.mechanics.get("travel");
+        let Some(name) = travel.and_then(|travel| travel["mind"].as_str()) else {
+            continue;
+        };
         let mind = registry::mind(world, name, &options)
             .with_context(|| format!("world '{}'", world.name))?;
         decision_models.extend(mind.map(|mind| (world.name.clone(), mind)));
@@ -406,7 +395,7 @@ pub(crate) fn pace_of(settings: &Settings, world: &World) -> Duration {
 ///
 /// # Errors
 /// The message names the feature that needs stored lines.
-fn can_pass(world: &World) -> anyhow::Result<()> {
+fn check_needs_no_lines(world: &World) -> anyhow::Result<()> {
     let needs = if !world.places.is_empty() {
         "places that people travel between"
     } else if world.mechanics.contains_key("group") {

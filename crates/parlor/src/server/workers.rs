@@ -41,24 +41,22 @@ pub(crate) fn places(
     settings: &Settings,
     (runner, bus, relay): (&Arc<StepRunner>, &Arc<dyn Bus>, &RelayHandle),
 ) -> anyhow::Result<()> {
-    let chosen = if names.is_empty() {
-        world.places.clone()
-    } else {
-        let find = |name: &String| {
-            let found = world.find_place(name).cloned();
-            found.with_context(|| {
-                let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
-                format!(
-                    "there is no place '{name}' in '{}'; its places: {places}",
-                    world.name
-                )
-            })
-        };
-        names.iter().map(find).collect::<anyhow::Result<_>>()?
+    let find = |name: &String| {
+        world.find_place(name).with_context(|| {
+            let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
+            format!(
+                "there is no place '{name}' in '{}'; its places: {places}",
+                world.name
+            )
+        })
+    };
+    let chosen: Vec<_> = match names {
+        [] => world.places.iter().collect(),
+        _ => names.iter().map(find).collect::<anyhow::Result<_>>()?,
     };
     for place in chosen {
         let (runner, bus, relay) = (runner.clone(), bus.clone(), relay.clone());
-        let role = place_role(world, &place, concurrency(settings), runner, bus, relay);
+        let role = place_role(world, place, concurrency(settings), runner, bus, relay);
         lifecycle.vital("place", role.run(lifecycle.shutdown.clone()));
     }
     // A process that serves all places already knows that they are up.

@@ -102,6 +102,7 @@ enum Field {
 }
 
 /// An entry being read. Elements that extensions such as Media RSS add to it have another namespace.
+#[derive(Default)]
 struct OpenEntry {
     entry: TopicEntry,
     namespace: Option<String>,
@@ -138,14 +139,12 @@ impl OpenEntry {
         }
     }
 
-    /// Handles an end tag. Returns false if it closes the entry itself.
-    fn end(&mut self) -> bool {
-        if self.depth == 1 {
+    /// Handles the end of an element inside the entry.
+    fn end(&mut self) {
+        self.depth -= 1;
+        if self.depth == 0 {
             self.field = None;
         }
-        let is_inside = self.depth > 0;
-        self.depth = self.depth.saturating_sub(1);
-        is_inside
     }
 }
 
@@ -163,39 +162,33 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
             ResolveResult::Unknown(prefix) => Some(format!("{prefix:?}")),
             ResolveResult::Unbound => None,
         };
-        match event {
-            Event::Start(tag) => match (&mut open, tag.local_name().as_ref()) {
-                (Some(open), _) => open.begin(&tag, &namespace),
-                (None, "rss" | "feed" | "RDF") => is_feed = true,
-                (None, "item" | "entry") => {
+        match (event, &mut open) {
+            (Event::Start(tag), None) => match tag.local_name().as_ref() {
+                "rss" | "feed" | "RDF" => is_feed = true,
+                "item" | "entry" => {
                     open = Some(OpenEntry {
-                        entry: TopicEntry::default(),
                         namespace,
-                        depth: 0,
-                        field: None,
+                        ..OpenEntry::default()
                     });
                 }
                 _ => {}
             },
-            Event::Empty(tag) => {
-                if let Some(open) = &mut open {
-                    open.begin(&tag, &namespace);
-                    open.end();
+            (Event::Start(tag), Some(open)) => open.begin(&tag, &namespace),
+            (Event::Empty(tag), Some(open)) => {
+                open.begin(&tag, &namespace);
+                open.end();
+            }
+            (Event::End(_), Some(open)) if open.depth > 0 => open.end(),
+            (Event::End(_), Some(_)) => {
+                entries.extend(open.take().map(|open| open.entry));
+                if entries.len() >= TOPICS_MAX {
+                    break;
                 }
             }
-            Event::End(_) => {
-                let is_complete = open.as_mut().is_some_and(|open| !open.end());
-                if is_complete {
-                    entries.extend(open.take().map(|open| open.entry));
-                    if entries.len() >= TOPICS_MAX {
-                        break;
-                    }
-                }
-            }
-            Event::Text(words) => add(&mut open, &words),
-            Event::CData(words) => add(&mut open, &words),
-            Event::GeneralRef(name) => add(&mut open, &plain(&format!("&{};", &*name))),
-            Event::Eof => break,
+            (Event::Text(words), Some(open)) => open.add(&words),
+            (Event::CData(words), Some(open)) => open.add(&words),
+            (Event::GeneralRef(name), Some(open)) => open.add(&plain(&format!("&{};", &*name))),
+            (Event::Eof, _) => break,
             _ => {}
         }
     }
@@ -203,12 +196,6 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
         bail!("this is neither RSS nor Atom");
     }
     Ok(entries)
-}
-
-fn add(open: &mut Option<OpenEntry>, words: &str) {
-    if let Some(open) = open {
-        open.add(words);
-    }
 }
 
 /// Decodes the entities in a text; a text with an unknown entity is left as it is.

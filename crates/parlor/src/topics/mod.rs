@@ -57,7 +57,7 @@ pub(crate) fn source(
     let source = pool.source.clone()?;
     if source == MODEL {
         return Some(Arc::new(ModelSource {
-            mind: authors.values().next().cloned(),
+            model: authors.values().next().cloned(),
             about: about.to_owned(),
             categories: pool.weights.keys().cloned().collect(),
         }));
@@ -70,7 +70,7 @@ pub(crate) fn source(
 
 /// Gets topics from one of the world's language models.
 struct ModelSource {
-    mind: Option<Arc<dyn DecisionModel>>,
+    model: Option<Arc<dyn DecisionModel>>,
     about: String,
     /// The categories that the world has weights for.
     categories: Vec<String>,
@@ -79,16 +79,10 @@ struct ModelSource {
 #[async_trait]
 impl TopicSource for ModelSource {
     async fn fetch(&self) -> Result<Vec<Topic>, String> {
-        let Some(mind) = &self.mind else {
-            return Err(
-                "there is no language model to ask: set --llm, and a dialect of kind \"llm\""
-                    .to_owned(),
-            );
-        };
-        let reply = mind
-            .decide(&self.question())
-            .await
-            .map_err(|undecided| undecided.reason)?;
+        let missing = "there is no language model to ask: set --llm, and a dialect of kind \"llm\"";
+        let model = self.model.as_ref().ok_or(missing)?;
+        let reply = model.decide(&self.question()).await;
+        let reply = reply.map_err(|undecided| undecided.reason)?;
         let topics = reply["topics"].as_array().into_iter().flatten();
         let topics = topics.filter_map(|topic| {
             Some(Topic {
