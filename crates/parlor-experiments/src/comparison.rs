@@ -27,6 +27,10 @@ impl Measure {
         }
     }
 
+    pub(crate) fn title(&self) -> String {
+        format!("{}: {}", self.about, self.name)
+    }
+
     /// Whether it is one of the few measures shown in a short summary of the results.
     #[must_use]
     pub fn is_headline(&self) -> bool {

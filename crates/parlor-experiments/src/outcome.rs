@@ -42,7 +42,7 @@ pub struct RunOutcome {
 }
 
 /// Opinion statistics for a set of accounts at one point in time.
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct OpinionSample {
     pub at_ms: u64,
     /// The group, or `None` for the whole crowd.

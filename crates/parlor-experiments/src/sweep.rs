@@ -52,7 +52,7 @@ impl Sweep {
         let mut axes = Vec::with_capacity(sweep.len());
         let mut good = true;
         for (path, values) in sweep {
-            let here = format!("/sweep/{}", path.replace('~', "~0").replace('/', "~1"));
+            let here = format!("/sweep/{}", escaped(path));
             let pointer = match resolve(json, path) {
                 Ok(pointer) => pointer,
                 Err((message, help)) => {
@@ -156,11 +156,16 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
             pointer.push_str(&format!("/{place}"));
             node = list.get(place);
         } else {
-            pointer.push_str(&format!("/{}", part.replace('~', "~0").replace('/', "~1")));
+            pointer.push_str(&format!("/{}", escaped(part)));
             node = node.and_then(|node| node.get(part));
         }
     }
     Ok(pointer)
+}
+
+/// A key as a part of a JSON pointer (RFC 6901).
+fn escaped(key: &str) -> String {
+    key.replace('~', "~0").replace('/', "~1")
 }
 
 /// Sets the value at `pointer`, creating any missing tables along the way.

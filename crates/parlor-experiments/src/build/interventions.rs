@@ -12,7 +12,7 @@ impl Builder<'_> {
         let file = self.file;
         let names = file.interventions.iter().map(|one| one.name.as_str());
         self.once("interventions", names);
-        let mut done = Vec::with_capacity(file.interventions.len());
+        let mut tables = Vec::with_capacity(file.interventions.len());
         for (index, table) in file.interventions.iter().enumerate() {
             let at = format!("/interventions/{index}");
             if table.when.is_none() {
@@ -21,10 +21,10 @@ impl Builder<'_> {
             }
             let at_ms = self.moment(&format!("{at}/at"), table.at.as_deref().unwrap_or("0"));
             self.superfluous(table, &at);
-            done.push((at_ms, at, table));
+            tables.push((at_ms, at, table));
         }
-        done.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
-        for (at_ms, at, table) in done {
+        tables.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
+        for (at_ms, at, table) in tables {
             let when = table
                 .when
                 .as_ref()
@@ -38,9 +38,8 @@ impl Builder<'_> {
             }
             let act = self.act(experiment, table, &at);
             if let (Some(act), Some(at_ms)) = (act, at_ms) {
-                let name = table.name.clone();
                 experiment.interventions.push(Intervention {
-                    name,
+                    name: table.name.clone(),
                     at_ms,
                     when,
                     act,
@@ -51,9 +50,7 @@ impl Builder<'_> {
 
     fn trigger(&mut self, when: &WhenTable, table: &InterventionTable, at: &str) -> CrowdTrigger {
         let at = format!("{at}/when");
-        let counts = [when.passed_on, when.reached, when.likes, when.depth]
-            .iter()
-            .any(Option::is_some);
+        let counts = [when.passed_on, when.reached, when.likes, when.depth] != [None; 4];
         if when.opinion_above.or(when.opinion_below).is_some() {
             self.needs_opinions(at.clone());
         } else if !counts {
@@ -112,11 +109,9 @@ impl Builder<'_> {
             What::Follow | What::Unfollow => {
                 self.needed(table.who.as_ref(), "who", "\"most-followed\"", at)?;
                 let followers = self.needed(table.followers, "followers", "100", at)?;
-                let who = who(self);
-                if table.what == What::Follow {
-                    InterventionAction::Follow(who, followers)
-                } else {
-                    InterventionAction::Unfollow(who, followers)
+                match table.what {
+                    What::Follow => InterventionAction::Follow(who(self), followers),
+                    _ => InterventionAction::Unfollow(who(self), followers),
                 }
             }
             What::Feed => {

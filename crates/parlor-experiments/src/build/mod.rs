@@ -13,6 +13,7 @@ use crate::questions::Thinking;
 use crate::span::millis;
 use parlor_import::profiles::Profiles;
 use parlor_model::spelling::suggest;
+use people::is_same_name;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -150,12 +151,10 @@ impl<'a> Builder<'a> {
         let names = file.posts.iter().map(|post| post.name.as_str());
         let names = names.chain(corrections.map(|one| one.name.as_str()));
         self.once("posts", names);
-        let mut posts = Vec::with_capacity(file.posts.len());
-        for (index, table) in file.posts.iter().enumerate() {
-            let at = format!("/posts/{index}");
-            posts.push(self.post(experiment, table, &at));
-        }
-        posts
+        let tables = file.posts.iter().enumerate();
+        tables
+            .map(|(index, table)| self.post(experiment, table, &format!("/posts/{index}")))
+            .collect()
     }
 
     fn post(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> TrackedPost {
@@ -217,9 +216,7 @@ impl<'a> Builder<'a> {
     ) -> Option<usize> {
         let name = name?;
         let groups = experiment.groups.iter().map(|group| group.name.as_str());
-        let place = groups
-            .clone()
-            .position(|one| people::is_same_name(one, name));
+        let place = groups.clone().position(|one| is_same_name(one, name));
         if place.is_none() {
             self.unknown(format!("{at}/group"), "group", name, groups);
         }
@@ -239,10 +236,8 @@ impl<'a> Builder<'a> {
             let names: Vec<String> = (0..experiment.accounts.min(10_000))
                 .map(|one| experiment.name_of(one))
                 .collect();
-            let candidates = others
-                .iter()
-                .copied()
-                .chain(names.iter().map(String::as_str));
+            let names = names.iter().map(String::as_str);
+            let candidates = others.iter().copied().chain(names);
             let like =
                 suggest(name, "", candidates).filter(|like| like.starts_with("did you mean"));
             let others: String = others.iter().map(|one| format!("\"{one}\", ")).collect();
@@ -295,13 +290,11 @@ impl<'a> Builder<'a> {
         let hours = experiment.length_ms as f64 / 3_600_000.0;
         let hours = hours * (f64::from(experiment.accounts) * active + more);
         let most = |key: &str, first: f64| {
-            let changes = experiment
-                .interventions
-                .iter()
-                .filter_map(|one| match &one.act {
-                    InterventionAction::Feed(changes) => changes[key].as_f64(),
-                    _ => None,
-                });
+            let interventions = experiment.interventions.iter();
+            let changes = interventions.filter_map(|one| match &one.act {
+                InterventionAction::Feed(changes) => changes[key].as_f64(),
+                _ => None,
+            });
             changes.fold(first, f64::max) * hours
         };
         let posts = most("posts_per_hour", experiment.feed.posts_per_hour);

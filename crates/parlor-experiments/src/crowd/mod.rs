@@ -181,12 +181,9 @@ impl<'a> Crowd<'a> {
         self.watched[place].note_seen(author);
         self.watched[place].post = Some(post);
         self.spread(author, post, at_ms);
+        let by = author;
+        let act = PostEvent { at_ms, post, by };
         for seed in seeds {
-            let act = PostEvent {
-                at_ms,
-                post,
-                by: author,
-            };
             self.expose(*seed, act, at_ms);
             self.react(*seed, act, Reaction::Repost, at_ms);
         }

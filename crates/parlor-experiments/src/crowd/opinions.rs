@@ -103,11 +103,7 @@ impl Opinions {
         let empty = |group| OpinionSample {
             at_ms,
             group,
-            accounts: 0,
-            mean: 0.0,
-            sd: 0.0,
-            against: 0,
-            in_favour: 0,
+            ..OpinionSample::default()
         };
         let mut samples: Vec<_> = whose.map(empty).collect();
         // Welford's method; `sd` holds the sum of squares until the end.

@@ -111,7 +111,7 @@ pub(super) fn curves(study: &Study, measure: &Measure, all: &BTreeMap<usize, Mea
             r#"<polygon points="{band}" fill="{colour}" opacity=".15"/><polyline points="{mean}" fill="none" stroke="{colour}" stroke-width="2"/>"#
         );
     }
-    let title = format!("{}: {}", measure.about, measure.name);
+    let title = measure.title();
     let keys: String = curves
         .iter()
         .map(|(condition, _)| key(*condition, &condition_name(study, *condition)))
@@ -156,7 +156,7 @@ pub(super) fn differences(
             across.at(one.estimate.mean)
         );
     }
-    let title = format!("{}: {}", measure.about, measure.name);
+    let title = measure.title();
     let name = escape(&title);
     let caption = format!("<b>{name}</b>, paired difference and 95% interval");
     figure(&title, (WIDTH, foot + 42.0), &drawing, &caption)

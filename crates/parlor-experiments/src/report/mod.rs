@@ -217,7 +217,7 @@ fn differences(study: &Study, comparison: &Comparison) -> String {
         vec![
             study.label_of(one.condition),
             study.label_of(one.against),
-            format!("{}: {}", one.measure.about, one.measure.name),
+            one.measure.title(),
             one.estimate.n.to_string(),
             one.estimate.in_words(),
             p,

@@ -97,13 +97,8 @@ impl Simulation<'_> {
         let strangers = (all - 1) as usize - self.crowd.graph.followers(account).len();
         let mut left = strangers.min(followers as usize);
         // Draw at random until few non-followers are left, then take them in order.
-        let mut tries = left * 20;
-        while left > 0 && tries > 0 {
-            let one = u32::try_from(roll.below(all as usize)).unwrap_or(0);
-            left -= usize::from(self.crowd.set_follows(one, account, true, at_ms));
-            tries -= 1;
-        }
-        for one in 0..all {
+        let drawn = (0..left * 20).map(|_| u32::try_from(roll.below(all as usize)).unwrap_or(0));
+        for one in drawn.chain(0..all) {
             if left == 0 {
                 break;
             }

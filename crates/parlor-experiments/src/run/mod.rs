@@ -224,13 +224,9 @@ impl<'a> Simulation<'a> {
 
     fn into_outcome(self, is_stopped: bool) -> RunOutcome {
         let crowd = self.crowd;
-        let standing = |account: u32| {
-            let count = |list: &[u32]| u32::try_from(list.len()).unwrap_or(u32::MAX);
-            (
-                count(crowd.graph.followed(account)),
-                count(crowd.graph.followers(account)),
-            )
-        };
+        let graph = &crowd.graph;
+        let count = |list: &[u32]| u32::try_from(list.len()).unwrap_or(u32::MAX);
+        let standing = |one| (count(graph.followed(one)), count(graph.followers(one)));
         RunOutcome {
             standing: (0..self.plan.accounts).map(standing).collect(),
             groups: crowd.people.groups,
@@ -243,10 +239,7 @@ impl<'a> Simulation<'a> {
             diet: crowd.diet,
             reads: crowd.reads,
             chatter: crowd.chatter,
-            opinions: crowd
-                .opinions
-                .map(|opinions| opinions.into_pairs())
-                .unwrap_or_default(),
+            opinions: crowd.opinions.map_or_else(Vec::new, |all| all.into_pairs()),
             climate: self.climate,
             decisions: self.deliberation.records,
             answers: self.answers,

@@ -99,7 +99,6 @@ pub(super) fn fixed(table: Table) -> TableColumns {
             ("replied", Whole),
             ("reposted", Whole),
         ],
-
         Table::Opinions => &[
             ("run", Whole),
             ("hours", Real),
