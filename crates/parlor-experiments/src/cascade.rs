@@ -17,7 +17,7 @@ pub struct Sharer {
 #[derive(Debug, Clone, Default)]
 pub struct Cascade {
     sharers: Vec<Sharer>,
-    places: HashMap<u32, u32>,
+    indices: HashMap<u32, u32>,
     levels: Vec<u32>,
 }
 
@@ -25,10 +25,10 @@ impl Cascade {
     /// Adds an account that got the post from `from`. If `from` is not in the cascade, the author becomes its
     /// parent.
     pub(super) fn add(&mut self, account: u32, from: u32, at_ms: u64) {
-        let parent = self.places.get(&from).copied().unwrap_or(0);
+        let parent = self.indices.get(&from).copied().unwrap_or(0);
         let above = self.sharers.get(parent as usize);
         let depth = above.map_or(0, |above| above.depth + 1);
-        self.places.insert(account, self.scale());
+        self.indices.insert(account, self.scale());
         self.sharers.push(Sharer {
             account,
             parent,
@@ -44,7 +44,7 @@ impl Cascade {
     /// Whether somebody wrote the post or passed it on.
     #[must_use]
     pub fn has(&self, account: u32) -> bool {
-        self.places.contains_key(&account)
+        self.indices.contains_key(&account)
     }
 
     /// The sharers, starting with the author, each after the one they got the post from.
@@ -91,9 +91,9 @@ impl Cascade {
         }
         let mut below = vec![1_u64; all];
         let mut sum = 0.0;
-        for place in (1..all).rev() {
-            let here = below[place];
-            below[self.sharers[place].parent as usize] += here;
+        for index in (1..all).rev() {
+            let here = below[index];
+            below[self.sharers[index].parent as usize] += here;
             sum += here as f64 * (all as u64 - here) as f64;
         }
         let pairs = all as f64 * (all - 1) as f64 / 2.0;

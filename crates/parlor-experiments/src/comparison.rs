@@ -87,11 +87,11 @@ impl Comparison {
             let curve = curves.entry(condition).or_default();
             points.for_each(|(at_ms, value)| curve.entry(at_ms).or_default().add(value));
         };
-        for (place, post) in plan.posts.iter().enumerate() {
-            if outcome.posts[place].author.is_none() {
+        for (index, post) in plan.posts.iter().enumerate() {
+            if outcome.posts[index].author.is_none() {
                 continue;
             }
-            let samples = outcome.spread.iter().filter(|sample| sample.post == place);
+            let samples = outcome.spread.iter().filter(|sample| sample.post == index);
             // A post has no reach until it is posted, and that time may differ between runs.
             let first_ms = samples.clone().next().map_or(0, |sample| sample.at_ms);
             let before = (0..)
@@ -170,14 +170,14 @@ fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Me
         .posts
         .iter()
         .zip(&outcome.posts)
-        .filter(|(_, fate)| fate.author.is_some());
-    posted.flat_map(|(post, fate)| {
-        let cascade = &fate.cascade;
+        .filter(|(_, result)| result.author.is_some());
+    posted.flat_map(|(post, result)| {
+        let cascade = &result.cascade;
         let measures = [
-            ("reached", fate.reached.into()),
-            ("corrected", fate.corrected.into()),
-            ("likes", fate.likes.into()),
-            ("replies", fate.replies.into()),
+            ("reached", result.reached.into()),
+            ("corrected", result.corrected.into()),
+            ("likes", result.likes.into()),
+            ("replies", result.replies.into()),
             ("scale", cascade.scale().into()),
             ("depth", cascade.depth().into()),
             ("breadth", cascade.breadth().into()),

@@ -249,7 +249,7 @@ impl Experiment {
 
     #[must_use]
     pub fn account_named(&self, name: &str) -> Option<u32> {
-        let place = match (&self.roster, &self.follows.edges) {
+        let index = match (&self.roster, &self.follows.edges) {
             (Some(roster), _) => return roster.profiles.find(name),
             (None, Some(edges)) => edges.names.iter().position(|one| one == name)?,
             (None, None) => {
@@ -257,7 +257,7 @@ impl Experiment {
                 number.checked_sub(1)?
             }
         };
-        let account = u32::try_from(place).ok()?;
+        let account = u32::try_from(index).ok()?;
         (account < self.accounts && self.name_of(account) == name).then_some(account)
     }
 
@@ -275,15 +275,16 @@ impl Experiment {
     /// Whether the experiment needs a language model.
     #[must_use]
     pub fn asks_model(&self) -> bool {
-        let held = self
+        let people = self
             .participants
             .as_ref()
-            .map_or(&[][..], |held| &held.who.named);
+            .map_or(&[][..], |people| &people.who.named);
         let asks_others = |survey: &Survey| {
             let named = &survey.who.named;
-            let are_held = !named.is_empty() && named.iter().all(|one| held.contains(one));
+            let are_participants =
+                !named.is_empty() && named.iter().all(|one| people.contains(one));
             !survey.only_thinking
-                && !are_held
+                && !are_participants
                 && survey.questions.iter().any(|one| one.state.is_none())
         };
         !self.thinking.who.is_nobody() || self.surveys.iter().any(asks_others)

@@ -66,9 +66,9 @@ impl Population {
             interests,
             topics: plan.topics.len(),
         };
-        let held = plan.participants.iter();
-        let held = held.map(|held| (&held.who, AccountKind::Person));
-        for (who, kind) in held.chain([(&plan.thinking.who, AccountKind::Model)]) {
+        let reserved = plan.participants.iter();
+        let reserved = reserved.map(|reserved| (&reserved.who, AccountKind::Person));
+        for (who, kind) in reserved.chain([(&plan.thinking.who, AccountKind::Model)]) {
             let mut roll = dice.roll(&format!("experiment.kind.{}", kind.name()));
             let is_free = |account: u32| people.kinds[account as usize] == AccountKind::Rules;
             for account in people.sample(who, is_free, &mut roll) {
@@ -127,16 +127,16 @@ impl Population {
     }
 
     pub(super) fn interest(&self, account: u32, topic: usize) -> f64 {
-        let place = account as usize * self.topics + topic;
-        self.interests.get(place).copied().unwrap_or(0.0).into()
+        let index = account as usize * self.topics + topic;
+        self.interests.get(index).copied().unwrap_or(0.0).into()
     }
 
     /// Draws a topic for an account to write about. A topic it loves is twice as likely as a neutral one, and one it
     /// can't stand is never drawn.
     pub(super) fn topic(&self, account: u32, roll: &mut Roll) -> usize {
-        let warmth = (0..self.topics).map(|topic| 1.0 + self.interest(account, topic));
-        let whole: f64 = warmth.clone().sum();
-        weighted(warmth, whole, roll)
+        let weights = (0..self.topics).map(|topic| 1.0 + self.interest(account, topic));
+        let whole: f64 = weights.clone().sum();
+        weighted(weights, whole, roll)
     }
 
     /// Selects accounts by a rule from the current graph, excluding `not`. The dice break ties.
@@ -191,11 +191,11 @@ fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
 fn weighted(weights: impl Iterator<Item = f64>, whole: f64, roll: &mut Roll) -> usize {
     let mut left = roll.unit() * whole;
     let mut last = 0;
-    for (place, weight) in weights.enumerate() {
+    for (index, weight) in weights.enumerate() {
         if weight <= 0.0 {
             continue;
         }
-        last = place;
+        last = index;
         if left < weight {
             break;
         }

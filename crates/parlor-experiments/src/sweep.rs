@@ -149,12 +149,12 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
             let names = list
                 .iter()
                 .map(|entry| entry["name"].as_str().unwrap_or_default());
-            let Some(place) = names.clone().position(|name| name == part) else {
+            let Some(index) = names.clone().position(|name| name == part) else {
                 let message = format!("there is no '{part}' in [[{table}]]");
                 return Err((message, suggest(part, "its names", names)));
             };
-            pointer.push_str(&format!("/{place}"));
-            node = list.get(place);
+            pointer.push_str(&format!("/{index}"));
+            node = list.get(index);
         } else {
             pointer.push_str(&format!("/{}", escaped(part)));
             node = node.and_then(|node| node.get(part));

@@ -66,8 +66,8 @@ impl Timelines {
     }
 
     /// Removes the act in this slot from an account's unread ones.
-    pub(super) fn forget(&mut self, account: u32, place: u8) {
-        self.unread.entries[account as usize][usize::from(place)] = NONE;
+    pub(super) fn forget(&mut self, account: u32, slot: u8) {
+        self.unread.entries[account as usize][usize::from(slot)] = NONE;
     }
 
     pub(super) fn latest(&self) -> impl Iterator<Item = u32> {
@@ -105,8 +105,8 @@ fn entries(ring: &[u32; UNREAD_MAX]) -> impl Iterator<Item = (u8, u32)> {
         .rev()
         .fold(0_u64, |filled, act| filled << 1 | u64::from(*act != NONE));
     (0..filled.count_ones()).map(move |_| {
-        let place = filled.trailing_zeros();
+        let slot = filled.trailing_zeros();
         filled &= filled - 1;
-        (u8::try_from(place).unwrap_or(0), ring[place as usize])
+        (u8::try_from(slot).unwrap_or(0), ring[slot as usize])
     })
 }

@@ -11,16 +11,16 @@ impl Builder<'_> {
     pub(super) fn interventions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
         let names = file.interventions.iter().map(|one| one.name.as_str());
-        self.once("interventions", names);
+        self.check_unique("interventions", names);
         let mut tables = Vec::with_capacity(file.interventions.len());
         for (index, table) in file.interventions.iter().enumerate() {
             let at = format!("/interventions/{index}");
             if table.when.is_none() {
                 let sample = "\"12h\", or when = { passed_on = 100 }";
-                self.needed(table.at.as_ref(), "at", sample, &at);
+                self.required(table.at.as_ref(), "at", sample, &at);
             }
             let at_ms = self.moment(&format!("{at}/at"), table.at.as_deref().unwrap_or("0"));
-            self.superfluous(table, &at);
+            self.check_unused_keys(table, &at);
             tables.push((at_ms, at, table));
         }
         tables.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
@@ -99,23 +99,24 @@ impl Builder<'_> {
                     Some(_) => Some(self.tracked(experiment, table, at)?),
                     None => None,
                 };
-                let chance = self.needed(table.chance, "chance", "0.5", at)?;
+                let chance = self.required(table.chance, "chance", "0.5", at)?;
                 InterventionAction::Slow(post, chance)
             }
             What::Mute => {
-                self.needed(table.who.as_ref(), "who", "\"most-followed\"", at)?;
+                self.required(table.who.as_ref(), "who", "\"most-followed\"", at)?;
                 InterventionAction::Mute(who(self))
             }
             What::Follow | What::Unfollow => {
-                self.needed(table.who.as_ref(), "who", "\"most-followed\"", at)?;
-                let followers = self.needed(table.followers, "followers", "100", at)?;
+                self.required(table.who.as_ref(), "who", "\"most-followed\"", at)?;
+                let followers = self.required(table.followers, "followers", "100", at)?;
                 match table.what {
                     What::Follow => InterventionAction::Follow(who(self), followers),
                     _ => InterventionAction::Unfollow(who(self), followers),
                 }
             }
             What::Feed => {
-                let changes = self.needed(table.feed.as_ref(), "feed", "{ by = \"time\" }", at)?;
+                let changes =
+                    self.required(table.feed.as_ref(), "feed", "{ by = \"time\" }", at)?;
                 InterventionAction::Feed(changes.clone())
             }
             What::Correct => return None,
@@ -165,12 +166,12 @@ impl Builder<'_> {
     ) -> Option<usize> {
         let sample = experiment.posts.first();
         let sample = sample.map_or("\"..\"".to_owned(), |post| format!("\"{}\"", post.name));
-        let name = self.needed(table.post.as_ref(), "post", &sample, at)?;
+        let name = self.required(table.post.as_ref(), "post", &sample, at)?;
         self.post_named(format!("{at}/post"), name)
     }
 
     /// Reports keys that this kind of intervention ignores, since readers would assume they have an effect.
-    fn superfluous(&mut self, table: &InterventionTable, at: &str) {
+    fn check_unused_keys(&mut self, table: &InterventionTable, at: &str) {
         let (what, keys): (_, &[&str]) = match table.what {
             What::Hide => ("hide", &["post"]),
             What::Slow => ("slow", &["post", "chance"]),

@@ -108,7 +108,7 @@ impl<'a> Builder<'a> {
         experiment.posts = self.posts(&experiment);
         self.interventions(&mut experiment);
         self.questions(&mut experiment);
-        self.room(&experiment);
+        self.check_limits(&experiment);
         if self.mistakes.is_empty() {
             Ok(experiment)
         } else {
@@ -150,7 +150,7 @@ impl<'a> Builder<'a> {
         let corrections = corrections.filter(|one| one.what == What::Correct);
         let names = file.posts.iter().map(|post| post.name.as_str());
         let names = names.chain(corrections.map(|one| one.name.as_str()));
-        self.once("posts", names);
+        self.check_unique("posts", names);
         let tables = file.posts.iter().enumerate();
         tables
             .map(|(index, table)| self.post(experiment, table, &format!("/posts/{index}")))
@@ -216,11 +216,11 @@ impl<'a> Builder<'a> {
     ) -> Option<usize> {
         let name = name?;
         let groups = experiment.groups.iter().map(|group| group.name.as_str());
-        let place = groups.clone().position(|one| is_same_name(one, name));
-        if place.is_none() {
+        let index = groups.clone().position(|one| is_same_name(one, name));
+        if index.is_none() {
             self.unknown(format!("{at}/group"), "group", name, groups);
         }
-        place
+        index
     }
 
     /// Looks up an account by name. `others` are further words to suggest besides account names.
@@ -267,21 +267,21 @@ impl<'a> Builder<'a> {
                 account.map_or(Pick::Random, Pick::Account)
             }
         };
-        let place = self.group_named(experiment, group, at);
-        if place.is_some() && matches!(pick, Pick::Account(_)) {
+        let index = self.group_named(experiment, group, at);
+        if index.is_some() && matches!(pick, Pick::Account(_)) {
             let message = "a named account can't be combined with a group";
             let help = "take out 'group', or write a rule";
             self.report(format!("{at}/group"), message, help);
         }
         AccountSelection {
             pick,
-            group: place,
+            group: index,
             count: count.unwrap_or(1).min(experiment.accounts),
         }
     }
 
     /// Checks that the expected posts, reads and interests fit the limits.
-    fn room(&mut self, experiment: &Experiment) {
+    fn check_limits(&mut self, experiment: &Experiment) {
         let whole: f64 = experiment.groups.iter().map(|group| group.share).sum();
         let active = experiment.groups.iter().map(|g| g.share * g.activity);
         let active = active.sum::<f64>() / whole.max(f64::MIN_POSITIVE);
@@ -337,7 +337,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Checks that a key required by this kind of intervention is present.
-    fn needed<T>(&mut self, value: Option<T>, key: &str, sample: &str, at: &str) -> Option<T> {
+    fn required<T>(&mut self, value: Option<T>, key: &str, sample: &str, at: &str) -> Option<T> {
         if value.is_none() {
             let message = format!("this intervention has no '{key}'");
             self.report(at, message, format!("add the line {key} = {sample}"));
@@ -361,7 +361,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Checks that names are unique, because entries are referenced by name.
-    fn once<'n>(&mut self, list: &str, names: impl Iterator<Item = &'n str>) {
+    fn check_unique<'n>(&mut self, list: &str, names: impl Iterator<Item = &'n str>) {
         let mut seen = BTreeSet::new();
         for (index, name) in names.enumerate() {
             if !seen.insert(name) {

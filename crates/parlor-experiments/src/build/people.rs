@@ -13,7 +13,7 @@ pub(super) fn is_same_name(one: &str, other: &str) -> bool {
 }
 
 /// The index of a name. An exact match takes priority.
-fn place_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone) -> Option<usize> {
+fn index_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone) -> Option<usize> {
     let exact = names.clone().position(|one| one == name);
     exact.or_else(|| names.position(|one| is_same_name(one, name)))
 }
@@ -46,7 +46,7 @@ impl Builder<'_> {
         let mut topics: BTreeSet<String> = interests.cloned().collect();
         let own = self.profiles.iter().flat_map(|profiles| &profiles.topics);
         let new: Vec<_> = own
-            .filter(|topic| place_of(topic, topics.iter()).is_none())
+            .filter(|topic| index_of(topic, topics.iter()).is_none())
             .collect();
         topics.extend(new.into_iter().cloned());
         if topics.is_empty() || self.file.posts.iter().any(|post| post.topic.is_empty()) {
@@ -57,8 +57,8 @@ impl Builder<'_> {
 
     /// A topic's index. A topic that interests nobody is a mistake, since it would silently have no effect.
     pub(super) fn topic(&mut self, pointer: String, name: &str) -> usize {
-        let place = place_of(name, self.topics.iter());
-        if place.is_none() {
+        let index = index_of(name, self.topics.iter());
+        if index.is_none() {
             let known = self
                 .topics
                 .iter()
@@ -70,7 +70,7 @@ impl Builder<'_> {
             let message = format!("nobody has an interest in '{name}'");
             self.report(pointer, message, help.unwrap_or(add));
         }
-        place.unwrap_or(0)
+        index.unwrap_or(0)
     }
 
     /// The file's groups or, if it has none, those named in the profiles.
@@ -86,7 +86,7 @@ impl Builder<'_> {
         if tables.is_empty() {
             tables.push(GroupTable::default());
         }
-        self.once("groups", tables.iter().map(|group| group.name.as_str()));
+        self.check_unique("groups", tables.iter().map(|group| group.name.as_str()));
         if tables.iter().all(|group| group.share <= 0.0) {
             let message = "nobody belongs to any group";
             self.report("/groups/0/share", message, "write a share above 0");
@@ -110,13 +110,13 @@ impl Builder<'_> {
         let file = self.file.population.file.as_ref()?;
         let profiles = self.profiles.clone()?;
         let names = groups.iter().map(|group| &group.name);
-        let places: Vec<_> = profiles
+        let indices: Vec<_> = profiles
             .groups
             .iter()
-            .map(|name| place_of(name, names.clone()))
+            .map(|name| index_of(name, names.clone()))
             .collect();
         let unknown = profiles.accounts.iter().filter_map(|own| {
-            let name = &profiles.groups[own.group.filter(|group| places[*group].is_none())?];
+            let name = &profiles.groups[own.group.filter(|group| indices[*group].is_none())?];
             let like = suggest(name, "the groups", names.clone().map(String::as_str));
             let add = "add it to [[groups]]";
             let help = like.map_or(add.to_owned(), |like| {
@@ -129,16 +129,16 @@ impl Builder<'_> {
         let topics = profiles
             .topics
             .iter()
-            .map(|topic| place_of(topic, self.topics.iter()));
+            .map(|topic| index_of(topic, self.topics.iter()));
         Some(Roster {
-            groups: places.iter().map(|place| place.unwrap_or(0)).collect(),
-            topics: topics.map(|place| place.unwrap_or(0)).collect(),
+            groups: indices.iter().map(|index| index.unwrap_or(0)).collect(),
+            topics: topics.map(|index| index.unwrap_or(0)).collect(),
             profiles,
         })
     }
 
     /// Reports accounts that lack a persona when others have one: a model would invent one for them.
-    pub(super) fn personas(&self, experiment: &Experiment) {
+    pub(super) fn check_personas(&self, experiment: &Experiment) {
         let (Some(file), Some(roster)) = (&self.file.population.file, &experiment.roster) else {
             return;
         };

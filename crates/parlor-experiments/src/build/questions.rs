@@ -24,12 +24,12 @@ impl Builder<'_> {
             experiment.participants = Some(self.participants(experiment, table));
         }
         let names = file.survey.iter().map(|survey| survey.name.as_str());
-        self.once("survey", names);
+        self.check_unique("survey", names);
         for (index, table) in file.survey.iter().enumerate() {
             let survey = self.survey(experiment, table, &format!("/survey/{index}"));
             experiment.surveys.push(survey);
         }
-        self.personas(experiment);
+        self.check_personas(experiment);
         if experiment.asks_model() {
             for post in experiment.posts.iter().filter(|post| post.text.is_empty()) {
                 let name = &post.name;
@@ -75,7 +75,7 @@ impl Builder<'_> {
             let help = "add count = 3, or accounts with their names";
             self.report(at, "no account is reserved for participants", help);
         }
-        self.enough(experiment, table.count, "/participants/count".to_owned());
+        self.check_count(experiment, table.count, "/participants/count".to_owned());
         let is_drawn = table.count.is_some() || table.group.is_some();
         let named = self.named(experiment, &table.accounts, is_drawn, at);
         let wait = table
@@ -94,7 +94,7 @@ impl Builder<'_> {
         }
     }
 
-    fn enough(&mut self, experiment: &Experiment, count: Option<u32>, pointer: String) {
+    fn check_count(&mut self, experiment: &Experiment, count: Option<u32>, pointer: String) {
         if count.is_some_and(|count| count > experiment.accounts) {
             let message = format!("there are only {} accounts", experiment.accounts);
             self.report(pointer, message, "write a lower number");
@@ -131,12 +131,12 @@ impl Builder<'_> {
             .questions
             .iter()
             .map(|question| question.name.as_str());
-        self.once(&format!("{}/questions", &at[1..]), names);
+        self.check_unique(&format!("{}/questions", &at[1..]), names);
         let questions = table.questions.iter().enumerate();
         let questions = questions
             .map(|(index, one)| self.question(experiment, one, &format!("{at}/questions/{index}")));
         let questions: Vec<_> = questions.collect();
-        self.enough(experiment, table.sample, format!("{at}/sample"));
+        self.check_count(experiment, table.sample, format!("{at}/sample"));
         let is_drawn = table.sample.is_some() || table.group.is_some();
         let who = AccountSample {
             named: self.named(experiment, &table.accounts, is_drawn, at),
@@ -211,11 +211,11 @@ impl Builder<'_> {
             return 0;
         };
         let names = experiment.posts.iter().map(|post| post.name.as_str());
-        let place = names.clone().position(|one| one == name);
-        if place.is_none() {
+        let index = names.clone().position(|one| one == name);
+        if index.is_none() {
             self.unknown(format!("{at}/post"), "post", name, names);
         }
-        place.unwrap_or(0)
+        index.unwrap_or(0)
     }
 }
 

@@ -37,7 +37,7 @@ pub(super) struct CrowdPost {
     /// Its number among the posts of its kind, which seeds its dice.
     number: u32,
     /// The total of its likes, replies and reposts.
-    taken_up: u32,
+    reactions: u32,
     /// The recommender's score for that total.
     popularity: f64,
 }
@@ -97,14 +97,14 @@ pub(super) struct Crowd<'a> {
     /// The latest texts of the accounts that wrote any.
     wrote: HashMap<u32, Vec<Arc<str>>>,
     acts: Vec<PostEvent>,
-    watched: Vec<PostTracker>,
+    trackers: Vec<PostTracker>,
     /// Whether each account is muted. Empty while none is.
     muted: Vec<bool>,
     /// The probability that a repost of any post goes through.
     passes: f64,
     pub(super) deeds: Vec<Deeds>,
     pub(super) diet: Vec<Diet>,
-    pub(super) fates: Vec<PostOutcome>,
+    pub(super) outcomes: Vec<PostOutcome>,
     pub(super) events: Vec<CrowdEvent>,
     pub(super) reads: u64,
     pub(super) chatter: u64,
@@ -115,7 +115,7 @@ impl<'a> Crowd<'a> {
         let dice = Dice::new(seed, Uuid::nil());
         let people = Population::draw(plan, &dice);
         let accounts = plan.accounts as usize;
-        let watch = PostTracker {
+        let tracker = PostTracker {
             seen: vec![0; accounts.div_ceil(64)],
             passes: 1.0,
             ..PostTracker::default()
@@ -134,12 +134,12 @@ impl<'a> Crowd<'a> {
             words: HashMap::default(),
             wrote: HashMap::default(),
             acts: Vec::new(),
-            watched: vec![watch; plan.posts.len()],
+            trackers: vec![tracker; plan.posts.len()],
             muted: Vec::new(),
             passes: 1.0,
             deeds: vec![Deeds::default(); accounts],
             diet: vec![Diet::default(); plan.groups.len() * plan.topics.len()],
-            fates: vec![PostOutcome::default(); plan.posts.len()],
+            outcomes: vec![PostOutcome::default(); plan.posts.len()],
             events: Vec::new(),
             reads: 0,
             chatter: 0,
@@ -169,17 +169,17 @@ impl<'a> Crowd<'a> {
     }
 
     /// Publishes a tracked post, which `seeds` repost immediately.
-    pub(super) fn launch(&mut self, author: u32, seeds: &[u32], place: usize, at_ms: u64) {
-        let (tracked, plan) = (narrow(place), &self.plan.posts[place]);
+    pub(super) fn launch(&mut self, author: u32, seeds: &[u32], index: usize, at_ms: u64) {
+        let (tracked, plan) = (narrow(index), &self.plan.posts[index]);
         let number = u32::from(tracked);
-        let fate = &mut self.fates[place];
-        (fate.author, fate.at_ms) = (Some(author), at_ms);
-        fate.cascade.add(author, author, at_ms);
+        let outcome = &mut self.outcomes[index];
+        (outcome.author, outcome.at_ms) = (Some(author), at_ms);
+        outcome.cascade.add(author, author, at_ms);
         let kind = CrowdEventKind::Post;
         self.note(at_ms, kind, Some(author), None, Some(number));
         let post = self.post(author, plan.topic, Some(tracked), number, &plan.text);
-        self.watched[place].note_seen(author);
-        self.watched[place].post = Some(post);
+        self.trackers[index].note_seen(author);
+        self.trackers[index].post = Some(post);
         self.spread(author, post, at_ms);
         let by = author;
         let act = PostEvent { at_ms, post, by };
@@ -203,11 +203,11 @@ impl<'a> Crowd<'a> {
             topic: narrow(topic),
             tracked,
             number,
-            taken_up: 0,
+            reactions: 0,
             popularity: 0.0,
         });
         if let Some(opinions) = &mut self.opinions {
-            let stance = tracked.and_then(|place| self.plan.posts[usize::from(place)].stance);
+            let stance = tracked.and_then(|index| self.plan.posts[usize::from(index)].stance);
             opinions.note_post(author, topic, stance);
         }
         if let Some(text) = self.note_words(author, text) {
@@ -260,14 +260,14 @@ impl<'a> Crowd<'a> {
     }
 
     /// Hides a tracked post from everyone.
-    pub(super) fn hide(&mut self, place: usize) {
-        self.watched[place].hidden = true;
+    pub(super) fn hide(&mut self, index: usize) {
+        self.trackers[index].hidden = true;
     }
 
     /// From now on, a repost of one post, or of any post, goes through only with this probability.
-    pub(super) fn slow(&mut self, place: Option<usize>, chance: f64) {
-        match place {
-            Some(place) => self.watched[place].passes = chance,
+    pub(super) fn slow(&mut self, index: Option<usize>, chance: f64) {
+        match index {
+            Some(index) => self.trackers[index].passes = chance,
             None => self.passes = chance,
         }
     }
@@ -290,15 +290,15 @@ impl<'a> Crowd<'a> {
     }
 
     pub(super) fn meets(&self, when: &CrowdTrigger) -> bool {
-        let is_far = when.post.is_none_or(|post| {
-            let fate = &self.fates[post];
-            fate.cascade.scale() > when.passed_on
-                && fate.reached >= when.reached
-                && fate.likes >= when.likes
-                && fate.cascade.depth() >= when.depth
+        let has_spread = when.post.is_none_or(|post| {
+            let outcome = &self.outcomes[post];
+            outcome.cascade.scale() > when.passed_on
+                && outcome.reached >= when.reached
+                && outcome.likes >= when.likes
+                && outcome.cascade.depth() >= when.depth
         });
         let mean = || self.opinions.as_ref().map_or(0.0, Opinions::mean);
-        is_far
+        has_spread
             && when.opinion_above.is_none_or(|least| mean() > least)
             && when.opinion_below.is_none_or(|most| mean() < most)
     }
@@ -313,18 +313,18 @@ impl<'a> Crowd<'a> {
 
     /// Samples how far each tracked post has spread.
     pub(super) fn measure(&self, at_ms: u64, into: &mut Vec<ReachSample>) {
-        for (post, fate) in self.fates.iter().enumerate() {
-            if fate.author.is_none() {
+        for (post, outcome) in self.outcomes.iter().enumerate() {
+            if outcome.author.is_none() {
                 continue;
             }
-            let cascade = &fate.cascade;
+            let cascade = &outcome.cascade;
             into.push(ReachSample {
                 at_ms,
                 post,
-                reached: fate.reached,
-                corrected: fate.corrected,
-                likes: fate.likes,
-                replies: fate.replies,
+                reached: outcome.reached,
+                corrected: outcome.corrected,
+                likes: outcome.likes,
+                replies: outcome.replies,
                 scale: cascade.scale(),
                 depth: cascade.depth(),
                 breadth: cascade.breadth(),
@@ -336,6 +336,6 @@ impl<'a> Crowd<'a> {
 }
 
 /// Narrows an index of something of which there are at most a few thousand.
-fn narrow(place: usize) -> u16 {
-    u16::try_from(place).unwrap_or(u16::MAX)
+fn narrow(index: usize) -> u16 {
+    u16::try_from(index).unwrap_or(u16::MAX)
 }

@@ -38,13 +38,13 @@ impl Opinions {
             bounded(own.unwrap_or(drawn))
         });
         let first: Vec<f32> = first.collect();
-        let place = |name: &String| {
+        let index = |name: &String| {
             plan.topics
                 .iter()
                 .position(|topic| plain_name(topic) == plain_name(name))
         };
         Some(Self {
-            topic: rules.topic.as_ref().and_then(place),
+            topic: rules.topic.as_ref().and_then(index),
             sum: first.iter().copied().map(f64::from).sum(),
             now: first.clone(),
             stances: Vec::new(),
@@ -108,8 +108,8 @@ impl Opinions {
         let mut samples: Vec<_> = whose.map(empty).collect();
         // Welford's method; `sd` holds the sum of squares until the end.
         for (opinion, group) in self.now.iter().zip(groups) {
-            for place in [0, usize::from(*group) + 1] {
-                let sample = &mut samples[place];
+            for index in [0, usize::from(*group) + 1] {
+                let sample = &mut samples[index];
                 sample.accounts += 1;
                 let off = f64::from(*opinion) - sample.mean;
                 sample.mean += off / f64::from(sample.accounts);

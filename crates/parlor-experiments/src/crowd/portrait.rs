@@ -38,7 +38,7 @@ impl Crowd<'_> {
 
     fn strongest_interests(&self, account: u32) -> Vec<(String, f64)> {
         let topics = self.plan.topics.iter().enumerate();
-        let interests = topics.map(|(place, topic)| (topic, self.people.interest(account, place)));
+        let interests = topics.map(|(index, topic)| (topic, self.people.interest(account, index)));
         let mut interests: Vec<_> = interests
             .filter(|(topic, one)| !topic.is_empty() && one.abs() >= INTEREST_MIN)
             .collect();
@@ -50,15 +50,15 @@ impl Crowd<'_> {
     }
 
     fn remembered(&self, account: u32) -> Vec<(ShownPost, bool)> {
-        let seen = (0..self.watched.len()).filter(|place| self.was_shown(account, *place));
+        let seen = (0..self.trackers.len()).filter(|index| self.was_shown(account, *index));
         let mut seen: Vec<_> = seen
-            .filter_map(|place| Some((self.watched[place].post?, place)))
+            .filter_map(|index| Some((self.trackers[index].post?, index)))
             .collect();
         seen.sort_unstable();
         let latest = seen[seen.len().saturating_sub(SEEN_MAX)..].iter();
-        let has_shared = |place: usize| self.fates[place].cascade.has(account);
+        let has_shared = |index: usize| self.outcomes[index].cascade.has(account);
         latest
-            .map(|(post, place)| (self.post_in_words(*post), has_shared(*place)))
+            .map(|(post, index)| (self.post_in_words(*post), has_shared(*index)))
             .collect()
     }
 

@@ -45,8 +45,8 @@ fn exp2(x: f64) -> f64 {
 }
 
 /// The popularity score for this many likes, replies and reposts.
-pub(super) fn popularity(taken_up: u32) -> f64 {
-    (1.0 + f64::from(taken_up)).log10()
+pub(super) fn popularity(reactions: u32) -> f64 {
+    (1.0 + f64::from(reactions)).log10()
 }
 
 /// Yields the indexes of ranks, highest first. Ties go to the earlier index.
@@ -62,7 +62,7 @@ pub(super) struct RankTournament {
 const LEAVES_MAX: usize = OFFERED_MAX.next_power_of_two();
 
 impl RankTournament {
-    const PLACE: u64 = LEAVES_MAX as u64 - 1;
+    const INDEX: u64 = LEAVES_MAX as u64 - 1;
 
     pub(super) fn new() -> Self {
         Self {
@@ -77,10 +77,10 @@ impl RankTournament {
         self.leaves = ranks.len().next_power_of_two();
         let (used, unused) = self.keys[self.leaves..2 * self.leaves].split_at_mut(ranks.len());
         unused.fill(0);
-        for ((key, place), rank) in used.iter_mut().zip(0..).zip(ranks) {
+        for ((key, index), rank) in used.iter_mut().zip(0..).zip(ranks) {
             let bits = rank.to_bits();
             let ordered = bits ^ ((bits.cast_signed() >> 63).cast_unsigned() | 1 << 63);
-            *key = (ordered | Self::PLACE) - place;
+            *key = (ordered | Self::INDEX) - index;
         }
         for node in (1..self.leaves).rev() {
             self.keys[node] = self.keys[2 * node].max(self.keys[2 * node + 1]);
@@ -94,15 +94,15 @@ impl Iterator for RankTournament {
     #[inline]
     fn next(&mut self) -> Option<usize> {
         let key = Some(self.keys[1]).filter(|key| *key > 0)?;
-        let place = usize::try_from(!key & Self::PLACE).ok()?;
-        let (mut node, mut winner) = (self.leaves + place, 0);
+        let index = usize::try_from(!key & Self::INDEX).ok()?;
+        let (mut node, mut winner) = (self.leaves + index, 0);
         while node > 1 {
             self.keys[node] = winner;
             winner = winner.max(self.keys[node ^ 1]);
             node /= 2;
         }
         self.keys[1] = winner;
-        Some(place)
+        Some(index)
     }
 }
 

@@ -58,11 +58,11 @@ impl Crowd<'_> {
             ReaderDeed::Reply => Reaction::Reply,
             ReaderDeed::Repost => Reaction::Repost,
         };
-        let is_hidden = tracked.is_some_and(|place| self.watched[place].hidden);
-        let has_shared = tracked.is_some_and(|place| self.fates[place].cascade.has(reader));
-        let is_held = reaction == Reaction::Repost
+        let is_hidden = tracked.is_some_and(|index| self.trackers[index].hidden);
+        let has_shared = tracked.is_some_and(|index| self.outcomes[index].cascade.has(reader));
+        let is_blocked = reaction == Reaction::Repost
             && (has_shared || !self.passes(&post, self.dice(reader, &post, 1)));
-        if is_hidden || is_held {
+        if is_hidden || is_blocked {
             return false;
         }
         self.note_words(reader, text);
@@ -78,10 +78,10 @@ impl Crowd<'_> {
     /// A reader's reaction to a post they have now seen `times` times. They only like or reply the first time.
     fn by_rules(&self, reader: u32, post: &CrowdPost, interest: f64, times: u32) -> Reaction {
         let dice = self.dice(reader, post, times);
-        let Some(place) = post.tracked.map(usize::from) else {
+        let Some(index) = post.tracked.map(usize::from) else {
             return self.rules.react(dice, interest);
         };
-        if self.is_put_right(reader, place) {
+        if self.is_corrected(reader, index) {
             return Reaction::Ignore;
         }
         let first = if times == 1 {
@@ -131,66 +131,66 @@ impl Crowd<'_> {
         if let Some(opinions) = &mut self.opinions {
             opinions.sway(reader, act.post);
         }
-        let Some(place) = post.tracked else {
+        let Some(index) = post.tracked else {
             self.timelines.note_read(reader, act.post);
             return 1;
         };
-        let times = self.count_exposure(reader, place.into());
+        let times = self.count_exposure(reader, index.into());
         if self.plan.record_exposure {
             let kind = if times == 1 {
                 CrowdEventKind::Saw
             } else {
                 CrowdEventKind::SawAgain
             };
-            self.note(at_ms, kind, Some(reader), Some(act.by), Some(place.into()));
+            self.note(at_ms, kind, Some(reader), Some(act.by), Some(index.into()));
         }
         times
     }
 
-    fn count_exposure(&mut self, reader: u32, place: usize) -> u32 {
+    fn count_exposure(&mut self, reader: u32, index: usize) -> u32 {
         if self.plan.behaviour.exposures_max() > 1 {
-            let times = self.watched[place].exposures.entry(reader).or_default();
+            let times = self.trackers[index].exposures.entry(reader).or_default();
             *times += 1;
             if *times > 1 {
                 return *times;
             }
         }
-        let corrected = self.was_shown_correction(reader, place);
-        self.fates[place].reached += 1;
-        self.fates[place].corrected += u32::from(corrected);
-        if let Some(correction) = self.plan.posts[place].corrects {
+        let corrected = self.was_shown_correction(reader, index);
+        self.outcomes[index].reached += 1;
+        self.outcomes[index].corrected += u32::from(corrected);
+        if let Some(correction) = self.plan.posts[index].corrects {
             let is_first_correction = self.was_shown(reader, correction.post)
                 && !self.was_shown_correction(reader, correction.post);
-            self.fates[correction.post].corrected += u32::from(is_first_correction);
+            self.outcomes[correction.post].corrected += u32::from(is_first_correction);
         }
-        self.watched[place].note_seen(reader);
+        self.trackers[index].note_seen(reader);
         1
     }
 
     /// Whether a reader has seen a tracked post and is not its author.
-    pub(crate) fn was_shown(&self, reader: u32, place: usize) -> bool {
-        self.watched[place].has_seen(reader) && self.fates[place].author != Some(reader)
+    pub(crate) fn was_shown(&self, reader: u32, index: usize) -> bool {
+        self.trackers[index].has_seen(reader) && self.outcomes[index].author != Some(reader)
     }
 
-    fn corrections(&self, place: usize) -> impl Iterator<Item = (usize, f64)> {
+    fn corrections(&self, index: usize) -> impl Iterator<Item = (usize, f64)> {
         let posts = self.plan.posts.iter().enumerate();
         posts.filter_map(move |(number, post)| {
-            let correction = post.corrects.filter(|one| one.post == place)?;
+            let correction = post.corrects.filter(|one| one.post == index)?;
             Some((number, correction.chance))
         })
     }
 
-    fn was_shown_correction(&self, reader: u32, place: usize) -> bool {
-        self.corrections(place)
+    fn was_shown_correction(&self, reader: u32, index: usize) -> bool {
+        self.corrections(index)
             .any(|(number, _)| self.was_shown(reader, number))
     }
 
     /// Whether somebody has written a correction of a post, or has seen one and takes it to heart.
-    fn is_put_right(&self, reader: u32, place: usize) -> bool {
-        self.corrections(place).any(|(number, chance)| {
+    fn is_corrected(&self, reader: u32, index: usize) -> bool {
+        self.corrections(index).any(|(number, chance)| {
             let dice = Dice::new(self.seed, key(TRACKED, narrow(number).into(), 1, reader));
-            self.fates[number].author == Some(reader)
-                || self.watched[number].has_seen(reader)
+            self.outcomes[number].author == Some(reader)
+                || self.trackers[number].has_seen(reader)
                     && dice.chance("experiment.corrected", chance)
         })
     }
@@ -199,7 +199,7 @@ impl Crowd<'_> {
     fn passes(&self, post: &CrowdPost, dice: Dice) -> bool {
         let own = post
             .tracked
-            .map_or(1.0, |place| self.watched[usize::from(place)].passes);
+            .map_or(1.0, |index| self.trackers[usize::from(index)].passes);
         let chance = self.passes * own;
         chance >= 1.0 || dice.chance("experiment.slow", chance)
     }
@@ -224,16 +224,16 @@ impl Crowd<'_> {
                 CrowdEventKind::Repost
             }
         };
-        post.taken_up += 1;
-        post.popularity = popularity(post.taken_up);
-        if let Some(place) = post.tracked {
-            let fate = &mut self.fates[usize::from(place)];
+        post.reactions += 1;
+        post.popularity = popularity(post.reactions);
+        if let Some(index) = post.tracked {
+            let outcome = &mut self.outcomes[usize::from(index)];
             match kind {
-                CrowdEventKind::Like => fate.likes += 1,
-                CrowdEventKind::Reply => fate.replies += 1,
-                _ => fate.cascade.add(reader, act.by, at_ms),
+                CrowdEventKind::Like => outcome.likes += 1,
+                CrowdEventKind::Reply => outcome.replies += 1,
+                _ => outcome.cascade.add(reader, act.by, at_ms),
             }
-            self.note(at_ms, kind, Some(reader), Some(act.by), Some(place.into()));
+            self.note(at_ms, kind, Some(reader), Some(act.by), Some(index.into()));
         }
         if kind == CrowdEventKind::Repost {
             self.spread(reader, act.post, at_ms);
@@ -242,18 +242,18 @@ impl Crowd<'_> {
 
     /// The dice for one exposure of a reader to a post. They are the same under all conditions of an experiment.
     fn dice(&self, reader: u32, post: &CrowdPost, times: u32) -> Dice {
-        let sort = if post.tracked.is_some() {
+        let kind = if post.tracked.is_some() {
             TRACKED
         } else {
             CHATTER
         };
-        Dice::new(self.seed, key(sort, post.number, times, reader))
+        Dice::new(self.seed, key(kind, post.number, times, reader))
     }
 }
 
 /// The dice key for a reader's `times`-th reading of the post of this kind and number.
-fn key(sort: u128, number: u32, times: u32, reader: u32) -> Uuid {
+fn key(kind: u128, number: u32, times: u32, reader: u32) -> Uuid {
     Uuid::from_u128(
-        sort << 96 | u128::from(times - 1) << 64 | u128::from(number) << 32 | u128::from(reader),
+        kind << 96 | u128::from(times - 1) << 64 | u128::from(number) << 32 | u128::from(reader),
     )
 }

@@ -9,8 +9,8 @@ use std::hint::black_box;
 #[derive(Debug, Default)]
 pub(super) struct OfferedPosts {
     acts: Vec<PostEvent>,
-    /// For each unread candidate, its position among the reader's unread posts.
-    places: Vec<u8>,
+    /// For each unread candidate, its slot among the reader's unread posts.
+    slots: Vec<u8>,
 }
 
 impl Crowd<'_> {
@@ -38,8 +38,8 @@ impl Crowd<'_> {
             {
                 continue;
             }
-            match offered.places.get(next) {
-                Some(place) => self.timelines.forget(reader, *place),
+            match offered.slots.get(next) {
+                Some(slot) => self.timelines.forget(reader, *slot),
                 None if self.fits(reader, act, false) && !self.graph.follows(reader, act.by) => {}
                 None => continue,
             }
@@ -54,10 +54,10 @@ impl Crowd<'_> {
     /// Collects a reader's eligible unread posts and, when ranking by interest, anyone's latest. Acts and posts are
     /// far apart in memory, so each is fetched in its own loop, where the cache misses overlap.
     fn gather(&mut self, reader: u32, offered: &mut OfferedPosts) {
-        let OfferedPosts { acts, places } = offered;
+        let OfferedPosts { acts, slots } = offered;
         acts.clear();
-        places.clear();
-        places.extend(self.timelines.unread(reader).map(|(place, _)| place));
+        slots.clear();
+        slots.extend(self.timelines.unread(reader).map(|(slot, _)| slot));
         acts.extend(
             self.timelines
                 .unread(reader)
@@ -70,14 +70,14 @@ impl Crowd<'_> {
         let mut kept = 0;
         for next in 0..acts.len() {
             if self.fits(reader, acts[next], true) {
-                (acts[kept], places[kept]) = (acts[next], places[next]);
+                (acts[kept], slots[kept]) = (acts[next], slots[next]);
                 kept += 1;
             } else {
-                self.timelines.forget(reader, places[next]);
+                self.timelines.forget(reader, slots[next]);
             }
         }
         acts.truncate(kept);
-        places.truncate(kept);
+        slots.truncate(kept);
         if self.rules.by == By::Interest {
             acts.extend(self.timelines.latest().map(|act| self.acts[act as usize]));
         }
@@ -114,16 +114,16 @@ impl Crowd<'_> {
         }
         match tracked {
             None => !self.timelines.has_read(reader, act.post),
-            Some(place) => self.tracked_fits(reader, place.into(), is_followed),
+            Some(index) => self.tracked_fits(reader, index.into(), is_followed),
         }
     }
 
-    fn tracked_fits(&self, reader: u32, place: usize, is_followed: bool) -> bool {
-        let tracker = &self.watched[place];
+    fn tracked_fits(&self, reader: u32, index: usize, is_followed: bool) -> bool {
+        let tracker = &self.trackers[index];
         let comes_again = || {
             let times = tracker.exposures.get(&reader);
             times.is_some_and(|times| *times < self.plan.behaviour.exposures_max())
-                && !self.fates[place].cascade.has(reader)
+                && !self.outcomes[index].cascade.has(reader)
         };
         !tracker.hidden && (!tracker.has_seen(reader) || is_followed && comes_again())
     }
@@ -133,8 +133,8 @@ impl Crowd<'_> {
         if self.rules.by == By::Time {
             return order.enter(offered.acts.iter().map(|act| -age_ms(act)));
         }
-        let (interests, waiting) = (self.people.interests_of(reader), offered.places.len());
-        order.enter(offered.acts.iter().enumerate().map(|(place, act)| {
+        let (interests, waiting) = (self.people.interests_of(reader), offered.slots.len());
+        order.enter(offered.acts.iter().enumerate().map(|(index, act)| {
             let post = &self.posts[act.post as usize];
             let is_plain = post.tracked.is_none() && self.opinions.is_none();
             let interest = if is_plain {
@@ -143,7 +143,7 @@ impl Crowd<'_> {
                 self.interest(reader, act.post)
             };
             self.scorer
-                .score(age_ms(act), interest, post.popularity, place < waiting)
+                .score(age_ms(act), interest, post.popularity, index < waiting)
         }));
     }
 
@@ -152,7 +152,7 @@ impl Crowd<'_> {
         let post = &self.posts[number as usize];
         let appeal = post
             .tracked
-            .map_or(0.0, |place| self.plan.posts[usize::from(place)].appeal);
+            .map_or(0.0, |index| self.plan.posts[usize::from(index)].appeal);
         let agreement = self
             .opinions
             .as_ref()

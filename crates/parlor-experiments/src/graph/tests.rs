@@ -39,8 +39,8 @@ fn clustering(graph: &Graph, accounts: u32) -> f64 {
 fn degrees_of_a_random_graph_are_binomial_erdos_renyi() {
     let (accounts, degree) = (20_000, 10);
     let graph = draw(GraphKind::Random, accounts, degree, |_| {});
-    // Of degrees up to 20 and those above: how often they come, and should by Poisson's law, which the
-    // binomial distribution is but for a difference far below what this many accounts can show.
+    // Observed and expected counts of each degree up to 20, and of all higher ones. At this size the Poisson
+    // distribution is indistinguishable from the binomial one.
     let mut seen = [0.0_f64; 22];
     for account in 0..accounts {
         seen[graph.followed(account).len().min(21)] += 1.0;
@@ -57,7 +57,7 @@ fn degrees_of_a_random_graph_are_binomial_erdos_renyi() {
         .zip(&law)
         .filter(|(_, expected)| **expected >= 5.0);
     let chi: f64 = cells.map(|(seen, law)| (seen - law).powi(2) / law).sum();
-    // 99.9 in 100 are below 46.8 with 21 degrees of freedom.
+    // The 99.9th percentile with 21 degrees of freedom is 46.8.
     assert!(chi < 46.8, "chi squared {chi}");
 }
 

@@ -120,15 +120,15 @@ fn figure(title: &str, (width, height): (f64, f64), drawing: &str, caption: &str
     )
 }
 
-fn colour(place: usize) -> &'static str {
-    COLOURS[place % COLOURS.len()]
+fn colour(index: usize) -> &'static str {
+    COLOURS[index % COLOURS.len()]
 }
 
 /// A legend entry for a colour.
-fn key(place: usize, name: &str) -> String {
+fn key(index: usize, name: &str) -> String {
     format!(
         "<span class=\"key\"><i style=\"background:{}\"></i>{}</span>",
-        colour(place),
+        colour(index),
         escape(name)
     )
 }

@@ -31,17 +31,17 @@ impl RunAgenda {
             length_ms: plan.length_ms,
             ..Self::default()
         };
-        for (place, post) in plan.posts.iter().enumerate() {
+        for (index, post) in plan.posts.iter().enumerate() {
             if let Some(at_ms) = post.at_ms {
-                agenda.add(at_ms, post.when, AgendaItem::Post(place));
+                agenda.add(at_ms, post.when, AgendaItem::Post(index));
             }
         }
-        for (place, one) in plan.interventions.iter().enumerate() {
-            agenda.add(one.at_ms, one.when, AgendaItem::Intervention(place));
+        for (index, one) in plan.interventions.iter().enumerate() {
+            agenda.add(one.at_ms, one.when, AgendaItem::Intervention(index));
         }
-        for (place, survey) in plan.surveys.iter().enumerate() {
+        for (index, survey) in plan.surveys.iter().enumerate() {
             for at_ms in &survey.at_ms {
-                agenda.add(*at_ms, None, AgendaItem::Survey(place));
+                agenda.add(*at_ms, None, AgendaItem::Survey(index));
             }
         }
         for n in 1..=plan.measurements() {
@@ -67,15 +67,15 @@ impl RunAgenda {
         self.timed.pop().map(|Reverse((_, item))| item)
     }
 
-    pub(super) fn arm(&mut self, place: usize) {
-        self.armed.push(place);
+    pub(super) fn arm(&mut self, index: usize) {
+        self.armed.push(index);
     }
 
     /// Schedules the items whose triggers have fired.
-    pub(super) fn release(&mut self, now_ms: u64, has_come: impl Fn(&CrowdTrigger) -> bool) {
-        self.armed.retain(|place| {
-            let (when, item) = &self.conditional[*place];
-            let (is_due, at_ms) = (has_come(when), now_ms + when.delay_ms);
+    pub(super) fn release(&mut self, now_ms: u64, has_fired: impl Fn(&CrowdTrigger) -> bool) {
+        self.armed.retain(|index| {
+            let (when, item) = &self.conditional[*index];
+            let (is_due, at_ms) = (has_fired(when), now_ms + when.delay_ms);
             if is_due && at_ms < self.length_ms {
                 self.timed.push(Reverse((at_ms, *item)));
             }

@@ -45,11 +45,11 @@ pub(super) struct Deliberation {
 
 impl Deliberation {
     pub(super) fn new(kinds: &[AccountKind]) -> Self {
-        let held = (0..)
+        let participants = (0..)
             .zip(kinds)
             .filter(|(_, kind)| **kind == AccountKind::Person);
         Self {
-            seats: held.map(|(account, _)| account).collect(),
+            seats: participants.map(|(account, _)| account).collect(),
             is_unused: kinds.iter().all(|kind| *kind == AccountKind::Rules),
             ..Self::default()
         }

@@ -7,9 +7,9 @@ use crate::parse::overlay;
 use crate::plan::{AccountSelection, InterventionAction, Pick};
 
 impl Simulation<'_> {
-    pub(super) fn launch(&mut self, place: usize, at_ms: u64) {
-        let post = &self.plan.posts[place];
-        let Some(author) = self.author_of(place) else {
+    pub(super) fn launch(&mut self, index: usize, at_ms: u64) {
+        let post = &self.plan.posts[index];
+        let Some(author) = self.author_of(index) else {
             return;
         };
         let mut seeds = Vec::new();
@@ -26,22 +26,22 @@ impl Simulation<'_> {
             }
             seeds = self.pick(&who, &[author], "seeds", &post.name);
         }
-        self.crowd.launch(author, &seeds, place, at_ms);
+        self.crowd.launch(author, &seeds, index, at_ms);
     }
 
     /// A post's author, or who it would be if posted now. A post and its correction never have the same author,
     /// whichever comes first.
-    fn author_of(&self, place: usize) -> Option<u32> {
-        let post = &self.plan.posts[place];
+    fn author_of(&self, index: usize) -> Option<u32> {
+        let post = &self.plan.posts[index];
         let others: Vec<u32> = match post.corrects {
             Some(correction) => self.author_of(correction.post).into_iter().collect(),
             None => {
-                let posts = self.plan.posts.iter().zip(&self.crowd.fates);
+                let posts = self.plan.posts.iter().zip(&self.crowd.outcomes);
                 let corrections =
-                    posts.filter(|(one, _)| one.corrects.is_some_and(|it| it.post == place));
-                let authors = corrections.filter_map(|(one, fate)| match one.who.pick {
+                    posts.filter(|(one, _)| one.corrects.is_some_and(|it| it.post == index));
+                let authors = corrections.filter_map(|(one, result)| match one.who.pick {
                     Pick::Account(account) => Some(account),
-                    _ => fate.author,
+                    _ => result.author,
                 });
                 authors.collect()
             }
@@ -51,13 +51,13 @@ impl Simulation<'_> {
                 .first()
                 .copied()
         };
-        self.crowd.fates[place].author.or_else(picked)
+        self.crowd.outcomes[index].author.or_else(picked)
     }
 
     /// Applies an intervention. Returns true if the rate of activity may have changed.
-    pub(super) fn intervene(&mut self, place: usize, at_ms: u64) -> bool {
-        let intervention = &self.plan.interventions[place];
-        let about = u32::try_from(place).ok();
+    pub(super) fn intervene(&mut self, index: usize, at_ms: u64) -> bool {
+        let intervention = &self.plan.interventions[index];
+        let about = u32::try_from(index).ok();
         self.crowd
             .note(at_ms, CrowdEventKind::Intervention, None, None, about);
         let name = &intervention.name;

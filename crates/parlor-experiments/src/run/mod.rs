@@ -124,13 +124,13 @@ impl<'a> Simulation<'a> {
             .next_ms()
             .filter(|due_ms| *due_ms <= planned_ms);
         if self.next < decided_ms.unwrap_or(planned_ms) as f64 {
-            self.happen();
+            self.post_or_read();
         } else if let Some(due_ms) = decided_ms {
             self.now_ms = due_ms;
             self.decide()?;
         } else if let Some(item) = self.agenda.take() {
             self.now_ms = planned_ms;
-            self.attend(item)?;
+            self.run_item(item)?;
             if self.plan.ends_with_survey && matches!(item, AgendaItem::Survey(_)) {
                 return Ok(false);
             }
@@ -140,17 +140,17 @@ impl<'a> Simulation<'a> {
         Ok(true)
     }
 
-    fn attend(&mut self, item: AgendaItem) -> Result<(), RunStop> {
+    fn run_item(&mut self, item: AgendaItem) -> Result<(), RunStop> {
         let at_ms = self.now_ms;
         match item {
-            AgendaItem::Post(place) => self.launch(place, at_ms),
-            AgendaItem::Intervention(place) => {
-                if self.intervene(place, at_ms) {
+            AgendaItem::Post(index) => self.launch(index, at_ms),
+            AgendaItem::Intervention(index) => {
+                if self.intervene(index, at_ms) {
                     self.next = at_ms as f64 + self.pause();
                 }
             }
-            AgendaItem::Wait(place) => self.agenda.arm(place),
-            AgendaItem::Survey(place) => self.survey(place)?,
+            AgendaItem::Wait(index) => self.agenda.arm(index),
+            AgendaItem::Survey(index) => self.survey(index)?,
             AgendaItem::Measure => {
                 self.crowd.measure(at_ms, &mut self.spread);
                 self.climate.extend(self.crowd.climate(at_ms));
@@ -165,16 +165,16 @@ impl<'a> Simulation<'a> {
     /// Draws the milliseconds until the next post or read.
     fn pause(&mut self) -> f64 {
         let rules = self.crowd.rules();
-        let an_hour = (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.active();
+        let per_hour = (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.active();
         let pause = -(1.0 - self.clock.unit()).ln();
-        if an_hour > 0.0 {
-            pause / an_hour * 3_600_000.0
+        if per_hour > 0.0 {
+            pause / per_hour * 3_600_000.0
         } else {
             f64::INFINITY
         }
     }
 
-    /// Prefetches the accounts that act next, predicted with a copy of the dice that [`Self::happen`] rolls.
+    /// Prefetches the accounts that act next, predicted with a copy of the dice that [`Self::post_or_read`] rolls.
     fn look_ahead(&self) {
         let mut clock = self.clock.clone();
         let accounts: [u32; LOOK_AHEAD] = std::array::from_fn(|_| {
@@ -187,7 +187,7 @@ impl<'a> Simulation<'a> {
     }
 
     /// Simulates one post or read.
-    fn happen(&mut self) {
+    fn post_or_read(&mut self) {
         let turn = self.crowd.reads + u64::from(self.occasions);
         if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {
             self.look_ahead();
@@ -233,7 +233,7 @@ impl<'a> Simulation<'a> {
             kinds: crowd.people.kinds,
             deeds: crowd.deeds,
             graph: crowd.first_graph.unwrap_or(crowd.graph),
-            posts: crowd.fates,
+            posts: crowd.outcomes,
             spread: self.spread,
             events: crowd.events,
             diet: crowd.diet,

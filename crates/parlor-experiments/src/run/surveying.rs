@@ -8,8 +8,8 @@ use crate::questions::{AccountKind, CrowdAnswer, CrowdTask, SurveyQuestion};
 
 impl Simulation<'_> {
     /// Runs a survey on its sample, which is the same each time.
-    pub(super) fn survey(&mut self, place: usize) -> Result<(), RunStop> {
-        let survey = &self.plan.surveys[place];
+    pub(super) fn survey(&mut self, index: usize) -> Result<(), RunStop> {
+        let survey = &self.plan.surveys[index];
         let people = &self.crowd.people;
         let mut roll = self
             .dice
@@ -38,7 +38,7 @@ impl Simulation<'_> {
             let mut replies = replies.ok_or(RunStop)?.into_iter();
             for (account, (number, question)) in pairs {
                 let mut answer = SurveyAnswer {
-                    survey: place,
+                    survey: index,
                     at_ms: self.now_ms,
                     account,
                     question: number,
@@ -48,7 +48,7 @@ impl Simulation<'_> {
                     value: None,
                 };
                 match question.state {
-                    Some((state, post)) => self.read_off(&mut answer, state, post),
+                    Some((state, post)) => self.read_state(&mut answer, state, post),
                     None => self.note_reply(&mut answer, question, replies.next().ok_or(RunStop)?),
                 }
                 self.answers.push(answer);
@@ -57,20 +57,20 @@ impl Simulation<'_> {
         Ok(())
     }
 
-    fn read_off(&self, answer: &mut SurveyAnswer, state: AccountState, post: usize) {
+    fn read_state(&self, answer: &mut SurveyAnswer, state: AccountState, post: usize) {
         let (crowd, account) = (&self.crowd, answer.account);
-        let is_so = match state {
+        let is_true = match state {
             AccountState::Opinion => {
                 answer.value = crowd.opinions.as_ref().map(|all| all.of(account));
                 return;
             }
             AccountState::Saw => crowd.was_shown(account, post),
             AccountState::PassedOn => {
-                crowd.was_shown(account, post) && crowd.fates[post].cascade.has(account)
+                crowd.was_shown(account, post) && crowd.outcomes[post].cascade.has(account)
             }
         };
-        answer.text = if is_so { "yes" } else { "no" }.to_owned();
-        answer.value = Some(u8::from(is_so).into());
+        answer.text = if is_true { "yes" } else { "no" }.to_owned();
+        answer.value = Some(u8::from(is_true).into());
     }
 
     fn note_reply(&self, answer: &mut SurveyAnswer, question: &SurveyQuestion, reply: CrowdAnswer) {

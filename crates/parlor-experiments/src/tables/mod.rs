@@ -110,7 +110,7 @@ impl Table {
         let mut all: Vec<Column> = columns::fixed(self).iter().map(column).collect();
         if let Some(behind) = columns::behind_settings(self) {
             let swept = study.swept.iter().enumerate();
-            all.extend(swept.map(|(place, path)| column(&(path, holds(study, place)))));
+            all.extend(swept.map(|(index, path)| column(&(path, holds(study, index)))));
             all.extend(behind.iter().map(column));
         }
         all
@@ -205,17 +205,17 @@ fn with_settings<E>(
     let settings = values
         .iter()
         .enumerate()
-        .map(|(place, value)| match holds(study, place) {
+        .map(|(index, value)| match holds(study, index) {
             Holds::Whole => whole(value.as_i64().unwrap_or_default()),
             Holds::Real => Cell::Real(value.as_f64().unwrap_or_default()),
-            Holds::Text => Cell::Text(&texts[place]),
+            Holds::Text => Cell::Text(&texts[index]),
         });
     take(&[before, &settings.collect::<Vec<_>>(), behind].concat())
 }
 
 /// The narrowest type that fits all values of a swept setting.
-fn holds(study: &Study, place: usize) -> Holds {
-    let values = || study.conditions.iter().map(|one| &one.values[place]);
+fn holds(study: &Study, index: usize) -> Holds {
+    let values = || study.conditions.iter().map(|one| &one.values[index]);
     if values().all(Value::is_i64) {
         Holds::Whole
     } else if values().all(Value::is_number) {

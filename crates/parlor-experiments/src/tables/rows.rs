@@ -51,24 +51,26 @@ impl FinishedRun<'_> {
 
     pub(super) fn posts<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
         let plan = &self.condition().experiment;
-        for (post, fate) in plan.posts.iter().zip(&self.outcome.posts) {
-            let Some(author) = fate.author else { continue };
+        for (post, result) in plan.posts.iter().zip(&self.outcome.posts) {
+            let Some(author) = result.author else {
+                continue;
+            };
             let corrects = post.corrects.and_then(|one| plan.posts.get(one.post));
             take(&[
                 whole(self.number),
                 Cell::Text(&post.name),
                 name_or_empty(corrects.map(|post| &post.name)),
                 Cell::Text(&plan.name_of(author)),
-                hours(fate.at_ms),
+                hours(result.at_ms),
                 Cell::Text(&plan.topics[post.topic]),
-                whole(fate.reached),
-                whole(fate.corrected),
-                whole(fate.likes),
-                whole(fate.replies),
-                whole(fate.cascade.scale()),
-                whole(fate.cascade.depth()),
-                whole(fate.cascade.breadth()),
-                Cell::Real(fate.cascade.virality()),
+                whole(result.reached),
+                whole(result.corrected),
+                whole(result.likes),
+                whole(result.replies),
+                whole(result.cascade.scale()),
+                whole(result.cascade.depth()),
+                whole(result.cascade.breadth()),
+                Cell::Real(result.cascade.virality()),
             ])?;
         }
         Ok(())
@@ -113,14 +115,14 @@ impl FinishedRun<'_> {
     pub(super) fn accounts<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
         let (plan, outcome) = (&self.condition().experiment, self.outcome);
         for account in 0..plan.accounts {
-            let place = account as usize;
-            let deeds = outcome.deeds[place];
-            let (follows_end, followers_end) = outcome.standing[place];
-            let opinions = outcome.opinions.get(place);
+            let index = account as usize;
+            let deeds = outcome.deeds[index];
+            let (follows_end, followers_end) = outcome.standing[index];
+            let opinions = outcome.opinions.get(index);
             take(&[
                 whole(self.number),
                 Cell::Text(&plan.name_of(account)),
-                Cell::Text(&plan.groups[usize::from(outcome.groups[place])].name),
+                Cell::Text(&plan.groups[usize::from(outcome.groups[index])].name),
                 whole(outcome.graph.followed(account).len()),
                 whole(outcome.graph.followers(account).len()),
                 whole(follows_end),
@@ -128,7 +130,7 @@ impl FinishedRun<'_> {
                 whole(deeds.posted),
                 whole(deeds.reposted),
                 whole(deeds.seen),
-                Cell::Text(outcome.kinds[place].name()),
+                Cell::Text(outcome.kinds[index].name()),
                 opinions.map_or(Cell::Empty, |(first, _)| rounded(*first)),
                 opinions.map_or(Cell::Empty, |(_, last)| rounded(*last)),
             ])?;

@@ -240,7 +240,7 @@ fn interests_decide_who_reads_what() {
         "feed.by" = ["time", "interest"]
     "#;
     let study = study(source);
-    // Of what the reds see, how much is about trains, which they love.
+    // The share of what the reds see that is about trains, which they love.
     let shares = [0, 1].map(|condition| {
         let outcome = run(&study, condition);
         let topics = &study.conditions[condition].experiment.topics;

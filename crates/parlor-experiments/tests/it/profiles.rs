@@ -1,4 +1,4 @@
-//! People of one's own, out of files as programs and spreadsheets write them.
+//! Profiles from the user's own files, as programs and spreadsheets write them.
 
 use crate::{rows, run};
 use parlor_experiments::tables::Table;
@@ -36,7 +36,7 @@ fn profiles_say_who_the_accounts_are() {
     let rows = results(&loaded(PEOPLE.as_bytes(), FOLLOWS, BESIDE).unwrap());
     assert_eq!(rows[0][1..5], ["ann", "old town", "1", "2"]);
     assert_eq!(rows[1][1..5], ["bo", "new", "1", "0"]);
-    // Whose activity is 0 posts and sees nothing.
+    // An account with activity 0 posts and sees nothing.
     assert_eq!(rows[1][7..10], ["0", "0", "0"]);
     assert_ne!(rows[0][7], "0");
 }

@@ -7,7 +7,7 @@ use parlor_experiments::questions::{
 use parlor_experiments::{CrowdEventKind, RunOutcome};
 use std::cell::Cell;
 
-/// Passes on, twice over, whatever has words; says whether it remembers a post; stops after so many batches.
+/// Reposts every post with a text, twice; says whether it remembers a post; stops after a given number of batches.
 struct Parrot(Cell<u32>);
 
 impl Respondents for Parrot {

@@ -82,11 +82,11 @@ fn purpose(study: &Study) -> Vec<String> {
          assumptions of the experiment's author; the program fits none of them to data.",
         env!("CARGO_PKG_VERSION")
     ));
-    for (place, path) in study.swept.iter().enumerate() {
+    for (index, path) in study.swept.iter().enumerate() {
         let values: indexmap::IndexSet<_> = study
             .conditions
             .iter()
-            .map(|one| text_of(&one.values[place]))
+            .map(|one| text_of(&one.values[index]))
             .collect();
         let values = Vec::from_iter(values).join(", ");
         all.push(format!("Varied: {path} over {values}."));
@@ -166,7 +166,7 @@ fn intervening(plan: &Experiment, one: &Intervention) -> String {
 fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
     // Describe each post and intervention as in the first condition that has it.
     let mut planned = indexmap::IndexMap::new();
-    for (place, condition) in study.conditions.iter().enumerate() {
+    for (index, condition) in study.conditions.iter().enumerate() {
         let plan = &condition.experiment;
         let posts = plan
             .posts
@@ -177,9 +177,9 @@ fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
             .iter()
             .map(|one| ((false, &one.name), intervening(plan, one)));
         for (key, text) in posts.chain(done) {
-            planned.entry(key).or_insert_with(|| match place {
+            planned.entry(key).or_insert_with(|| match index {
                 0 => text,
-                _ => format!("With {}: {text}", study.label_of(place)),
+                _ => format!("With {}: {text}", study.label_of(index)),
             });
         }
     }

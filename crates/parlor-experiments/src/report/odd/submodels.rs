@@ -7,16 +7,16 @@ use parlor_engine::settings::feed::By;
 
 /// The first condition for which `holds` is true, and a label for it if it is not the study's first.
 fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Experiment, String)> {
-    let place = study
+    let index = study
         .conditions
         .iter()
         .position(|one| holds(&one.experiment))?;
-    let label = if place == 0 {
+    let label = if index == 0 {
         String::new()
     } else {
-        format!(" (with {})", study.label_of(place))
+        format!(" (with {})", study.label_of(index))
     };
-    Some((&study.conditions[place].experiment, label))
+    Some((&study.conditions[index].experiment, label))
 }
 
 pub(super) fn reading(plan: &Experiment) -> Vec<String> {
@@ -100,8 +100,8 @@ pub(super) fn thinking(study: &Study, models: &[String]) -> Vec<String> {
         )
     });
     let plan = &study.conditions[0].experiment;
-    let people = plan.participants.as_ref().map(|held| {
-        format!("Participants: people decide on a page for {}. Simulated time waits for them; no answer within {} counts as doing nothing.", sample(plan, &held.who), time(held.wait_ms))
+    let people = plan.participants.as_ref().map(|participants| {
+        format!("Participants: people decide on a page for {}. Simulated time waits for them; no answer within {} counts as doing nothing.", sample(plan, &participants.who), time(participants.wait_ms))
     });
     [thinkers, model, people].into_iter().flatten().collect()
 }
