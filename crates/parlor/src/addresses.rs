@@ -7,9 +7,6 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 pub(crate) const USUAL: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8000);
 
 /// Parses a listen address. A bare port means loopback only.
-///
-/// # Errors
-/// Returns a sentence that lists the valid forms.
 pub(crate) fn listen(text: &str) -> Result<SocketAddr, String> {
     let bare = text
         .trim()

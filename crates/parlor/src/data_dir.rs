@@ -19,9 +19,6 @@ const VOLUME: u32 = 0o2020;
 
 /// Creates the directory if it is missing. An existing one keeps the permissions it was given, with a warning if
 /// they let others in.
-///
-/// # Errors
-/// Fails if the directory can't be created or read.
 pub(crate) fn make(dir: &Path) -> io::Result<()> {
     if !dir.exists() {
         return private::create_dir(dir);

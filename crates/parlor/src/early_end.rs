@@ -57,9 +57,6 @@ impl EarlyEnd {
     }
 
     /// Runs the play until it finishes or ends early.
-    ///
-    /// # Errors
-    /// Returns the play's own errors, or fails if it can't be printed.
     pub(crate) async fn run(&self, play: impl Future<Output = Result<()>>) -> Result<ExitStatus> {
         let played = tokio::select! {
             biased;

@@ -9,18 +9,12 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 /// Creates a file, replacing an existing one only with `force`.
-///
-/// # Errors
-/// Fails if the file already exists, or can't be written.
 pub(crate) fn create(path: &Path, force: bool) -> anyhow::Result<File> {
     open(path, force, &mut OpenOptions::new())
 }
 
 /// Like [`create`], for a file that holds what people said: a new file is private to its owner. A replaced file
 /// keeps its permissions.
-///
-/// # Errors
-/// Fails if the file already exists, or can't be written.
 pub(crate) fn create_private(path: &Path, force: bool) -> anyhow::Result<File> {
     open(path, force, OpenOptions::new().mode(private::FILE))
 }

@@ -55,9 +55,6 @@ pub(crate) struct WithFiles {
 }
 
 /// Reads and checks a world, and keeps the files that it was built from.
-///
-/// # Errors
-/// As [`load`].
 pub(crate) fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
     let source = find(name)?;
     let files = RefCell::new(BTreeMap::new());

@@ -23,9 +23,6 @@ pub(crate) struct IssuerSettings {
 
 impl IssuerSettings {
     /// The verifier for this issuer's tokens.
-    ///
-    /// # Errors
-    /// Fails if a setting is missing, or an address is not a URL.
     pub(crate) fn issuer(&self) -> anyhow::Result<Issuer> {
         let options = IssuerOptions {
             url: self.url.clone().context(
@@ -43,17 +40,11 @@ impl IssuerSettings {
 
 impl Settings {
     /// The verifier for the issuer's tokens, if an issuer is configured.
-    ///
-    /// # Errors
-    /// Fails if the issuer's settings are incomplete.
     pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
         self.issuer.as_ref().map(IssuerSettings::issuer).transpose()
     }
 
     /// Prices, and what one person may spend in a day.
-    ///
-    /// # Errors
-    /// Fails if a sum of money is negative or not a number.
     pub(crate) fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
         let (prices, cost_max) = (&self.prices, self.limits.cost_per_person_day);
         let is_money = |sum: f64| sum.is_finite() && sum >= 0.0;

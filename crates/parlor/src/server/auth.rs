@@ -12,9 +12,6 @@ use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
 /// Where people sign in: at the role that the settings name, or in this process.
-///
-/// # Errors
-/// Fails if the address is invalid, or the signing key is unavailable.
 pub(crate) fn sign_in(
     settings: &Settings,
     store: &Arc<dyn Store>,
@@ -37,17 +34,11 @@ pub(crate) fn sign_in(
 }
 
 /// The proxies that are trusted to report the client's address.
-///
-/// # Errors
-/// Fails if a network is invalid.
 fn proxies(settings: &Settings) -> anyhow::Result<Proxies> {
     Proxies::new(&settings.trusted_proxies).map_err(|why| anyhow::anyhow!("trusted_proxies: {why}"))
 }
 
 /// The roles to which a gateway forwards requests.
-///
-/// # Errors
-/// Fails if an address is invalid.
 pub(crate) fn upstreams(
     settings: &Settings,
     shutdown: &CancellationToken,
@@ -65,9 +56,6 @@ pub(crate) fn upstreams(
 }
 
 /// Signs people in with the key of the data directory.
-///
-/// # Errors
-/// The key can't be read or made.
 pub(crate) fn service(
     settings: &Settings,
     store: &Arc<dyn Store>,

@@ -7,9 +7,6 @@ use parlor_model::world::InboxKind;
 use parlor_ports::bus::BusCapabilities;
 
 /// Refuses a world whose routing the bus doesn't support.
-///
-/// # Errors
-/// The message says what the world needs, which bus it is, and what to change.
 pub(crate) fn fits(world: &World, bus: BusCapabilities) -> anyhow::Result<()> {
     let (name, on) = (&world.name, bus.name);
     if world.routing.inbox == InboxKind::Conversation && !bus.passing {

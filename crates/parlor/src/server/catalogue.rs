@@ -280,9 +280,6 @@ impl CatalogueFollower {
 }
 
 /// Closes a departed character's conversations that began before `until`, so that nobody waits for their answer.
-///
-/// # Errors
-/// Fails if the store is unavailable.
 pub(crate) async fn close_conversations_of(
     store: &dyn Store,
     (world, name): (&Slug, &str),

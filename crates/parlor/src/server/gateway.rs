@@ -59,9 +59,6 @@ fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
 }
 
 /// Builds a gateway's options.
-///
-/// # Errors
-/// Fails if sign-in can't be set up, or another role's address is invalid.
 fn gateway_options(
     lifecycle: &Lifecycle,
     parts: &GatewayParts<'_>,
@@ -106,9 +103,6 @@ fn gateway_options(
 }
 
 /// Starts the HTTP side.
-///
-/// # Errors
-/// Fails if sign-in can't be set up, or another role's address is invalid.
 pub(crate) fn gateway(
     lifecycle: &Lifecycle,
     listener: TcpListener,

@@ -31,9 +31,6 @@ struct Signals {
 
 impl Lifecycle {
     /// Installs the handlers that make a signal stop the process gracefully. Call it before announcing readiness.
-    ///
-    /// # Errors
-    /// Fails if the signal handlers can't be installed.
     pub(crate) fn new() -> io::Result<Self> {
         let signals = Signals {
             interrupt: signal(SignalKind::interrupt())?,
@@ -101,9 +98,6 @@ impl Lifecycle {
     }
 
     /// The process's exit status, for a supervisor that restarts it after a failure.
-    ///
-    /// # Errors
-    /// Fails if a vital task failed.
     pub(crate) fn ended(&self) -> anyhow::Result<ExitStatus> {
         match self.failure.get() {
             Some(failure) => Err(anyhow::anyhow!("the server had to end: {failure}")),

@@ -24,9 +24,6 @@ pub(crate) enum ModelUse {
 }
 
 /// The models that worlds may call, with their usage recorded by `meter`; `None` if there are none at all.
-///
-/// # Errors
-/// Fails if a setting or key can't be read, or the model that the operator names can't be used.
 pub(crate) fn assemble(
     config: &Config,
     model_use: ModelUse,
@@ -37,9 +34,6 @@ pub(crate) fn assemble(
 }
 
 /// The models for a play, which may end early.
-///
-/// # Errors
-/// As [`assemble`].
 pub(crate) fn for_play(
     config: &Config,
     meter: &Arc<UsageMeter>,
@@ -66,9 +60,6 @@ fn wrapped(
 }
 
 /// The models, without recording usage against their worlds.
-///
-/// # Errors
-/// As [`assemble`].
 pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
     let settings = &config.settings;
     let keys = config.keys()?;
@@ -90,9 +81,6 @@ fn metered(meter: Arc<UsageMeter>) -> Wrap {
 }
 
 /// The default model, for worlds that name none.
-///
-/// # Errors
-/// Fails if the setting is not a valid model.
 pub(crate) fn spec(settings: &Settings, keys: &ProviderKeys) -> anyhow::Result<ModelSpec> {
     let text = match settings.llm.as_str() {
         AUTO if keys.get(Provider::Gemini).is_some() => DEFAULT_MODEL,
@@ -149,9 +137,6 @@ fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
 }
 
 /// The models that each world uses, for the API. Worlds with only scripted dialects are omitted.
-///
-/// # Errors
-/// Fails if a key can't be read.
 pub(crate) fn of_worlds(
     worlds: &[Arc<World>],
     config: &Config,

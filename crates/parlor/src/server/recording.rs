@@ -15,9 +15,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Reads a recording.
-///
-/// # Errors
-/// Fails if the file can't be read or is not a valid recording.
 pub(crate) fn read(path: &Path) -> anyhow::Result<Recording> {
     let context = || format!("'{}' can't be replayed", path.display());
     let file = File::open(path).with_context(context)?;
@@ -90,9 +87,6 @@ pub(crate) fn begin(
 }
 
 /// The world of a recording, from the files in it.
-///
-/// # Errors
-/// Fails if they are not a valid world for this version.
 pub(crate) fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
     let files = header.files.iter().map(|(name, encoded)| {
         let bytes = BASE64_STANDARD

@@ -38,9 +38,6 @@ pub(crate) async fn store(
 }
 
 /// Opens the store for a long-running process, which may minimise disk writes and inject faults.
-///
-/// # Errors
-/// As [`store`].
 pub(crate) async fn store_of_server(
     settings: &Settings,
     clock: Arc<dyn Clock>,
@@ -123,9 +120,6 @@ pub(crate) async fn bus(
 }
 
 /// Connects to a bus that is a server of its own.
-///
-/// # Errors
-/// As [`bus`].
 pub(crate) async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Bus>> {
     match url {
         url if url.starts_with("amqp://") || url.starts_with("amqps://") => {

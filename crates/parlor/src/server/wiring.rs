@@ -92,9 +92,6 @@ pub(crate) struct ProcessKind<'a> {
 }
 
 /// Assembles a process: everything is reachable, migrated and declared when it returns.
-///
-/// # Errors
-/// The message says what is missing and how to fix it.
 pub(crate) async fn assemble(
     config: &Config,
     purpose: ProcessKind<'_>,
@@ -278,9 +275,6 @@ pub(crate) async fn assemble(
 
 /// Declares what a world needs on the bus. If the bus refuses that for the characters who joined its cast, the world
 /// continues with the cast in its `file`.
-///
-/// # Errors
-/// Fails if the bus is unavailable, or refuses the world as defined in its file.
 async fn declare(bus: &dyn Bus, world: &mut Arc<World>, file: &Arc<World>) -> anyhow::Result<()> {
     match bus.declare(&world.topology()).await {
         Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
@@ -312,9 +306,6 @@ fn recast(
 }
 
 /// A world, ready to run.
-///
-/// # Errors
-/// Its dialects can't be built.
 pub(crate) fn runtime(
     world: Arc<World>,
     seed: u64,
@@ -392,9 +383,6 @@ pub(crate) fn pace_of(settings: &Settings, world: &World) -> Duration {
 }
 
 /// For a store that keeps no lines: refuses a world that depends on them.
-///
-/// # Errors
-/// The message names the feature that needs stored lines.
 fn check_needs_no_lines(world: &World) -> anyhow::Result<()> {
     let needs = if !world.places.is_empty() {
         "places that people travel between"

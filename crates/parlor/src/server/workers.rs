@@ -31,9 +31,6 @@ impl Default for ConversationKeys {
 }
 
 /// Starts the roles of the named places of a world, or of all places if none is named.
-///
-/// # Errors
-/// Fails if a place doesn't exist, or nobody travels in the world.
 pub(crate) fn places(
     lifecycle: &Lifecycle,
     world: &Arc<World>,
@@ -127,9 +124,6 @@ impl BotPlan {
 }
 
 /// Starts bots.
-///
-/// # Errors
-/// Fails if the world has no bots.
 pub(crate) fn start_bots(
     lifecycle: &Lifecycle,
     world: &World,

@@ -16,8 +16,6 @@ pub(crate) struct LogFile {
 }
 
 impl LogFile {
-    /// # Errors
-    /// Fails if the file can't be written.
     pub(crate) fn new(path: &Path, bytes_max: u64) -> anyhow::Result<Self> {
         let made = path
             .parent()

@@ -16,9 +16,6 @@ use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
 /// Installs the log with `filter`. It goes to `file`, or else to standard error, which leaves standard output for
 /// results.
-///
-/// # Errors
-/// Fails if the filter can't be parsed.
 pub(crate) fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> anyhow::Result<()> {
     let colours = file.is_none() && crate::render::colours(&std::io::stderr());
     let writer = file.map_or_else(
@@ -38,9 +35,6 @@ pub(crate) fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> an
 }
 
 /// Installs the metrics recorder, and returns the registry that exposes the metrics.
-///
-/// # Errors
-/// Fails if a recorder is already installed.
 pub(crate) fn metrics() -> anyhow::Result<Arc<Registry>> {
     let figures = MetricsRecorder::new();
     let mut registry = Registry::default();

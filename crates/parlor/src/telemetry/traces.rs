@@ -29,9 +29,6 @@ const CLOSE_WITHIN: Duration = Duration::from_secs(3);
 
 /// Installs the tracer if the environment names a collector. `service` is this process's service name, unless the
 /// environment sets one; `bus` is the address of its bus.
-///
-/// # Errors
-/// Fails if a variable has an unusable value.
 pub(crate) fn install(service: &str, bus: &str) -> anyhow::Result<()> {
     if !is_wanted() {
         return Ok(());

@@ -15,9 +15,6 @@ const TOPIC_CHARS_MAX: usize = 200;
 
 /// Parses a feed, or TOML with `[[topics]]` as in a world file. An entry's first category takes precedence over
 /// `category`.
-///
-/// # Errors
-/// Fails if the text is neither.
 pub(crate) fn topics_of(bytes: &[u8], category: Option<&str>) -> anyhow::Result<Vec<Topic>> {
     let decoded = encoding::decode(bytes)?;
     let text = decoded.text.trim_start();
