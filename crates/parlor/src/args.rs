@@ -48,7 +48,7 @@ pub(crate) struct SettingsArgs {
     #[arg(long, global = true)]
     #[serde(skip)]
     pub(crate) no_web: bool,
-    /// Where people sign in, when that is another process: HOST:PORT of the role auth [default: here]
+    /// HOST:PORT of the role auth, if another process signs people in [default: this process]
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub(crate) auth_addr: Option<String>,
     /// Where the characters that people chat with are managed, when that is another process:
@@ -129,7 +129,7 @@ pub(crate) struct UpArgs {
     /// With --split: don't restart a role that has ended
     #[arg(long, requires = "split")]
     pub(crate) no_restart: bool,
-    /// Start no conversation until one is asked for, or somebody looks at the page
+    /// Start no conversation until one is requested, or somebody opens the page
     #[arg(long)]
     pub(crate) no_start: bool,
     /// Start another conversation whenever none is going on, as `start = "always"` in a world file does
@@ -167,7 +167,7 @@ pub(crate) struct RunArgs {
     /// For bots: how many. Default: as many as are named, or one
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub(crate) count: Option<u32>,
-    /// For bots: what they speak, a name under [dialects] of the world. Default: what its bots speak
+    /// For bots: their dialect, a name under [dialects] of the world. Default: that of the world's bots
     #[arg(long, value_name = "DIALECT")]
     pub(crate) dialect: Option<String>,
     /// For a character: act for those who have joined the world from its catalogue, and for whoever
@@ -208,7 +208,7 @@ pub(crate) enum RoleName {
     Character,
     /// Lists, creates, changes and deletes the characters that people chat with
     Characters,
-    /// Places of a world: who arrives, what happens there, who goes on
+    /// Places of a world: who arrives, what happens there, who moves on
     Place,
     /// Bots of a world, which name themselves and come and go
     Bot,
@@ -304,7 +304,7 @@ pub(crate) struct ReplayArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ServerArgs {
-    /// The server's address, or its port [default: where `listen` says]
+    /// The server's address, or its port [default: the setting `listen`]
     #[arg(long, value_name = "URL", env = "PARLOR_URL")]
     pub(crate) url: Option<String>,
 }

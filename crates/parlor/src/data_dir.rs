@@ -30,7 +30,7 @@ pub(crate) fn make(dir: &Path) -> io::Result<()> {
     if mode & OTHERS != 0 && !is_volume {
         let dir = dir.display();
         let remedy = if mode & SHARED == 0 {
-            format!("if it is for Parlor alone, say  chmod 700 '{dir}'")
+            format!("if it is for Parlor alone, run  chmod 700 '{dir}'")
         } else {
             "choose one for Parlor alone with --data-dir".to_owned()
         };
@@ -51,7 +51,7 @@ pub(crate) fn mend(dir: &Path) {
     if was_made_by_parlor(dir, &known).unwrap_or_default()
         && fs::set_permissions(dir, Permissions::from_mode(OURS_ALONE)).is_ok()
     {
-        tracing::info!(dir = %dir.display(), "the data directory is closed to others now");
+        tracing::info!(dir = %dir.display(), "made the data directory private");
     }
 }
 

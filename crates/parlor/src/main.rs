@@ -60,7 +60,7 @@ fn main() -> ExitCode {
     if let Command::Run(args) = &cli.command
         && let Err(error) = rustix::process::nice(args.nice)
     {
-        eprintln!("parlor: can't lower its priority, and continues: {error}");
+        eprintln!("parlor: can't lower the priority, continuing anyway: {error}");
     }
     let runtime = match tokio::runtime::Runtime::new() {
         Ok(runtime) => runtime,

@@ -59,7 +59,7 @@ pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<C
         };
         let latest: String = found.iter().take(NAMED_MAX).map(line).collect();
         bail!(
-            "the ids of {} conversations begin with '{text}': give more of one{latest}",
+            "the ids of {} conversations begin with '{text}': give more characters{latest}",
             found.len()
         );
     }

@@ -51,7 +51,7 @@ impl Builder<'_> {
             self.report(at, "'degree' must be even in this kind of graph", help);
         } else if accounts as usize * degree as usize > FOLLOWS_MAX {
             let message = format!("that makes more than {FOLLOWS_MAX} follows");
-            let help = "write a lower 'degree', or have fewer accounts";
+            let help = "write a lower 'degree', or use fewer accounts";
             self.report(at, message, help);
         }
     }

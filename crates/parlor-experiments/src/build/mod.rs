@@ -308,7 +308,7 @@ impl<'a> Builder<'a> {
         }
         if experiment.accounts as usize * experiment.topics.len() > INTERESTS_MAX {
             let message = "there are too many topics for this number of accounts";
-            self.report("/groups", message, "have fewer topics");
+            self.report("/groups", message, "use fewer topics");
         }
     }
 

@@ -22,7 +22,7 @@ const LOOK_AHEAD: usize = 32;
 /// The error for a run that outgrew its limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the run has too many events to hold: have fewer accounts or hours, or lower 'follow', 'unfollow' and 'repost' in [feed], or set record_exposure = false"
+    "the run has too many events to hold: use fewer accounts or hours, or lower 'follow', 'unfollow' and 'repost' in [feed], or set record_exposure = false"
 )]
 pub struct TooMuch;
 

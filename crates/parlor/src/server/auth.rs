@@ -88,6 +88,6 @@ fn ephemeral_key(settings: &Settings, error: io::Error) -> anyhow::Result<Signin
         return Err(error).context("the key that signs access tokens can't be read or created");
     }
     let dir = settings.data_dir.display();
-    tracing::warn!(%dir, %error, "access tokens are signed with a key that ends with this process");
+    tracing::warn!(%dir, %error, "access tokens are signed with a temporary key, and won't work after a restart");
     Ok(SigningKey::passing()?)
 }

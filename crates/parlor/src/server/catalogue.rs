@@ -238,7 +238,7 @@ impl CatalogueFollower {
             let name = world.name.clone();
             if let Err(error) = self.apply(world).await {
                 tracing::warn!(world.name = %name, error = format!("{error:#}"),
-                    "the cast can't change for now");
+                    "the cast can't be changed, will try again");
                 is_known &= wanted != Some(&name);
                 let known = casts.0.iter_mut().find(|known| known.world.name == name);
                 if let Some(known) = known {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 pub(crate) fn begin(lifecycle: &Lifecycle, bus: &Arc<dyn Bus>, worlds: &[Arc<World>]) {
     let Some(switches) = bus.faults() else {
         for world in worlds.iter().filter(|world| !world.faults.is_empty()) {
-            tracing::warn!(world.name = %world.name, "its [[faults]] stay off: they come only with parlor up --faults");
+            tracing::warn!(world.name = %world.name, "the world's [[faults]] stay off: they need parlor up --faults");
         }
         return;
     };

@@ -58,7 +58,7 @@ impl Lifecycle {
         let (shutdown, failure) = (self.shutdown.clone(), self.failure.clone());
         self.tasks.spawn(async move {
             if let Err(error) = task.await {
-                tracing::error!(task = name, %error, "ended, so the server ends");
+                tracing::error!(task = name, %error, "a vital task failed, stopping the server");
                 // A failure caused by the shutdown is not its reason.
                 if !shutdown.is_cancelled() {
                     let _ = failure.set(format!("{name}: {error}"));

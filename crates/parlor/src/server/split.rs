@@ -69,7 +69,7 @@ pub(crate) async fn run(
     let parts = wiring::assemble(config, purpose).await?;
     let settings = &parts.settings;
     let seed = parts.seeds.first().copied().unwrap_or_default();
-    let program = std::env::current_exe().context("the program can't find itself")?;
+    let program = std::env::current_exe().context("can't find the path of this program")?;
     let mut env = environment(settings, flags, &parts.worlds, seed);
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);

@@ -231,7 +231,7 @@ impl RoleProcess {
 fn describe(status: &std::io::Result<ExitStatus>) -> String {
     match status {
         Ok(status) => format!("ended ({status})"),
-        Err(error) => format!("is lost: {error}"),
+        Err(error) => format!("can't be waited for: {error}"),
     }
 }
 

@@ -136,7 +136,7 @@ pub(crate) async fn assemble(
     let with_bots = worlds.iter().find(|world| world.has_bots());
     if let (Some(world), Some(_)) = (with_bots, purpose.record) {
         bail!(
-            "'{}' can't be recorded: its bots come and go as they like",
+            "'{}' can't be recorded: its bots join and leave at any time",
             world.name
         );
     }
@@ -279,7 +279,7 @@ async fn declare(bus: &dyn Bus, world: &mut Arc<World>, file: &Arc<World>) -> an
     match bus.declare(&world.topology()).await {
         Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
             tracing::warn!(world.name = %file.name, %error,
-                "whoever joined the cast stays out: take out of the catalogue whom the bus refuses");
+                "the catalogue's characters are left out of the cast: remove those that the bus refuses from the catalogue");
             bus.declare(&file.topology()).await?;
             *world = file.clone();
         }

@@ -190,7 +190,7 @@ async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
         .chunk()
         .await
         .map_err(reqwest::Error::without_url)
-        .context("the feed broke off")?
+        .context("the download of the feed was interrupted")?
     {
         bytes.extend_from_slice(&chunk);
         if bytes.len() > BYTES_MAX {

@@ -121,7 +121,7 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
         format!(", a correction of {corrected} by somebody other than its author, which a share of {} of its readers take to heart", it.chance)
     });
     let others = if post.seeds_follow {
-        "of its followers, if it has so many,"
+        "of its followers, if it has that many,"
     } else {
         "others"
     };
@@ -148,7 +148,7 @@ fn intervening(plan: &Experiment, one: &Intervention) -> String {
         InterventionAction::Hide(post) => format!("{} is hidden", plan.posts[*post].name),
         InterventionAction::Slow(post, chance) => {
             let post = post.map_or("any post", |post| &plan.posts[post].name);
-            format!("a repost of {post} comes about only with probability {chance}")
+            format!("a repost of {post} goes through only with probability {chance}")
         }
         InterventionAction::Mute(whom) => format!("nothing more is shown of {}", who(plan, whom)),
         InterventionAction::Follow(whom, count) => {

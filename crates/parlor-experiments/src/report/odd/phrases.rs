@@ -16,7 +16,7 @@ pub(super) fn who(plan: &Experiment, who: &AccountSelection) -> String {
         Pick::Account(account) => return plan.name_of(account),
         Pick::Random => "drawn at random",
         Pick::MostFollowed => "with the most followers",
-        Pick::LeastFollowed => "with the fewest followers above none",
+        Pick::LeastFollowed => "with the fewest followers (but at least one)",
     };
     let count = if who.count == 1 {
         "an account".to_owned()

@@ -41,7 +41,7 @@ pub(super) fn reading(plan: &Experiment) -> Vec<String> {
         format!("Reading: at most {} of the unread posts are shown, {order}.", feed.sees),
         format!(
             "Reacting: at first sight a reader does one thing at most: passes the post on with probability {} · (1 + i), replies with {} · (1 + i), \
-             or likes it with {} · (1 + i). They follow its author with {} · (1 + i), or unfollow with {} · (1 - i). Who has taken a correction \
+             or likes it with {} · (1 + i). They follow its author with {} · (1 + i), or unfollow with {} · (1 - i). Whoever has taken a correction \
              to heart no longer reacts to what it corrects.",
             feed.repost, feed.reply, feed.like, feed.follow, feed.unfollow
         ),
