@@ -1,6 +1,6 @@
 //! `parlor knows` and `parlor bonds`, against what the export says.
 
-use parlor_blackbox::{Scratch, Setting};
+use parlor_blackbox::{SOON, Scratch, Setting, within};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,10 +49,12 @@ async fn both_agree_with_the_export(setting: Setting) {
         api.start(world, &json!({ "message": message })).await;
     }
     api.quiet(world).await;
-    let by_route = api
-        .get(&format!("/api/worlds/{world}/knows?q=blue+door"))
-        .await
-        .expect(200);
+    // Other tests may hold a transaction open on the same PostgreSQL server.
+    let path = format!("/api/worlds/{world}/knows?q=blue+door");
+    let by_route = within(SOON, "every line is searched", || async {
+        Some(api.get(&path).await.expect(200)).filter(|known| known["complete"] == true)
+    })
+    .await;
     server.kill();
     let run = async |args: &[&str]| {
         scratch

@@ -439,7 +439,7 @@ impl Recall for House {
     }
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
-        not_here()
+        self.ask().map(|()| None)
     }
 
     async fn search(

@@ -46,11 +46,10 @@ SET lines = v.lines + excluded.lines, words = v.words + excluded.words";
 
 const DONE_SQL: &str = "UPDATE words_done SET xact = $1::text::xid8, seq = $2";
 
-/// The time of the oldest message that is not indexed.
+/// The time of the oldest message that is not indexed, even if a running transaction still holds it back.
 pub(super) const UNINDEXED_SINCE_SQL: &str = "
 SELECT created_at FROM messages
 WHERE (xact, seq) > ((SELECT xact FROM words_done), (SELECT seq FROM words_done))
-    AND xact < pg_snapshot_xmin(pg_current_snapshot())
 ORDER BY xact, seq LIMIT 1";
 
 /// For each (world, word) pair: lines containing the word, and the world's total lines and words.

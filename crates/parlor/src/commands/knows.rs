@@ -86,7 +86,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
     out.flush()?;
     if !knowledge.complete {
         eprintln!(
-            "not all matching lines were read, so some may have known it earlier: add more words"
+            "not all matching lines were read, so some may have known it earlier: add more words, or ask again"
         );
     }
     Ok(ExitStatus::Well)

@@ -32,7 +32,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 pub struct Knowledge {
     /// Slug of the world.
     pub world: String,
-    /// False if a limit was reached: narrow the search with more words.
+    /// False if a limit was reached, or the latest lines can't be searched yet: add more words, or ask again.
     pub complete: bool,
     /// Everybody who knows it, the earliest first.
     pub witnesses: Vec<WitnessShape>,
@@ -128,7 +128,7 @@ impl Knowledge {
             .file
             .is_some_and(|file| !matches!(CompanionRules::of(file), Ok(None)));
         let mut search = LineSearch::new(store, world, &words);
-        search.in_world().await?;
+        search.in_world(request.now).await?;
         if let Some(searcher) = request.administrator
             && (has_companions || !store.private_talks(world, 1).await?.is_empty())
         {

@@ -1,6 +1,7 @@
 //! Finds the lines that carry a piece of information: first by its words, then by following gossip from those lines
 //! in both directions.
 
+use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{TalkKind, WitnessedLine, put_in_order};
 use parlor_model::room::RoomLine;
 use parlor_model::{
@@ -12,6 +13,7 @@ use parlor_ports::recall::{SearchRequest, Sort};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
 use std::collections::{HashMap, HashSet};
+use std::time::{Duration, Instant};
 
 /// Maximum number of lines found.
 const FOUND_MAX: usize = 5_000;
@@ -20,6 +22,9 @@ const PRIVATE_LINES_MAX: u32 = 200_000;
 const READ_AT_ONCE: u32 = 500;
 /// Maximum number of batches indexed to catch up before searching.
 const INDEXED_PARTS_MAX: usize = 200;
+/// How long to wait for lines that can't be indexed here yet, and how often to try.
+const INDEX_WAIT_MAX: Duration = Duration::from_secs(5);
+const INDEX_RETRY_AFTER: Duration = Duration::from_millis(25);
 
 /// The state of one search.
 pub(super) struct LineSearch<'a> {
@@ -63,13 +68,30 @@ impl<'a> LineSearch<'a> {
         (lines, self.is_complete)
     }
 
-    /// Searches what the world's characters said to each other.
-    pub(super) async fn in_world(&mut self) -> PortResult<()> {
-        let mut parts = 0;
-        while self.is_complete && self.store.index_words(READ_AT_ONCE).await? > 0 {
-            parts += 1;
-            self.is_complete = parts < INDEXED_PARTS_MAX;
+    /// Indexes what was said up to `now`; false if a limit was reached first. In PostgreSQL that may mean waiting: for
+    /// another process that is indexing, or for an older transaction that is still open.
+    async fn catch_up(&self, now: DateTime<Utc>) -> PortResult<bool> {
+        let (began, mut parts) = (Instant::now(), 0);
+        while parts < INDEXED_PARTS_MAX {
+            if self.store.index_words(READ_AT_ONCE).await? > 0 {
+                parts += 1;
+                continue;
+            }
+            let unindexed = self.store.unindexed_since().await?;
+            if unindexed.is_none_or(|since| since > now) {
+                return Ok(true);
+            }
+            if began.elapsed() > INDEX_WAIT_MAX {
+                break;
+            }
+            tokio::time::sleep(INDEX_RETRY_AFTER).await;
         }
+        Ok(false)
+    }
+
+    /// Searches what the world's characters said to each other up to `now`.
+    pub(super) async fn in_world(&mut self, now: DateTime<Utc>) -> PortResult<()> {
+        self.is_complete = self.catch_up(now).await?;
         let request = SearchRequest {
             worlds: vec![self.world.clone()],
             words: self.words.to_vec(),
