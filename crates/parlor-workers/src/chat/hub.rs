@@ -23,7 +23,41 @@ const EARLY_MAX: usize = 16;
 #[derive(Default)]
 pub struct Hub {
     sessions: Mutex<HashMap<ConversationId, OpenSession>>,
+    counts: Arc<Mutex<ClientCounts>>,
     last_number: AtomicU64,
+}
+
+/// How many clients are connected: in total, and for each account that has any.
+#[derive(Default)]
+struct ClientCounts {
+    all: usize,
+    by_account: HashMap<Uuid, usize>,
+}
+
+/// Counts one client until it is dropped.
+struct CountedClient {
+    counts: Arc<Mutex<ClientCounts>>,
+    account: Uuid,
+}
+
+impl CountedClient {
+    fn new(counts: Arc<Mutex<ClientCounts>>, account: Uuid) -> Self {
+        let mut counted = counts.lock();
+        counted.all += 1;
+        *counted.by_account.entry(account).or_default() += 1;
+        drop(counted);
+        Self { counts, account }
+    }
+}
+
+impl Drop for CountedClient {
+    fn drop(&mut self) {
+        let mut counts = self.counts.lock();
+        counts.all -= 1;
+        if let Some(theirs @ 2..) = counts.by_account.remove(&self.account) {
+            counts.by_account.insert(self.account, theirs - 1);
+        }
+    }
 }
 
 /// A session that somebody is in.
@@ -51,6 +85,7 @@ struct Subscriber {
     last_sent: u32,
     pieces: bool,
     sender: mpsc::Sender<SessionUpdate>,
+    _counted: CountedClient,
 }
 
 impl Hub {
@@ -89,6 +124,7 @@ impl Hub {
             last_sent: known,
             pieces,
             sender,
+            _counted: CountedClient::new(self.counts.clone(), session.owner),
         });
         let slot = SessionSlot {
             session: session.id,
@@ -136,12 +172,9 @@ impl Hub {
     /// How many clients are connected: in total, and for this account.
     #[must_use]
     pub fn connections(&self, account: Uuid) -> (usize, usize) {
-        let sessions = self.sessions.lock();
-        sessions.values().fold((0, 0), |(all, theirs), open| {
-            let count = open.subscribers.len();
-            let is_theirs = open.session.owner == account;
-            (all + count, theirs + if is_theirs { count } else { 0 })
-        })
+        let counts = self.counts.lock();
+        let theirs = counts.by_account.get(&account).copied();
+        (counts.all, theirs.unwrap_or_default())
     }
 
     /// The sessions that somebody is in.
