@@ -7,6 +7,7 @@ use self::connection::BotConnection;
 use super::directory::bot_world;
 use super::unanswered::{PREFETCH, UnansweredLines};
 use crate::access::Viewer;
+use crate::auth::bearer;
 use crate::extract::{JsonBody, Query};
 use crate::openapi::errors::{FeedErrors, WorldErrors};
 use crate::problem::Problem;
@@ -15,7 +16,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use futures::StreamExt;
 use parlor_ports::bots::{BotError, BotReply, BotRequest};
@@ -145,10 +146,8 @@ async fn connect(
     headers: HeaderMap,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, Problem> {
-    let bearer = headers
-        .get(header::AUTHORIZATION)
-        .and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
-    let key = bearer.map(str::to_owned).or(query.key).unwrap_or_default();
+    let key = bearer(&headers).map(str::to_owned).or(query.key);
+    let key = key.unwrap_or_default();
     let holder = app.options.bots.holder(&key).await?;
     let upgrade = upgrade.map_err(|_| Problem::websocket_required())?;
     let world = app.options.worlds.get(&holder.world);
