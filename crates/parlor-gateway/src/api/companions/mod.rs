@@ -439,7 +439,7 @@ async fn meditate(
 
 /// Your notifications
 ///
-/// Runaways, who is back, and what was found; newest first.
+/// Runaways, who is back, and what was found; newest first. They are of all worlds, whichever is named.
 #[utoipa::path(get, path = "/api/notifications", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PageQuery),
     responses((status = 200, body = List<Notification>, description = "One page of the list.")))]

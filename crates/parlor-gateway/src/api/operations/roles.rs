@@ -29,8 +29,8 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RolesQuery {
-    /// Maximum number of items.
-    #[param(minimum = 1, maximum = 200, default = 50)]
+    /// Maximum number of items. Without it, up to 1,000 are listed.
+    #[param(minimum = 1, maximum = 200)]
     limit: Option<u32>,
 }
 
