@@ -76,7 +76,7 @@ async fn list(bus: &dyn Bus, world: &World, json: bool, limit: usize) -> anyhow:
             say(&serde_json::to_string(letter)?)?;
         } else {
             let at = letter.at.format("%Y-%m-%d %H:%M:%S");
-            let reason = letter.reason.replace(char::is_control, " ");
+            let reason = crate::render::plain(&letter.reason);
             say(&format!("{}  {at}  {}  {reason}", letter.id, letter.inbox))?;
         }
     }

@@ -3,6 +3,7 @@
 
 use super::open_store;
 use crate::config::Config;
+use crate::render::plain;
 use crate::{ExitStatus, known_world};
 use anyhow::{Context, anyhow, bail};
 use parlor_gateway::{Knowledge, KnowledgeRequest, WitnessedLineShape};
@@ -148,9 +149,4 @@ fn print_line(line: &WitnessedLineShape, depth: usize, out: &mut impl Write) -> 
     writeln!(out, "  {indent}{branch}{from} → {to}  ({place})")?;
     let text = plain(&shorten(&line.text, SHOWN_CHARS_MAX));
     writeln!(out, "  {}  {text}", "   ".repeat(depth))
-}
-
-/// The text on one line, without control characters.
-fn plain(text: &str) -> String {
-    text.replace(char::is_control, " ")
 }

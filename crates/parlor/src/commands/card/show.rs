@@ -142,7 +142,13 @@ fn shortened(text: &str, chars_max: usize) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let shown: String = line
         .chars()
-        .map(|c| if c.is_control() { '\u{fffd}' } else { c })
+        .map(|c| {
+            if crate::render::steers(c) {
+                '\u{fffd}'
+            } else {
+                c
+            }
+        })
         .take(chars_max)
         .collect();
     if shown.len() < line.len() {

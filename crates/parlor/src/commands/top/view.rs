@@ -323,7 +323,7 @@ fn colour(name: &str) -> Color {
         Color::Red,
     ];
     let sum = name.bytes().fold(0_usize, |sum, byte| {
-        sum.wrapping_mul(31) + usize::from(byte)
+        sum.wrapping_mul(31).wrapping_add(usize::from(byte))
     });
     COLOURS[sum % COLOURS.len()]
 }
