@@ -49,6 +49,9 @@ async fn the_log_waits_for_an_older_transaction_that_may_still_write() {
         "not while the older one is open"
     );
     assert_eq!(store.latest_change().await, Ok(end));
+    assert_eq!(store.index_words(10).await, Ok(0));
+    let unindexed = store.unindexed_since().await.unwrap();
+    assert!(unindexed.is_some(), "the index knows that it is behind");
     older.rollback().await.unwrap();
     assert!(matches!(
         log(&store, 2).await[1].what,
