@@ -763,7 +763,7 @@ export interface paths {
         };
         /**
          * Your notifications
-         * @description Runaways, who is back, and what was found; newest first.
+         * @description Runaways, who is back, and what was found; newest first. They are of all worlds, whichever is named.
          */
         get: operations["notifications"];
         put?: never;
@@ -3820,7 +3820,7 @@ export interface components {
         };
         /** @description Who knows something. */
         Knowledge: {
-            /** @description False if a limit was reached: narrow the search with more words. */
+            /** @description False if a limit was reached, or the latest lines can't be searched yet: add more words, or ask again. */
             complete: boolean;
             /** @description The lines that have its words or are linked to one by gossip, oldest first. */
             lines: components["schemas"]["WitnessedLineShape"][];
@@ -10476,7 +10476,7 @@ export interface operations {
     roles: {
         parameters: {
             query?: {
-                /** @description Maximum number of items. */
+                /** @description Maximum number of items. Without it, up to 1,000 are listed. */
                 limit?: number;
             };
             header?: never;
