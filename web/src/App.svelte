@@ -11,7 +11,7 @@
   import Visit from './views/Visit.svelte';
   import { talkViews } from './views/talks';
 
-  // Home and the worlds are in the first file; the other views come when they are asked for.
+  // Home and the worlds are in the first bundle; the other views load on demand.
   const later: Partial<Record<View, () => Promise<{ default: Component }>>> = {
     ...talkViews,
     ops: () => import('./views/Operations.svelte'),

@@ -1,4 +1,4 @@
-// What a screen reader is told, at most one sentence in some seconds: the latest.
+// Announcements for screen readers: at most one every few seconds, and the latest wins.
 
 const PAUSE_MS = 4_000;
 

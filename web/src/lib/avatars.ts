@@ -1,12 +1,12 @@
-// The faces of people: the picture of their card, or an ink portrait that a kept library draws from
-// their name. They come after the first view, so each face has its initials first.
+// Avatars: the picture from a character's card, or an ink portrait that a library draws from the
+// name. They load after the first view, so each face shows its initials first.
 
 type Draw = (name: string) => string;
 
 let draw: Promise<Draw> | null = null;
 const drawn = new Map<string, string>();
 const pending = new Map<string, Promise<string>>();
-/** Portraits that are kept. */
+/** How many portraits are cached. */
 const DRAWN_MAX = 400;
 /** Side of a portrait in pixels: sharp on the largest face of a dense screen. */
 const SIDE = 256;
@@ -20,13 +20,13 @@ async function load(): Promise<Draw> {
     createAvatar(style, { seed: name, size: SIDE, scale: 112, translateY: 4 }).toDataUri();
 }
 
-/** A face is kept by the address of its picture, or by the name it is drawn from. */
+/** Faces are cached by their picture's URL, or by the name they are drawn from. */
 const keyOf = (name: string, card: string | null): string => card ?? `\n${name}`;
 
-/** The face of a name that was drawn before. */
+/** The cached face for a name. */
 export const known = (name: string, card: string | null): string | null => drawn.get(keyOf(name, card)) ?? null;
 
-/** A face of whoever has this name, always the same, as the address of an image. */
+/** The face for this name, as an image URL. The same name always gets the same face. */
 export async function portrait(name: string, card: string | null): Promise<string> {
   const key = keyOf(name, card);
   const known = drawn.get(key);
@@ -57,8 +57,8 @@ async function ink(name: string): Promise<string> {
 }
 
 /**
- * A drawing as round pixels: a face is shown hundreds of times, and drawn and cut out once. (What the
- * browser has to cut out costs it a little in every frame.)
+ * Renders a drawing to a round bitmap. A face is shown hundreds of times, so it is drawn and clipped once: clipping in
+ * the browser costs a little on every frame.
  */
 async function bitmap(drawing: string): Promise<string> {
   const image = new Image();
@@ -70,7 +70,7 @@ async function bitmap(drawing: string): Promise<string> {
   const context = canvas.getContext('2d');
   context?.arc(SIDE / 2, SIDE / 2, SIDE / 2, 0, 2 * Math.PI);
   context?.clip();
-  // Cards stand upright, with the face in their upper part.
+  // Cards are in portrait format, with the face near the top.
   const side = Math.max(1, Math.min(image.naturalWidth, image.naturalHeight));
   const left = (image.naturalWidth - side) / 2;
   const top = Math.max(0, image.naturalHeight - side) * 0.2;
@@ -79,7 +79,7 @@ async function bitmap(drawing: string): Promise<string> {
   return blob === null ? drawing : URL.createObjectURL(blob);
 }
 
-/** Up to two letters for whoever has no picture yet. */
+/** Up to two initials, shown until there is a picture. */
 export function initials(name: string): string {
   const words = name.match(/[\p{L}\p{N}]+/gu) ?? [];
   return words

@@ -1,4 +1,4 @@
-// Who belongs to each world, asked for once for all views: for faces and links where only names are at hand.
+// Each world's cast, fetched once for all views. Provides faces and links where only names are known.
 
 import { untrack } from 'svelte';
 import { ask, type Character, client, isPassing } from './api/client';
@@ -11,7 +11,7 @@ interface Cast {
   pictures: ReadonlyMap<string, string>;
 }
 
-/** A cast is asked for this often at most. */
+/** The minimum interval between fetches of a cast. */
 const ASK_EVERY_MS = 5_000;
 
 class Casts {
@@ -19,12 +19,12 @@ class Casts {
   #askedAt = new Map<string, number>();
   #due = new Set<string>();
 
-  /** Everybody of a world; undefined until they are known, and nobody where they may not be. */
+  /** A world's cast: undefined until loaded, and empty if the user may not see it. */
   of(world: string): readonly Character[] | undefined {
     return this.#cast(world)?.members;
   }
 
-  /** The address of somebody's picture; null where there is none, undefined until that is known. */
+  /** The URL of a character's picture: null if there is none, undefined until that is known. */
   picture(world: string, name: string): string | null | undefined {
     const cast = this.#cast(world);
     return cast && (cast.pictures.get(name) ?? null);
@@ -40,7 +40,7 @@ class Casts {
     if (untrack(() => this.#known).get(world)?.slugs.has(name) === false) this.refresh(world);
   }
 
-  /** Asks again, as soon as it may. */
+  /** Refetches as soon as the interval allows. */
   refresh(world: string): void {
     if (this.#due.has(world)) return;
     this.#due.add(world);
@@ -49,7 +49,7 @@ class Casts {
     else setTimeout(() => void this.#load(world), wait);
   }
 
-  /** Somebody else is at the page, or has changed their characters: who can be found is another matter now. */
+  /** The user has changed, or has edited their characters, so different characters may be visible now. */
   forget(): void {
     this.#askedAt.clear();
     this.#known = new Map();

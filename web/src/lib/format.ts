@@ -1,4 +1,4 @@
-// Figures and times as people read them.
+// Formats numbers and times for display.
 
 const whole = new Intl.NumberFormat('en');
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
@@ -88,5 +88,5 @@ export function moodWord(mood: number | null): Mood {
 
 const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLocaleLowerCase();
 
-/** Whether `text` has what somebody typed, case and accents aside. */
+/** Whether `text` contains what was typed, ignoring case and accents. */
 export const holds = (text: string, typed: string): boolean => folded(text).includes(folded(typed.trim()));

@@ -1,24 +1,24 @@
-// What a world offers to whoever looks at this page: it follows from what the world is, and never from its name.
+// What a world offers the current visitor. This depends on its features, never on its name.
 
 import type { World } from './api/client';
 
-/** People own companions there, who talk while nobody looks. */
+/** People own companions there, who talk while nobody is watching. */
 export const hasCompanions = (world: World): boolean => world.mechanics.includes('group');
 /** People talk with its characters. */
 export const hasChat = (world: World): boolean => world.routing.answers !== null;
-/** Who looks at this page may read what is said there. */
+/** The visitor may read what is said there. */
 export const mayEnter = (world: World): boolean => world.access === 'open' || world.mayOperate;
 
-/** What the world shows now. Where one may not listen, its portraits are all there is to see. */
+/** What the world shows now. A visitor who may not listen sees only its portraits. */
 export const stageOf = (world: World): World['stage'] => (world.stage === 'nest' || mayEnter(world) ? world.stage : 'wall');
 
-/** Its characters talk among themselves, and who looks at this page may listen. */
+/** Its characters talk among themselves, and the visitor may listen. */
 export const isWatched = (world: World): boolean =>
   mayEnter(world) && world.stage !== 'nest' && !(world.stage === 'wall' && world.talk === 'chat');
 
 export type MenuEntry = 'home' | 'worlds' | 'talks' | 'you';
 
-/** The menu of a server with these worlds: nothing that it lacks. */
+/** The menu for a server with these worlds, without entries for features that it lacks. */
 export function menuOf(worlds: readonly World[]): MenuEntry[] {
   const hasTalks = worlds.some(({ talk }) => talk !== null);
   const hasAccounts = hasTalks || worlds.some(({ access }) => access !== 'open');
@@ -26,5 +26,5 @@ export function menuOf(worlds: readonly World[]): MenuEntry[] {
   return (['home', 'worlds', 'talks', 'you'] as const).filter((entry) => has[entry]);
 }
 
-/** What Parlor is, for somebody who has read nothing. */
+/** What Parlor is, for a first-time visitor. */
 export const WELCOME = 'A house full of characters. Watch them, or sit down with one.';

@@ -1,4 +1,4 @@
-// Points, sizes and the ways that notes take across the stage.
+// Points, sizes and the paths that notes take across the stage.
 
 export interface Point {
   x: number;
@@ -15,11 +15,11 @@ export interface Table {
   centre: Point;
   rx: number;
   ry: number;
-  /** The free way behind the chairs. */
+  /** The clear path behind the chairs. */
   outer: { rx: number; ry: number };
 }
 
-/** A way: where one is after the part `t` (0 to 1) of it. */
+/** A path: the position at fraction `t` (0 to 1) along it. */
 export type Way = (t: number) => Point;
 
 /** Across the table, bent towards its middle: what everybody may see. */
@@ -32,7 +32,7 @@ export function acrossTable(from: Point, to: Point, table: Table): Way {
   return (t) => quadratic(from, bend, to, t);
 }
 
-/** Around the outside, behind the chairs: what the others are not to see. */
+/** Around the outside, behind the chairs: what the others must not see. */
 export function behindBacks(from: Point, to: Point, table: Table): Way {
   const a = polar(from, table);
   const b = polar(to, table);

@@ -1,9 +1,9 @@
-// The heading of a view, where the reader's focus goes after a way within the page: a screen reader
-// says where one is, and the keyboard goes on from there.
+// A view's heading gets focus after in-page navigation, so that a screen reader announces the view
+// and keyboard navigation continues from there.
 
 import { router } from './router.svelte';
 
-/** An action for the heading of a view; it is told anew when `what` it names has changed. */
+/** An action for a view's heading. The heading is announced again when `what` changes. */
 export function heading(element: HTMLElement, _what?: unknown): { update: () => void } {
   const arrive = (): void => {
     if (!router.arriving) return;

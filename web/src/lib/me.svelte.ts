@@ -1,5 +1,5 @@
-// Who is signed in on this page. The cookie that says so is out of reach for scripts; what changes
-// something sends a token beside it, which only this page knows.
+// Who is signed in on this page. Scripts can't read the cookie. Requests that change something also
+// send a token, which only this page knows.
 
 import { flushSync, tick } from 'svelte';
 import { ask, client, csrf, describe, Refusal } from './api/client';
@@ -12,9 +12,9 @@ export type SignIn = components['schemas']['SignIn'];
 type SignedIn = components['schemas']['SignedIn'];
 export type NewAccount = Record<'username' | 'name' | 'password' | 'invitation', string>;
 
-/** With this code the server ends what belonged to somebody who is signed out. */
+/** The code with which the server closes the connections of somebody who has signed out. */
 const SIGNED_OUT = 4401;
-/** How soon is asked again who is signed in, once nobody tells any more. */
+/** How soon to recheck who is signed in, after the connection that reports sign-outs is lost. */
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 60_000;
 
@@ -26,7 +26,7 @@ class Me {
   /** Who may make an account here. */
   signUp = $state<SignedIn['signUp']>('open');
 
-  /** Tells those apart who are here one after another, also a guest from the account that they become. */
+  /** Identifies each successive visitor. A guest and the account they become count as different visitors. */
   visitor = $derived(this.account === null ? 'stranger' : `${this.account.id} ${this.isGuest}`);
 
   /** Ends when this person is signed out, wherever that is done. */
@@ -40,12 +40,12 @@ class Me {
   constructor() {
     csrf.renew = () => this.#renew();
     this.#tabs.onmessage = () => void this.#renew();
-    // A browser keeps pages that were left, and shows them again as they were: then nobody must be on it.
+    // Browsers cache pages that were left and restore them as they were, so no personal data may remain on one.
     addEventListener('pagehide', ({ persisted }) => persisted && this.#leave());
     addEventListener('pageshow', ({ persisted }) => persisted && void this.#comeBack());
   }
 
-  /** Somebody talks without an account. */
+  /** The user is a guest, with no account. */
   get isGuest(): boolean {
     return Boolean(this.account?.guest);
   }
@@ -82,12 +82,12 @@ class Me {
     return this.#enter(() => ask(client.POST('/guests')));
   }
 
-  /** Asks anew how many lines a guest has left. */
+  /** Refetches how many lines a guest has left. */
   async recount(): Promise<void> {
     if (this.isGuest && !this.#isEntering) await this.#renew();
   }
 
-  /** True where an error says that the server no longer knows this person; then it is asked who is here by now. */
+  /** True if the error means that the server no longer knows this person. In that case, rechecks who is signed in. */
   isSignedOutBy(error: unknown): boolean {
     const isOut = error instanceof Refusal && error.status === 401;
     if (isOut && !this.#isEntering) void this.#renew();
@@ -106,12 +106,12 @@ class Me {
     this.#gone();
   }
 
-  /** Takes another name, or none. */
+  /** Changes or clears the name. */
   async rename(name: string): Promise<void> {
     this.account = await ask(client.PATCH('/me', { body: { name } }));
   }
 
-  /** Changes the password, which ends every other signing in. */
+  /** Changes the password, which signs this person out everywhere else. */
   async changePassword(password: string, next: string): Promise<void> {
     await ask(client.PUT('/me/password', { body: { password, new: next } }));
   }
@@ -136,7 +136,7 @@ class Me {
 
   async #enter(request: () => Promise<SignedIn>): Promise<void> {
     const guest = this.isGuest ? this.account?.id : undefined;
-    // A guest's signing in ends on the way, and that is no leaving.
+    // The guest's sign-in ends as part of this, which must not count as signing out.
     this.#drop();
     this.#isEntering = true;
     try {
@@ -152,14 +152,14 @@ class Me {
     }
   }
 
-  /** Who was here has left, and leaves nothing behind. */
+  /** The user has signed out: clear all their data. */
   #gone(): void {
     clearDrafts();
     this.forget();
     this.#tabs.postMessage(null);
   }
 
-  /** Asks who is signed in by now; true for the same person as before. */
+  /** Rechecks who is signed in; true if it is the same person as before. */
   async #renew(): Promise<boolean> {
     const before = this.account?.id;
     try {
@@ -182,7 +182,7 @@ class Me {
     else if (this.#watch === null) this.#stay();
   }
 
-  /** Hears when this person is signed out. Whenever that is uncertain it is asked for. */
+  /** Watches for this person being signed out, and asks the server whenever that is uncertain. */
   #stay(): void {
     this.#drop();
     const url = new URL('/me/watch', location.href);
@@ -218,7 +218,7 @@ class Me {
     watch?.close();
   }
 
-  /** Takes what is this person's off the page before the browser keeps it, and hides the rest. */
+  /** Removes this person's data from the page before the browser caches it, and hides the rest. */
   #leave(): void {
     this.#drop();
     flushSync(() => {
@@ -227,7 +227,7 @@ class Me {
     document.documentElement.style.visibility = 'hidden';
   }
 
-  /** The page is shown as it was left: whose it is now has to be asked first. */
+  /** The page was restored from the cache: check who is signed in before showing it. */
   async #comeBack(): Promise<void> {
     await this.load();
     await tick();
@@ -237,7 +237,7 @@ class Me {
 
 export const me = new Me();
 
-/** Makes something that outlives whatever asked for it first; state that a derived makes itself, it would never hear of. */
+/** Creates state that outlives its first user. A derived would never react to state that it created itself. */
 export function detached<T>(make: () => T): T {
   let made!: T;
   $effect.root(() => {
@@ -246,7 +246,7 @@ export function detached<T>(make: () => T): T {
   return made;
 }
 
-/** Gives one thing for whoever is here, and a new one for the next: nobody finds anything of who was here before. */
+/** Returns one instance per visitor, so that nobody sees the previous visitor's data. */
 export function perVisitor<T>(make: () => T): () => T {
   let kept: { visitor: string; thing: T } | null = null;
   return () => {

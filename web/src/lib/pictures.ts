@@ -1,12 +1,12 @@
-// The pictures that characters brought with them on their cards. A view that knows its cast offers
-// them; faces anywhere below it ask by name.
+// Pictures from characters' cards. A view that knows its cast provides them, and any face below it
+// looks them up by name.
 
 import { getContext, setContext } from 'svelte';
 import type { Character } from './api/client';
 
 const KEY = Symbol('pictures');
 
-/** The address of somebody's picture; null where there is none, undefined until that is known. */
+/** The URL of a character's picture: null if there is none, undefined until that is known. */
 export type Pictures = (name: string) => string | null | undefined;
 
 export const offerPictures = (pictures: Pictures): Pictures => setContext(KEY, pictures);

@@ -1,8 +1,8 @@
-// Which view a path names. Pages have addresses of their own, so that they can be passed on.
+// Maps paths to views. Each page has its own URL, so that it can be shared.
 
-/** What stands behind a world's name in an address. */
+/** What follows a world's name in a URL. */
 const WORLD_PAGES = ['people', 'past', 'about', 'map', 'bots', 'knows', 'bonds'] as const;
-/** Addresses of one word. */
+/** Paths with a single segment. */
 const SINGLE_PAGES = ['worlds', 'conversations', 'talks', 'you', 'search', 'rooms', 'chatroom', 'ops'] as const;
 
 type Each<View> = View extends string ? { view: View } : never;

@@ -1,4 +1,4 @@
-// Where the reader is. Links are plain links; clicks on them change the view without a new page.
+// The current location. Links are plain links, but clicking one changes the view without a page load.
 
 import { match, type Route, withQuery } from './route';
 
@@ -6,7 +6,7 @@ class Router {
   route = $state<Route>(match(location.pathname));
   query = $state(new URLSearchParams(location.search));
   hash = $state(location.hash);
-  /** Another view was asked for within the page, and its heading has not been told yet. */
+  /** The user navigated within the page, and the new view's heading hasn't been announced yet. */
   arriving = false;
 
   #path = location.pathname;
@@ -16,7 +16,7 @@ class Router {
     document.addEventListener('click', (event) => this.#clicked(event));
   }
 
-  /** Goes there. `stay` leaves the focus where it is, as for a choice that changes what is beside it. */
+  /** Navigates. `stay` leaves the focus where it is, as for a choice that changes what is beside it. */
   go(path: string, { replace = false, stay = false } = {}): void {
     if (replace) history.replaceState(null, '', path);
     else history.pushState(null, '', path);

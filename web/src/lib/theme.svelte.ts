@@ -1,4 +1,4 @@
-// Morning or evening, as the reader's system says or as chosen here.
+// The light or dark theme, from the system setting or the user's choice.
 
 export type Scheme = 'system' | 'light' | 'dark';
 const KEY = 'parlor.scheme';
@@ -16,7 +16,7 @@ function kept(): Scheme {
 
 class Theme {
   scheme = $state<Scheme>(kept());
-  /** Whoever wants none gets no movement. */
+  /** Respects the preference for reduced motion. */
   calm = $state(matchMedia('(prefers-reduced-motion: reduce)').matches);
 
   constructor() {
@@ -26,7 +26,7 @@ class Theme {
     this.#apply();
   }
 
-  /** Goes on to the next scheme. */
+  /** Switches to the next scheme. */
   next(): void {
     this.choose(SCHEMES[(SCHEMES.indexOf(this.scheme) + 1) % SCHEMES.length] ?? 'system');
   }
@@ -36,7 +36,7 @@ class Theme {
     try {
       localStorage.setItem(KEY, this.scheme);
     } catch {
-      // It then lasts as long as the page.
+      // The choice then lasts only until the page is closed.
     }
     this.#apply();
   }

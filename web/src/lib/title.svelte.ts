@@ -1,6 +1,6 @@
-// The title of the page, as tabs, bookmarks and screen readers have it.
+// The page title, for tabs, bookmarks and screen readers.
 
-/** Keeps the title at what `parts` gives, the most particular first, for as long as the calling component lives. */
+/** Keeps the title set to what `parts` returns, most specific first, while the calling component is mounted. */
 export function entitle(parts: () => readonly (string | null | undefined)[]): void {
   $effect(() => {
     document.title = [...parts().filter((part) => part), 'Parlor'].join(' · ');

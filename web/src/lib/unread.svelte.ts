@@ -1,5 +1,4 @@
-// How many conversations of their companions somebody has not read: asked for now and then while the page
-// is looked at, since no connection is kept for it.
+// The number of unread companion conversations. It is polled while the page is visible, since it has no connection.
 
 import { untrack } from 'svelte';
 import { ask, client } from './api/client';
@@ -11,7 +10,7 @@ const EVERY_MS = 60_000;
 
 class Unread {
   count = $state(0);
-  /** Begins to ask, for as long as the page is there. */
+  /** Starts polling, for the life of the page. */
   watch(): void {
     if (!me.ready) void me.load();
     $effect(() => {
@@ -35,7 +34,7 @@ class Unread {
     try {
       this.count = (await ask(client.GET('/api/chatroom/unread'))).unread;
     } catch {
-      // The next time may be better; a badge is not worth a word.
+      // The next poll may succeed; a badge isn't worth an error message.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** A random id (version 4), also where the page does not come over TLS and browsers give none. */
+/** A random UUID (version 4). Also works without TLS, where browsers don't provide one. */
 export function uuid(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40;

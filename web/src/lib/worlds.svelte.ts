@@ -1,4 +1,4 @@
-// The worlds of the server, asked for once for all views.
+// The worlds of the server, fetched once for all views.
 
 import { untrack } from 'svelte';
 import { ask, client, describe, type World } from './api/client';
@@ -9,7 +9,7 @@ class Worlds {
   all = $state.raw<World[] | null>(null);
   error = $state<string | null>(null);
 
-  /** Begins to ask, and asks again until they are there. */
+  /** Starts fetching, and retries until they have loaded. */
   watch(): void {
     $effect(() => {
       if (this.all !== null) return;
@@ -19,7 +19,7 @@ class Worlds {
     });
   }
 
-  /** The one world of a server that has no other. */
+  /** The server's world, if it has only one. */
   get only(): World | null {
     return this.all?.length === 1 ? (this.all[0] ?? null) : null;
   }

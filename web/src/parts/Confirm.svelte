@@ -5,11 +5,11 @@
   interface Props {
     title: string;
     text: string;
-    /** Asks for the person's password, which `drop` is given. */
+    /** Asks for the person's password, which is passed to `drop`. */
     asks?: boolean | undefined;
-    /** What the button says, where nothing is deleted. */
+    /** The button's label, for actions that delete nothing. */
     verb?: string;
-    /** Nothing is lost by it: only then is its button the bright one. */
+    /** The action loses nothing. Only then is its button highlighted. */
     isHarmless?: boolean;
     drop: (password: string) => Promise<void>;
     onclose: () => void;

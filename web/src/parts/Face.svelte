@@ -6,24 +6,24 @@
   interface Props {
     name: string;
     size: string;
-    /** Leaves it at the initials: a person gets no face that is made up. */
+    /** Shows only initials: real people get no generated face. */
     plain?: boolean;
-    /** Gives the address of their picture, in place of what the view offers. */
+    /** Returns the URL of their picture, overriding the one that the view provides. */
     picture?: Pictures;
   }
   let { name, size, plain = false, picture: own }: Props = $props();
 
   const offered = offeredPictures();
-  /** Undefined while it is being looked up: no face is made up for somebody who may have one. */
+  /** Undefined while it is being looked up: no face is generated for somebody who may have one. */
   const card = $derived(plain ? undefined : (own ?? offered)(name));
-  // Drawn before: there at once, without a change on the page.
+  // A cached face shows at once, without flicker.
   let picture = $state(untrack(() => (card === undefined ? null : known(name, card))));
   $effect(() => {
     const [wanted, from] = [name, card];
     const drawn = from === undefined ? null : known(wanted, from);
     picture = drawn;
     if (drawn !== null || from === undefined) return;
-    // Without its picture a face still has its letters.
+    // Without its picture a face still has its initials.
     let isCurrent = true;
     portrait(wanted, from).then(
       (painted) => isCurrent && (picture = painted),

@@ -5,8 +5,8 @@
   type Load = () => Promise<{ default: Component<Props> }>;
 
   /**
-   * A part whose file is fetched when it is needed; it says so when the file doesn't come. `load` has to be the same
-   * function for the same part: a new one makes the part anew. `as`: a whole page, a part of one, or what lies over it.
+   * A lazily loaded component, which shows a message if its file fails to load. `load` must be the same function for
+   * the same component: a new function recreates it. `as`: a whole page, part of a page, or an overlay.
    */
   let { load, props, as = 'part' }: { load: Load; props: Props; as?: 'page' | 'part' | 'sheet' } = $props();
 
@@ -27,7 +27,7 @@
     return () => (isCurrent = false);
   });
 
-  /** A browser never asks twice for a file that failed; and without a server it would show an error page of its own. */
+  /** A browser never retries a file that failed, and with the server down a reload would show its own error page. */
   async function reload(): Promise<void> {
     const isThere = await fetch('/health').then(({ ok }) => ok, () => false);
     if (isThere) location.reload();

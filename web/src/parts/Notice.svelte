@@ -7,11 +7,11 @@
   interface Props {
     title: string;
     text: string;
-    /** The next step; `children` are further ways on. A whole page that names none leads home. */
+    /** The next step; `children` are further options. A whole page with no next step links to the home page. */
     action?: string;
     onaction?: () => void;
     children?: Snippet;
-    /** Of its heading: 1 where it is all that the page shows. */
+    /** The heading level: 1 if the notice is all that the page shows. */
     level?: 1 | 2 | 3;
     urgent?: boolean;
   }

@@ -4,7 +4,7 @@
   interface Props {
     label: string;
     value?: string;
-    /** Told of the words on Enter; with `asTyped` also after a pause in typing. */
+    /** Called with the query on Enter; with `asTyped`, also after a pause in typing. */
     onfind?: (words: string) => void;
     asTyped?: boolean;
   }

@@ -5,7 +5,7 @@
 
   let { values, label }: { values: readonly number[]; label: string } = $props();
 
-  /** Five minutes, at a look every two seconds. */
+  /** Five minutes, at one sample every two seconds. */
   const POINTS = 150;
   const WIDTH = 176;
   const HEIGHT = 32;

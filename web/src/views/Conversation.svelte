@@ -46,7 +46,7 @@
   $effect(() => {
     if (events.gaps > 0) untrack(() => void talk?.load());
   });
-  // A permalink shows its line; else the newest line of a talk that goes on is in view.
+  // A permalink shows its line; otherwise the newest line of an ongoing talk is in view.
   $effect(() => {
     if (!talk?.ready || wanted === null) return;
     follows = false;

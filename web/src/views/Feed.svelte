@@ -17,7 +17,7 @@
 
   let { world }: { world: World } = $props();
 
-  /** Who has scrolled so far reads, and is not to be carried along. */
+  /** A user who has scrolled this far is reading, so the list must not move. */
   const TOP_PX = 160;
 
   const tabs = [

@@ -26,7 +26,7 @@
     failure = null;
     try {
       const room = await rooms.join(code ?? '');
-      // The code does not stay in the history.
+      // Keep the code out of the browser's history.
       if (location.pathname === path) router.go(to.room(room.id), { replace: true });
     } catch (error) {
       failure = error;

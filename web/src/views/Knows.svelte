@@ -16,7 +16,7 @@
   const at = $derived(world.name);
   const q = $derived(router.query.get('q')?.trim() ?? '');
   const hasWords = $derived(searchWordsOf(q) !== '');
-  /** What an administrator found leaves the page with them. Undefined until it is known who is here. */
+  /** An administrator's results are cleared when they sign out. Undefined until the user is known. */
   const asker = $derived(me.ready || me.error !== null ? (me.account?.id ?? null) : undefined);
   let typed = $derived(q);
   const answer = new Answer(() => (asker !== undefined && hasWords ? askWhoKnows(at, q) : null));
@@ -30,7 +30,7 @@
     return knowledge.complete ? found : `${found} There are more than can be shown: name more words.`;
   });
 
-  // Not with every key: a search by an administrator is logged.
+  // Don't search on every keystroke: an administrator's searches are logged.
   function search(event: SubmitEvent): void {
     event.preventDefault();
     if (typed.trim() === q) answer.again();

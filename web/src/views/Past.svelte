@@ -7,7 +7,7 @@
 
   let { world }: { world: World } = $props();
 
-  /** Where they travel, the past is what happened on the way, unless conversations are asked for. */
+  /** In a world with travel, the past is the journeys, unless conversations are asked for. */
   const isScenes = $derived(world.mechanics.includes('travel') && router.route.view === 'past' && [...router.query].length === 0);
 </script>
 

@@ -14,7 +14,7 @@
   let { world }: { world: World } = $props();
 
   const PAGE = 48;
-  /** Fewer are seen at a glance. */
+  /** Fewer than this can be seen at a glance, without a search box. */
   const SEARCHED_FROM = 9;
 
   let typed = $state(router.query.get('q') ?? '');

@@ -20,7 +20,7 @@
 
   const q = $derived(router.query.get('q')?.trim() ?? '');
   let typed = $state(untrack(() => q));
-  /** Grows when the same words are asked for again. */
+  /** Incremented when the same search is repeated. */
   let round = $state(0);
   let lines = $state.raw<FoundLines | null>(null);
   let box: HTMLElement | undefined = $state();

@@ -45,7 +45,7 @@
     untrack(() => wasOpen && isKnown && void talkList().load());
     wasOpen = isNow;
   });
-  // What could not be loaded is asked for again.
+  // Retry whatever failed to load.
   $effect(() => {
     const failed = [talkList(), gallery()].filter(({ error }) => error !== null);
     const timer = failed.length > 0 ? setInterval(() => void Promise.all(failed.map((one) => one.load())), RETRY_MS) : undefined;

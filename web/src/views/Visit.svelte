@@ -27,7 +27,7 @@
   $effect(() => {
     if (route.view !== 'chatroom' || world === null) return;
     const path = withQuery(to.world(world.name), { ...Object.fromEntries(router.query), world: '' });
-    // Whoever came by a click is told the heading there; whoever has just opened the page begins at its top.
+    // After a click, announce the new heading. On a fresh page load, start at the top.
     untrack(() => router.go(path + router.hash, { replace: true, stay: !router.arriving }));
   });
 </script>

@@ -16,7 +16,7 @@
   interface Page {
     tab: 'People' | 'Past' | 'About';
     load: () => Promise<{ default: Component<{ world: World }> }>;
-    /** It is there also for those who may not listen. */
+    /** The page is available even to those who may not listen. */
     isOpen?: true;
   }
   const past: Page = { tab: 'Past', load: () => import('./Past.svelte') };

@@ -17,10 +17,10 @@
   import ThemeChoice from '../parts/you/ThemeChoice.svelte';
   import WhoIsHere from '../parts/you/WhoIsHere.svelte';
 
-  /** Grows with each new password, which ends the other signings in. */
+  /** Incremented on each password change, which ends the other sign-ins. */
   let changes = $state(0);
   let failure = $state<string | null>(null);
-  /** For whom it is asked whether all that is theirs is to go. */
+  /** The user who is being asked to confirm deleting all their data. */
   let leaving = $state<string | null>(null);
 
   const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);

@@ -1,4 +1,4 @@
-// The views of talks and of the person who talks. Each is loaded when it is asked for.
+// The views of talks and of the person who talks. Each is loaded on demand.
 
 import type { Component } from 'svelte';
 import type { View } from '../lib/route';

@@ -1,4 +1,4 @@
-// The answer to a question that follows from what a view shows.
+// The result of a request that depends on what a view shows.
 
 import { untrack } from 'svelte';
 import { isPassing, Refusal } from './client';
@@ -14,9 +14,9 @@ export class Answer<T> {
   #round = $state(0);
 
   /**
-   * Asks whenever what `question` reads changes, while the calling component lives; a later question wins, and a failure
-   * that may pass is tried again. `question` gives null where there is nothing to ask. With `keeps` the last answer
-   * stays until the next one is there.
+   * Refetches whenever the state that `question` reads changes, while the calling component is mounted. The latest
+   * request wins, and transient failures are retried. `question` returns null when there is nothing to fetch. With
+   * `keeps`, the previous answer stays until the next one arrives.
    */
   constructor(question: () => Promise<T> | null, { keeps = false } = {}) {
     $effect(() => {

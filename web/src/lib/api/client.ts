@@ -1,4 +1,4 @@
-// Questions to the server, with one kind of error.
+// Requests to the server, with a single error type.
 
 import createClient from 'openapi-fetch';
 import type { components, paths } from './schema';
@@ -11,13 +11,13 @@ export type Message = Schemas['Message'];
 export type World = Schemas['World'];
 export type Character = Schemas['Character'];
 
-/** A part of a list. */
+/** One page of a list. */
 export interface List<T> {
   items: T[];
   nextCursor: string | null;
 }
 
-/** The server said no, or did not answer at all (`code` is `offline` then). */
+/** The server refused, or did not answer at all (`code` is `offline` then). */
 export class Refusal extends Error {
   constructor(
     readonly code: string,
@@ -31,10 +31,10 @@ export class Refusal extends Error {
 /** How long an answer may take. */
 const ANSWER_MS_MAX = 20_000;
 
-/** What a page of this server sends beside its cookie to change anything; null while nobody is signed in. */
+/** The token sent with the cookie on every request that changes something; null while nobody is signed in. */
 export const csrf: {
   token: string | null;
-  /** Asks for another token; false where there is none for the same person. */
+  /** Fetches a new token; false if there is none for the same person. */
   renew: () => Promise<boolean>;
 } = { token: null, renew: () => Promise.resolve(false) };
 const CSRF = 'x-parlor-csrf';
@@ -44,7 +44,7 @@ export const client = createClient<paths>({
   fetch: async (request) => {
     const again = request.method === 'GET' ? null : request.clone();
     const answer = await send(request);
-    // Somebody signed in anew in another tab.
+    // Somebody signed in again in another tab.
     if (again === null || !(await isStale(answer)) || !(await csrf.renew())) return answer;
     return send(again);
   },
@@ -76,7 +76,7 @@ export async function ask<T>(answer: Promise<Answer<T>>): Promise<T> {
     throw unanswered(cause);
   }
   if (settled.data !== undefined) return settled.data;
-  // Done, and there is nothing to say about it.
+  // Success, with no body.
   if (settled.response.status === 204) return undefined as T;
   throw refusal(settled.response.status, settled.error);
 }
@@ -99,11 +99,11 @@ function refusal(status: number, problem: unknown): Refusal {
   );
 }
 
-/** Whether the same question may be answered in a moment. */
+/** Whether a retry may succeed. */
 export const isPassing = (error: unknown): boolean =>
   error instanceof Refusal && (error.status === 0 || error.status === 429 || error.status >= 500);
 
-/** What went wrong, for people. */
+/** What went wrong, in words for the user. */
 export function describe(error: unknown): string {
   if (error instanceof Refusal) return error.message;
   return error instanceof Error ? error.message : 'Something went wrong.';

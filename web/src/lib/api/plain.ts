@@ -1,4 +1,4 @@
-// What went wrong, as a visitor is told. The server's own words are for programs and for whoever runs it: they name
+// What went wrong, in words for a visitor. The server's own messages are for programs and operators: they name
 // settings, routes and commands.
 
 import { Refusal } from './client';

@@ -1,4 +1,4 @@
-// What the views ask the server, by the names of the house.
+// The requests that views make, in Parlor's own terms.
 
 import { ask, client } from './client';
 import type { components, operations } from './schema';
@@ -15,17 +15,17 @@ export type Mark = Schemas['Mark'];
 export type Post = Schemas['Post'];
 export type Profile = Schemas['Profile'];
 export type RoleProcess = Schemas['Role'];
-/** `messagesLost`: handed out by the broker and never acted upon, where a world acknowledges by itself. */
+/** `messagesLost`: delivered by the broker but never processed, in a world that acknowledges automatically. */
 export type Stats = Schemas['Stats'] & { messagesLost?: number };
 export type Trend = Schemas['Trend'];
 export type UsageReport = Schemas['UsageReport'];
 
 type Query<Operation extends keyof operations> = NonNullable<operations[Operation]['parameters']['query']>;
 
-/** What is asked of a list, as it stands in the page's address: an empty text asks for nothing. */
+/** A list's filters, as they appear in the page's URL. An empty string means no filter. */
 type Wish<Operation extends keyof operations> = { [Key in keyof Query<Operation>]?: string | number };
 
-/** Leaves out what is empty. What the server does not know it refuses with words of its own. */
+/** Omits empty values. The server rejects unknown values with its own message. */
 function query<Operation extends keyof operations>(wish: Wish<Operation>): Query<Operation> {
   const given = Object.entries(wish).filter(([, value]) => value !== '' && value !== undefined);
   return Object.fromEntries(given) as Query<Operation>;
@@ -41,14 +41,14 @@ export const questions = {
   inspect: (id: string) => ask(client.GET('/api/messages/{id}', { params: { path: { id } } })),
   directory: (wish: Wish<'directory'>) =>
     ask(client.GET('/api/directory', { params: { query: query<'directory'>(wish) } })),
-  /** What anybody posted, newest first. */
+  /** Everyone's posts, newest first. */
   posts: (wish: Wish<'latest'>) => ask(client.GET('/api/posts', { params: { query: query<'latest'>(wish) } })),
   replies: (id: string, wish: Wish<'replies'>) =>
     ask(client.GET('/api/posts/{id}/replies', { params: { path: { id }, query: query<'replies'>(wish) } })),
-  /** What somebody posted, newest first. */
+  /** One author's posts, newest first. */
   feed: (name: string, wish: Wish<'feed'>) =>
     ask(client.GET('/api/feeds/{name}', { params: { path: { name }, query: query<'feed'>(wish) } })),
-  /** What somebody has to read. */
+  /** One reader's timeline. */
   timeline: (name: string, wish: Wish<'timeline'>) =>
     ask(client.GET('/api/timeline/{name}', { params: { path: { name }, query: query<'timeline'>(wish) } })),
   profile: (name: string, world: string) =>

@@ -17,12 +17,12 @@ export interface Edge {
 
 export type Tone = 'warm' | 'even' | 'cold';
 
-/** Warmth nearer to nothing than this is neither. */
+/** Warmth closer to zero than this is neither warm nor cold. */
 const EVEN_WARMTH_MAX = 0.1;
 
 export async function askBonds(world: string, every: Every | null): Promise<BondGraph> {
   const params = { path: { world }, query: every === null ? {} : { every } };
-  // The route gives text only where GraphML is asked for.
+  // The route returns text only when GraphML is requested.
   return (await ask(client.GET('/api/worlds/{world}/bonds', { params }))) as BondGraph;
 }
 

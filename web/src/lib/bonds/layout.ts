@@ -1,5 +1,5 @@
-// Where characters stand in the drawing of their bonds: those who talk much are near each other, and nobody covers
-// anybody. The same bonds give the same places.
+// Lays out the bond graph: characters who talk a lot are close together, and none overlap. The same bonds always
+// give the same layout.
 
 import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY } from 'd3-force';
 import type { Point, Size } from '../geometry';
@@ -62,7 +62,7 @@ function spread(nodes: Node[], { w, h }: Size): void {
   }
 }
 
-/** A bow from one face to another, which bends to its right so that the way back has room, and the arrow on it. */
+/** An arc from one face to another, with its arrow. It bends to its right to leave room for the reverse arc. */
 export function bowOf(from: Point, to: Point): { path: string; arrow: string } {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const length = Math.max(1, Math.hypot(dx, dy));

@@ -1,4 +1,4 @@
-// The part of a directory that is on the page, from one look to the next: who has just come, who has gone.
+// The visible page of a directory, tracked between polls: who has just joined and who has left.
 
 import type { Bot } from '../api/questions';
 
@@ -6,15 +6,15 @@ import type { Bot } from '../api/questions';
 const NOTICED_MS = 8_000;
 
 export interface Guest extends Bot {
-  /** Came within the last seconds. */
+  /** Joined in the last few seconds. */
   fresh: boolean;
   /** When they were found missing; null while they are there. */
   goneAt: number | null;
 }
 
 /**
- * Those who are there now, and those who have just gone, by name. `more`: others follow on the next page, so
- * whoever stood at the end may only have been moved there by a newcomer.
+ * Those present and those who have just left, sorted by name. With `more` there is a next page, so an entry missing
+ * from the end may just have been pushed there by a newcomer.
  */
 export function meet(before: readonly Guest[], now: readonly Bot[], more: boolean, at: number): Guest[] {
   const here = new Set(now.map((bot) => bot.name));

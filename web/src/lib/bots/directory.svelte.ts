@@ -1,5 +1,5 @@
-// Who is in a world to which bots come, looked at anew while somebody looks at the page. Of a large directory
-// only one part is asked for, so that a hundred thousand bots cost no more than fifty.
+// The bots in a world, polled while the page is visible. Only one page of a large directory is fetched, so a
+// hundred thousand bots cost no more than fifty.
 
 import type { Conversation } from '../api/client';
 import { plainly } from '../api/plain';
@@ -9,11 +9,11 @@ import { meet, type Guest } from './crowd';
 const EVERY_MS = 2_000;
 /** Rows of a page. */
 export const PAGE = 50;
-/** Conversations beside them. */
+/** Conversations listed beside the rows. */
 const TALKS = 12;
-/** How many are asked for: feeds, where nobody talks with anybody, are among them. */
+/** How many conversations are fetched. Some of them are feeds, in which nobody talks to anybody. */
 const TALKS_ASKED = 50;
-/** How many were there at each look: five minutes. */
+/** How many samples of the bot count are kept: five minutes' worth. */
 const HISTORY = 150;
 
 export class Directory {
@@ -34,7 +34,7 @@ export class Directory {
 
   constructor(readonly world: string) {}
 
-  /** Shows those whose names begin with `name`, after `after`; again and again until {@link leave}. */
+  /** Shows those whose names begin with `name`, after `after`; keeps polling until {@link leave}. */
   look(name: string, after: string): void {
     if (name !== this.#name || after !== this.#after) this.guests = null;
     this.#name = name;

@@ -1,11 +1,11 @@
-// How a companion looks whose character has no picture: what sort of creature it is follows from its character, the rest is its own. Always the
-// same, and drawn from nothing but the two names.
+// The look of a companion whose character has no picture. The kind of creature depends on the character, the rest on
+// the companion. It is derived from the two names alone, so it never changes.
 
 export interface Looks {
   body: number;
   ears: number;
   pattern: number;
-  /** Place in {@link HUES}. */
+  /** Index into {@link HUES}. */
   hue: number;
   /** How light the coat is. */
   shade: number;
@@ -16,7 +16,7 @@ export interface Looks {
 export const BODIES = 5;
 export const EARS = 7;
 export const PATTERNS = 4;
-/** Of a coat, in degrees; closer where the eye tells colours apart better. */
+/** Coat hues in degrees, spaced more closely where the eye distinguishes colours better. */
 export const HUES = [5, 28, 50, 75, 100, 130, 155, 185, 225, 260, 295, 320, 345];
 export const SHADES = 3;
 export const WEARS = 8;

@@ -1,5 +1,4 @@
-// What somebody's companions said, how they feel, and who ran away. Asked for when it is wanted: nothing
-// stays open for it.
+// What somebody's companions said, how they feel, and who ran away. Fetched on demand, with no open connection.
 
 import { ask, client, Refusal } from '../api/client';
 import { plainly } from '../api/plain';
@@ -21,17 +20,17 @@ export type Recovered = Schemas['Recovered'];
 export type Notice = Schemas['Notification'];
 export type Candidate = Schemas['Candidate'];
 
-/** The one on the stage, and ten of before. */
+/** The conversation on the stage, and ten earlier ones. */
 const TALKS = 11;
 const NOTICES = 4;
-/** Newcomers talk soon after they moved in, where the day has room for it: so long is looked for that. */
+/** How long to poll for a newcomer's first conversation. It comes soon after moving in, if the day has room for it. */
 const FIRST_TALK_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 1_000;
 
-/** What somebody saw last stays as long as the page: who comes back to the view need not wait. */
+/** Cached for the life of the page, so that returning to the view is instant. */
 const kept = perVisitor(() => new Map<string, Companions>());
 
-/** Those of whoever is here now. */
+/** The current user's companions. */
 export function companionsOf(world: string): Companions {
   const all = kept();
   const companions = all.get(world) ?? detached(() => new Companions(world));
@@ -51,19 +50,19 @@ export class Companions {
   notices = $state.raw<readonly Notice[]>([]);
   ready = $state(false);
   error = $state<string | null>(null);
-  /** What came of the last attempt. */
+  /** The outcome of the last attempt. */
   outcome = $state.raw<Recovered | null>(null);
 
   /** Somebody has just moved in, and may be talking already. */
   settling = $state(false);
-  /** The team, by its places. */
+  /** The team, in slot order. */
   team = $derived(
     (this.moods?.companions ?? [])
       .filter(({ teamSlot }) => teamSlot !== null)
       .sort((a, b) => (a.teamSlot ?? 0) - (b.teamSlot ?? 0)),
   );
 
-  /** Keys of attempts that nobody has answered yet: asked again, they are not made twice. */
+  /** Idempotency keys of unanswered attempts, so that a retry isn't applied twice. */
   #keys = new Map<string, string>();
 
   constructor(readonly world: string) {}
@@ -109,14 +108,14 @@ export class Companions {
     }
   }
 
-  /** Nothing is new any more, heard or not. */
+  /** Marks everything as read, whether it was played or not. */
   async readAll(): Promise<void> {
     unread.count = (await ask(client.POST('/api/chatroom/mark-read', { params: { query: this.#query } }))).unread;
     const at = new Date().toISOString();
     this.talks = this.talks.map((one) => ({ ...one, readAt: one.readAt ?? at }));
   }
 
-  /** An attempt; a {@link Refusal} where it could not be made. */
+  /** Tries to win back a runaway; fails with a {@link Refusal} if the attempt could not be made. */
   async recover(runaway: Runaway): Promise<Recovered> {
     const creatureId = runaway.creatureId;
     const key = this.#keys.get(creatureId) ?? uuid();
@@ -132,13 +131,13 @@ export class Companions {
       await this.load();
       return made;
     } catch (error) {
-      // Only what was not answered may have been made.
+      // Keep the key only if the attempt may have gone through.
       if (error instanceof Refusal && error.status !== 0 && error.status < 500) this.#keys.delete(creatureId);
       throw error;
     }
   }
 
-  /** Lets somebody move in, and others with them. Without a name they keep that of their kind. */
+  /** Moves a companion in, along with others. With no name given, it keeps the name of its kind. */
   async choose(character: string, name: string): Promise<void> {
     this.settling = true;
     try {

@@ -24,12 +24,12 @@ const SHAPES = [
 const COLOURS = ['#b07100', '#c2374f', '#4a4fa8', '#1f7fa8', '#c8541a', '#8a44a0', '#2f7d4a', '#3d3a45'];
 const MARKS = SHAPES.length * COLOURS.length;
 
-/** By the id of a companion, the number of its mark. */
+/** Mark numbers by companion id. */
 const given = new SvelteMap<string, number>();
 
 /**
- * A number for each of these ids, all different as far as there are marks. It follows from the id wherever that one is
- * free, so that a newcomer hardly ever changes another's.
+ * A number for each id, all different while there are enough marks. It is derived from the id unless that number is
+ * taken, so a newcomer rarely changes anyone else's.
  */
 export function marksFor(ids: readonly string[]): Map<string, number> {
   const count = ids.length <= SHAPES.length ? SHAPES.length : MARKS;
@@ -43,7 +43,7 @@ export function marksFor(ids: readonly string[]): Map<string, number> {
   return marks;
 }
 
-/** Gives marks to those of these companions who are one of several alike. */
+/** Gives a mark to each companion that shares its kind with another. */
 export function noteAlike(companions: readonly { character: string; creatureId: string }[]): void {
   const kinds = new Map<string, Set<string>>();
   for (const { character, creatureId } of companions) kinds.set(character, (kinds.get(character) ?? new Set<string>()).add(creatureId));

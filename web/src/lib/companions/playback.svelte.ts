@@ -1,11 +1,11 @@
-// Plays a conversation that was said a while ago: somebody types, the line appears, there is time to read
-// it, and so on; what came of it is told at the end.
+// Replays an earlier conversation: somebody types, the line appears, there is time to read it, and so on.
+// The outcome is shown at the end.
 
 import type { Talk, TalkLine } from './companions.svelte';
 
-/** Somebody types for so long. */
+/** How long the typing indicator shows. */
 export const TYPING_MS = 1_000;
-/** A line can be read for so long, and longer the longer it is. */
+/** The base reading time for a line; longer lines get more. */
 export const READING_MS_MIN = 700;
 export const READING_MS_MAX = 5_000;
 const READING_MS_PER_CHAR = 35;
@@ -16,9 +16,9 @@ export const readingMs = (text: string): number =>
 export class Playback {
   /** Lines that were said. */
   shown = $state(0);
-  /** Who types. */
+  /** Who is typing. */
   typing = $state<string | null>(null);
-  /** It goes on by itself. */
+  /** Playback is running. */
   running = $state(false);
 
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -32,12 +32,12 @@ export class Playback {
     return this.talk.messages.slice(0, this.shown);
   }
 
-  /** All of it was said. */
+  /** All lines have been played. */
   get done(): boolean {
     return this.shown >= this.talk.messages.length;
   }
 
-  /** Whose line is read just now. */
+  /** Whose line is being read. */
   get speaker(): string | null {
     return this.running && this.typing === null ? (this.lines.at(-1)?.from ?? null) : null;
   }
@@ -84,7 +84,7 @@ export class Playback {
     this.shown += 1;
     this.#timer = setTimeout(() => this.#next(), readingMs(line.text));
     if (this.done) {
-      // There is nothing to wait for after the last line but its reading.
+      // After the last line, wait only for its reading time.
       clearTimeout(this.#timer);
       this.#timer = setTimeout(() => this.skip(), READING_MS_MIN);
     }

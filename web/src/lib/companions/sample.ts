@@ -1,5 +1,5 @@
-// What a nest is like, for whoever has none yet: a conversation made up from what the kinds of a world like and
-// dislike. Real ones are their owners' alone.
+// A sample nest for people who have none yet: a conversation made up from what a world's kinds like and
+// dislike. Real conversations are private to their owners.
 
 import type { Candidate, Mood, Talk } from './companions.svelte';
 

@@ -1,4 +1,4 @@
-// The moods of the last seven days: one a day, the last of it.
+// The moods of the last seven days: the last mood of each day.
 
 import type { Mood } from './companions.svelte';
 
@@ -25,7 +25,7 @@ export function week(trend: readonly { at: string; mood: Mood }[], nowMs: number
   });
 }
 
-/** For whoever hears the page: `happy on Monday, neutral on Tuesday`. */
+/** For screen readers: `happy on Monday, neutral on Tuesday`. */
 export const weekInWords = (days: readonly Day[]): string =>
   days
     .filter(({ mood }) => mood !== null)

@@ -40,7 +40,7 @@ export class LiveConversation {
       const params = { path: { id: this.id } };
       const conversation = await ask(client.GET('/api/conversations/{id}', { params }));
       if (this.#gone) return;
-      // Before the lines are asked for, so that none falls between.
+      // Subscribe before fetching the lines, so that none is missed.
       events.follow(conversation.world);
       this.conversation = conversation;
       const messages = await this.all();

@@ -1,11 +1,11 @@
-// Found words in a text.
+// Search matches in a text.
 
 export interface Part {
   text: string;
   hit: boolean;
 }
 
-/** Takes a text apart at its marks (offsets in UTF-16 units, as the server gives them). */
+/** Splits a text at its marks (offsets in UTF-16 units, as the server gives them). */
 export function marked(text: string, marks: readonly { start: number; end: number }[]): Part[] {
   const parts: Part[] = [];
   let at = 0;

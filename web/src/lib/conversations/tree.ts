@@ -11,8 +11,8 @@ export interface Branch {
 const DEPTH_MAX = 6;
 
 /**
- * The conversations in their order, each followed by its side threads. One whose parent is not in
- * the list stands at the top.
+ * The conversations in their order, each followed by its side threads. One whose parent is not in the list goes at the
+ * top level.
  */
 export function tree(all: readonly Conversation[]): Branch[] {
   const known = new Set(all.map((c) => c.id));
@@ -32,14 +32,14 @@ export function tree(all: readonly Conversation[]): Branch[] {
     for (const child of children.get(conversation.id) ?? []) walk(child, depth + 1);
   };
   for (const root of roots) walk(root, 0);
-  // A circle of parents can't come from the server; it would still be shown.
+  // The server never sends a cycle of parents, but one would still be shown.
   for (const conversation of all) walk(conversation, 0);
   return branches;
 }
 
 /**
- * The same conversations in such an order that those which stay keep their places: who comes takes the
- * place of one that went. So a list does not jump under the hand of whoever is about to press.
+ * Reorders the conversations so that those which stay keep their positions and new ones fill the gaps. That way the
+ * list doesn't jump just as somebody is about to click.
  */
 export function steady(before: readonly string[], now: readonly Conversation[]): Conversation[] {
   const known = new Set(before);

@@ -1,5 +1,5 @@
-// Public posts of a world as they are on the page: everybody's, somebody's, or what somebody reads. New ones
-// go on top by themselves, and wait while the reader is busy with those that are there.
+// A world's public posts as shown on the page: everyone's, one author's, or one reader's timeline. New posts
+// appear on top automatically, but are held back while the user is reading.
 
 import { announcer } from '../announce.svelte';
 import type { List } from '../api/client';
@@ -12,24 +12,24 @@ import type { Happening } from '../live/happening';
 /** Which posts: of anybody, on somebody's feed, or on their timeline. */
 export type Which = { what: 'all' } | { what: 'feed' | 'time' | 'interest'; name: string };
 
-/** What a reply is about. */
+/** The post that a reply answers. */
 export type Quote = Pick<Post, 'author' | 'text'>;
 
-/** Posts of a part of the list. */
+/** Posts per page of the list. */
 export const PAGE = 40;
-/** Posts on the page: who wants to read on beyond them goes to somebody's feed. */
+/** The most posts shown. To read further, the user opens an author's feed. */
 const POSTS_MAX = 400;
 const TRENDS = 12;
-/** How soon after a post the page looks for it; several at once are looked for together. */
+/** The delay between a new post and fetching it, so that a burst needs only one request. */
 const SOON_MS = 1_000;
-/** How often likes and trends are looked at when nothing is posted. */
+/** How often likes and trends are refreshed when nothing is posted. */
 const EVERY_MS = 10_000;
 
 export class FeedPosts {
   posts = $state.raw<readonly Post[] | null>(null);
-  /** How many came since, and wait. */
+  /** How many new posts are held back. */
   fresh = $state(0);
-  /** What the replies on the page are about, by its id. */
+  /** The posts that the visible replies answer, by id. */
   quotes = $state.raw<ReadonlyMap<string, Quote>>(new Map());
   trends = $state.raw<readonly Trend[] | null>(null);
   profile = $state.raw<Profile | null>(null);
@@ -58,7 +58,7 @@ export class FeedPosts {
     clearTimeout(this.#timer);
   }
 
-  /** While the reader is busy with what is there, nothing is put above it. */
+  /** While the user is reading, nothing is inserted above. */
   hold(held: boolean): void {
     this.#held = held;
     if (!held && this.fresh > 0) this.show();
@@ -86,7 +86,7 @@ export class FeedPosts {
     }
   }
 
-  /** Looks for what is new; then again and again until {@link leave}. */
+  /** Fetches new posts, and keeps polling until {@link leave}. */
   async look(): Promise<void> {
     clearTimeout(this.#timer);
     this.#soon = false;
@@ -125,7 +125,7 @@ export class FeedPosts {
     this.#take(list);
   }
 
-  /** New posts go on top or wait; those on the page get their new figures. */
+  /** New posts go on top or are held back; visible posts get updated counts. */
   #take(latest: List<Post>): void {
     this.#latest = latest;
     if (this.posts === null) {
@@ -140,7 +140,7 @@ export class FeedPosts {
     if (this.fresh > 0 && !this.#held) this.show();
   }
 
-  /** Looks up what these reply to, before they are shown: nothing moves on the page afterwards. */
+  /** Fetches the posts that these reply to before showing them, so that the layout doesn't shift later. */
   async #quote(posts: readonly Post[]): Promise<void> {
     const here = new Map([...(this.posts ?? []), ...posts].map((post) => [post.id, post]));
     const quotes = new Map<string, Quote>(this.quotes);
@@ -151,7 +151,7 @@ export class FeedPosts {
       if (original) quotes.set(about, original);
       else asked.push(questions.inspect(about).then(({ message }) => void quotes.set(about, { author: message.from, text: message.text })));
     }
-    // A reply can be read without what it is about.
+    // A reply is still readable without the post it answers.
     await Promise.allSettled(asked);
     if (quotes.size > this.quotes.size) this.quotes = new Map([...quotes].slice(-POSTS_MAX));
   }

@@ -1,5 +1,5 @@
-// A look through the window of a world: one line at a time, at reading speed. It asks now and then and keeps no
-// connection, since a browser has only six for a server and a house may have more worlds.
+// A preview of a world: one line at a time, at reading speed. It polls instead of keeping a connection, since a
+// browser allows only six per server and a server may have more worlds than that.
 
 import type { Message, World } from '../api/client';
 import { casts } from '../casts.svelte';
@@ -18,12 +18,12 @@ export interface Glimpsed {
 }
 
 const LATEST = 8;
-/** After a look that found nothing new; it grows up to its most. */
+/** The delay after a poll that found nothing new. It grows up to the maximum. */
 const ASK_AGAIN_MS = 700;
 const ASK_AGAIN_MS_MAX = 20_000;
 /** Several windows are read side by side: each line stays a little longer. */
 const LINGER_MS = 1_500;
-/** A line that is older has not just been said. */
+/** An older line no longer counts as just said. */
 const FRESH_MS = 90_000;
 const SEEN_MAX = 500;
 
@@ -92,7 +92,7 @@ export class Glimpse {
     return moves.map(({ id, from, to, scene, characters, at }) => ({ id, by: from ?? to, text: scene, who: characters, when: whenOf(at) }));
   }
 
-  /** Where nobody may listen in, each says what they always say, and is introduced. */
+  /** Where listening in isn't allowed, each character is introduced with what they always say. */
   #sayings(): Glimpsed[] {
     const cast = casts.of(this.world.name)?.filter(({ origin, catchphrases }) => origin === 'world' && catchphrases.length > 0) ?? [];
     const round = cast.length > 0 ? this.#round++ : 0;

@@ -9,7 +9,7 @@ export type Witness = Knowledge['witnesses'][number];
 
 export interface Branch {
   line: KnownLine;
-  /** Those who first had it from this line, its speaker apart. */
+  /** Those who first learned it from this line, not counting its speaker. */
   newTo: string[];
   branches: Branch[];
 }
@@ -31,7 +31,7 @@ export function treesOf(lines: readonly KnownLine[], witnesses: readonly Witness
   return roots;
 }
 
-/** The lines by which it came to the line with this id, from the first. */
+/** The chain of lines that led to the line with this id, oldest first. */
 export function wayTo(id: string, lines: readonly KnownLine[]): KnownLine[] {
   const byId = new Map(lines.map((line) => [line.id, line]));
   const way = new Set<KnownLine>();

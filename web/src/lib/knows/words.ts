@@ -3,9 +3,9 @@
 const WORDS_MAX = 8;
 const CHARS_MAX = 200;
 
-/** The longest words of a line, in their order: they tell it best from others. Empty where it has none. */
+/** The longest words of a line, in their original order, since they identify it best. Empty if it has no words. */
 export function searchWordsOf(text: string): string {
-  // Cut at blanks alone: to the server "weren't" and "3.50" are one word each.
+  // Split on whitespace only: to the server "weren't" and "3.50" are one word each.
   const words = [...new Set(text.match(/[\p{L}\p{M}\p{N}](?:\S*[\p{L}\p{M}\p{N}])?/gu) ?? [])];
   const longest = new Set(words.toSorted((a, b) => b.length - a.length).slice(0, WORDS_MAX));
   return [...words.filter((word) => longest.has(word)).join(' ')].slice(0, CHARS_MAX).join('');

@@ -5,21 +5,21 @@ import { EVENTS, parse, type Happening } from './happening';
 export type ConnectionState = 'idle' | 'connecting' | 'live' | 'lost' | 'asleep';
 type Listener = (happenings: readonly Happening[]) => void;
 
-/** What waits to be handed on, at most; beyond it listeners are told to look anew. */
+/** The most events that are buffered. Beyond that, listeners are told to refetch. */
 const WAITING_MAX = 5_000;
-/** How often a page that nobody sees is updated. */
+/** How often a hidden page is updated. */
 const HIDDEN_EVERY_MS = 1_000;
-/** After this time out of sight the connection is given back. */
+/** The connection is closed once the page has been hidden this long. */
 const HIDDEN_MS_MAX = 5 * 60_000;
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 15_000;
 
 class LiveEvents {
-  /** Whether what is shown is what happens. */
+  /** Whether the page is up to date. */
   state = $state<ConnectionState>('idle');
   /** When the connection was lost. */
   lostAt = $state<number | null>(null);
-  /** Grows whenever events were missed for good: whoever shows lists asks for them again. */
+  /** Incremented whenever events were lost for good, so that lists are refetched. */
   gaps = $state(0);
 
   #world: string | null = null;
@@ -40,7 +40,7 @@ class LiveEvents {
     addEventListener('pageshow', (event) => event.persisted && this.#reopen());
   }
 
-  /** Hears of what happens in this world from now on. */
+  /** Subscribes to this world's events. */
   follow(world: string): void {
     if (this.#world === world && this.#source) return;
     this.#world = world;
@@ -49,7 +49,7 @@ class LiveEvents {
     this.#open();
   }
 
-  /** Gives the connection back: nobody looks at what happens. */
+  /** Closes the connection when nobody is watching. */
   leave(): void {
     this.#close();
     clearTimeout(this.#sleep);
@@ -58,13 +58,15 @@ class LiveEvents {
     this.state = 'idle';
   }
 
-  /** Calls `listener` with what has happened, once a frame at most; ends with the returned function. The last
-   * one to end gives the connection back. */
+  /**
+   * Calls `listener` with new events, at most once per frame. Returns a function that unsubscribes; the last listener
+   * to do so closes the connection.
+   */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
-      // The view that comes in its place may listen already, or at once.
+      // The next view may already be listening, or be about to.
       queueMicrotask(() => this.#listeners.size === 0 && this.leave());
     };
   }
@@ -88,7 +90,7 @@ class LiveEvents {
     this.state = 'live';
     this.lostAt = null;
     this.#retryMs = RETRY_MS_MIN;
-    // The server goes on from now: what was said since lists were asked for is in neither.
+    // The stream starts from now, so anything said since the lists were fetched is in neither.
     if (this.#cursor === null) this.gaps += 1;
   }
 
@@ -96,7 +98,7 @@ class LiveEvents {
     if (source !== this.#source) return;
     this.state = 'lost';
     this.lostAt ??= Date.now();
-    // The browser tries again by itself after a cut, and gives up after a refusal.
+    // The browser reconnects by itself after a dropped connection, but gives up after a refusal.
     if (source.readyState !== EventSource.CLOSED) return;
     clearTimeout(this.#retry);
     this.#retry = setTimeout(() => {

@@ -1,9 +1,9 @@
-// What the live events say.
+// The payloads of live events.
 
 import type { Conversation, Message } from '../api/client';
 import type { components } from '../api/schema';
 
-/** Some set out from one place to another together, or arrive there. Places and characters go by their names. */
+/** A group leaves one place for another, or arrives there. Places and characters are given by name. */
 export type Move = components['schemas']['Move'];
 
 export type Happening =
@@ -23,7 +23,7 @@ export const EVENTS = [
   'world.changed',
 ] as const;
 
-/** Reads one event; null where this page does not know it. */
+/** Parses one event; null if this page doesn't know its type. */
 export function parse(event: string, data: string): Happening | null {
   let value: unknown;
   try {

@@ -1,5 +1,5 @@
-// Where the places of a world lie on its map. Nobody says so in a world's file: the map is drawn from
-// the names, always the same for the same names and sheet.
+// Where the places of a world lie on its map. A world file doesn't specify that: the map is drawn
+// from the names, always the same for the same names and sheet.
 
 import type { Point, Size } from '../geometry';
 
@@ -21,11 +21,11 @@ export interface Geography {
   roads: readonly Road[];
   /** The coast, as points around the land. */
   coast: readonly Point[];
-  /** Where nothing is but the land: hills and trees stand there. */
+  /** Empty land, where hills and trees are drawn. */
   wilds: readonly (Point & { kind: 'hill' | 'tree' | 'pine' })[];
 }
 
-/** Dice of its own for each text, so that the same map is drawn each time (mulberry32). */
+/** A random generator seeded from a text, so that the map is the same each time (mulberry32). */
 export function diceOf(text: string): () => number {
   let seed = 0x9e3779b9;
   for (const char of text) seed = Math.imul(seed ^ (char.codePointAt(0) ?? 0), 0x85ebca6b) >>> 0;
@@ -82,13 +82,13 @@ function roadsOf(sites: readonly Site[]): Road[] {
   };
   for (const [at, a] of sites.entries()) {
     const nearest = (some: readonly Site[]): Site[] => some.filter((b) => b !== a).sort((b, c) => apart(a, b) - apart(a, c));
-    // One to a place before it, so that every place can be reached from every other.
+    // Add one road to an earlier place, so that every place is reachable from every other.
     for (const b of [...nearest(sites).slice(0, ROADS_EACH), ...nearest(sites.slice(0, at)).slice(0, 1)]) build(a, b);
   }
   return [...roads.values()];
 }
 
-/** The places on the way with the fewest roads, both ends among them; none where an end is not on the map. */
+/** The places on the route with the fewest roads, including both ends. Empty if an end is not on the map. */
 export function routeOf({ sites, roads }: Geography, from: string, to: string): Site[] {
   const ways = new Map([[from, [from]]]);
   for (const [here, way] of ways) {
@@ -107,7 +107,7 @@ export function bend(a: Site, b: Site): Point {
   return { x: (a.x + b.x) / 2 - (second.y - first.y) * side, y: (a.y + b.y) / 2 + (second.x - first.x) * side };
 }
 
-/** Where one is after the part `t` of the way from one place to another. */
+/** The position at fraction `t` of the route from one place to another. */
 export function along(a: Site, b: Site, t: number): Point {
   const via = bend(a, b);
   const u = 1 - t;

@@ -1,4 +1,4 @@
-// What a place looks like on the map: by what its names and what there is to do there speak of.
+// How a place is drawn on the map, chosen from words in its names and activities.
 
 export type Landmark = 'tower' | 'books' | 'hut' | 'glass' | 'field' | 'rails' | 'town' | 'gate';
 
@@ -13,7 +13,7 @@ const SIGNS: readonly (readonly [Landmark, RegExp])[] = [
 ];
 
 export function landmarkOf(name: string, about: string): Landmark {
-  // What a place is called says more than what is said about it.
+  // A place's name counts for more than its description.
   for (const text of [name.toLowerCase(), about.toLowerCase()]) {
     const found = SIGNS.find(([, sign]) => sign.test(text));
     if (found) return found[0];

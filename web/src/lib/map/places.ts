@@ -1,4 +1,4 @@
-// The places of a world as the server tells of them, and the journeys between them.
+// The places of a world as the server reports them, and the journeys between them.
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
@@ -9,14 +9,14 @@ export type Place = components['schemas']['PlaceState'];
 export interface Journey {
   /** Oldest first; the latest part of a long one. */
   legs: readonly Move[];
-  /** Legs before those. */
+  /** The number of earlier legs. */
   earlier: number;
 }
 
 const PAGE = 200;
 /** Legs that are shown of one journey. */
 const LEGS_MAX = 200;
-/** Pages that are asked for. */
+/** Pages that are fetched. */
 const PAGES_MAX = 25;
 
 export const askPlaces = async (world: string): Promise<readonly Place[]> =>

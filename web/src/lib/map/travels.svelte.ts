@@ -8,7 +8,7 @@ import { Reader } from '../reading/reader.svelte';
 import { askScenes, look } from '../world/questions';
 import { askPlaces, type Place } from './places';
 
-/** Some on their way between two places (slugs), together. */
+/** A group travelling between two places (slugs). */
 export interface Walk {
   id: string;
   from: string;
@@ -25,22 +25,22 @@ interface Told {
 
 const toldOf = (move: Move): Told => ({ id: move.id, text: `${move.scene} ${move.characters.join(' ')} ${move.to}`, move });
 
-/** Somebody at a place, or before its door. */
+/** Somebody at a place, or outside its door. */
 export interface Guest {
   name: string;
   /** The place has not received them yet. */
   outside: boolean;
 }
 
-/** Walks that are drawn at the same time; others are there at once. */
+/** The most walks animated at once; any others arrive instantly. */
 const WALKS_MAX = 24;
 /** Scenes that are in the column on arrival. */
 const SCENES_AT_FIRST = 2;
-/** Lists are shown anew this often at most. */
+/** The minimum interval between list updates. */
 const SHOW_EVERY_MS = 150;
-/** What waits for a place, and whether it is up, is told by no event. */
+/** No event reports a place's backlog, or whether it is up. */
 const ASK_EVERY_MS = 4_000;
-/** Moves that are known to have arrived, while their walks still go on here. */
+/** Moves that are known to have arrived, while their walks still play on the page. */
 const ARRIVED_MAX = 500;
 
 export class Travels {
@@ -65,7 +65,7 @@ export class Travels {
 
   constructor(
     readonly world: string,
-    /** Nobody wants to see movement. */
+    /** The user prefers reduced motion. */
     readonly calm: () => boolean,
   ) {
     this.#stop = events.listen((happenings) => this.#take(happenings));
@@ -83,14 +83,14 @@ export class Travels {
     clearInterval(this.#asking);
   }
 
-  /** Asks where everybody is. */
+  /** Fetches everybody's location. */
   async load(): Promise<void> {
     const before = this.#moves;
     try {
       const places = await askPlaces(this.world);
       if (this.#gone) return;
       this.places = places;
-      // What was said while it was asked for is newer than the answer.
+      // Events that arrived during the request are newer than its response.
       if (before === this.#moves || !this.ready) this.#settle(places);
       this.error = null;
       this.ready = true;
@@ -111,7 +111,9 @@ export class Travels {
     this.#showSoon();
   }
 
-  /** Shows what happened last, and wakes a world in which nobody has set out. Without either the map is only quieter. */
+  /**
+   * Shows what happened last, and wakes a world in which nobody has set out. If either fails, the map is just quieter.
+   */
   async #arrive(): Promise<void> {
     const [scenes] = await Promise.all([askScenes(this.world, SCENES_AT_FIRST).catch(() => []), look(this.world).catch(() => null)]);
     if (this.#gone) return;
@@ -145,7 +147,7 @@ export class Travels {
     if (move.fromSlug === null || move.characters.length === 0) return;
     this.#moves += 1;
     const walk = { id: move.id, from: move.fromSlug, to: move.toSlug, who: move.characters };
-    // One who sets out again before the page has seen the end of the last walk is not seen twice.
+    // A character who leaves again before their last walk has finished on the page must not appear twice.
     for (const other of this.#walks.values()) {
       if (other.who.some((name) => walk.who.includes(name))) this.ended(other.id);
     }
@@ -157,7 +159,7 @@ export class Travels {
   #come({ id, toSlug, characters }: Move): void {
     this.#arrived.add(id);
     if (this.#arrived.size > ARRIVED_MAX) this.#arrived.delete(this.#arrived.values().next().value ?? '');
-    // Whoever still walks on the page arrives when they have come so far.
+    // A character who is still walking on the page arrives when the animation ends.
     if (this.#walks.has(id)) return;
     for (const name of characters) {
       if (this.#where.get(name)?.place === toSlug) this.#where.set(name, { place: toSlug, outside: false });

@@ -1,4 +1,4 @@
-// The figures of the operations page, asked for while somebody looks at it.
+// The figures on the operations page, polled while it is visible.
 
 import { describe, Refusal, type World } from '../api/client';
 import { questions, type Inbox, type RoleProcess, type Stats } from '../api/questions';
@@ -6,9 +6,9 @@ import { mayEnter } from '../front';
 import { worlds } from '../worlds.svelte';
 
 const EVERY_MS = 2_000;
-/** Points of a course: five minutes. */
+/** Points in a chart: five minutes' worth. */
 const HISTORY = 150;
-/** Inboxes that are asked for; the others are found by their names. */
+/** How many inboxes are fetched; the others can be found by name. */
 const INBOXES_MAX = 200;
 
 interface Errors {
@@ -16,9 +16,9 @@ interface Errors {
   roles: string | null;
 }
 
-/** How an inbox was of late, oldest first. */
+/** An inbox's recent history, oldest first. */
 export interface Course {
-  /** Messages that waited or were in work. */
+  /** Messages that were waiting or being processed. */
   depth: readonly number[];
   published: readonly number[];
   delivered: readonly number[];
@@ -56,7 +56,7 @@ export class OperationsState {
     clearTimeout(this.#timer);
   }
 
-  /** Shows only the inboxes of this world in whose names `name` is; an empty text asks for nothing. */
+  /** Shows only this world's inboxes whose names contain `name`. An empty string means no filter. */
   narrow(world: string, name: string): void {
     if (world === this.#wish.world && name === this.#wish.name) return;
     this.#wish = { world, name };

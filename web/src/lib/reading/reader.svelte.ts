@@ -5,7 +5,7 @@ interface Readable {
   text: string;
 }
 
-/** Lines of one conversation that stand together in the column. */
+/** Lines of one conversation that are shown together in the column. */
 export interface Passage<Line> {
   /** A conversation that was left and taken up again has several passages. */
   key: number;
@@ -18,16 +18,16 @@ export interface Passage<Line> {
 interface Options {
   /** Whether more may be said in this thread. */
   isOpen: (thread: string) => boolean;
-  /** Threads that wait at most; the oldest gives way to a new one. */
+  /** The most threads that can wait; a new one replaces the oldest. */
   threadsMax: number;
 }
 
 const MS_PER_WORD = 250;
-/** Scripts without spaces have about so many characters for a word. */
+/** The approximate number of characters per word in scripts without spaces. */
 const CHARACTERS_PER_WORD = 6;
 const LINE_MS_MIN = 1_400;
 const LINE_MS_MAX = 12_000;
-/** So long a conversation may be silent before one that waits has its turn. */
+/** How long a conversation may be silent before a waiting one gets its turn. */
 const PATIENCE_MS = 4_000;
 /** With more threads waiting than this, the newest is read: the others are long past. */
 const IN_ORDER_MAX = 4;
@@ -64,7 +64,7 @@ export class Reader<Line extends Readable> {
     return this.current === null && this.waiting === 0;
   }
 
-  /** Puts what was said before somebody came into the column at once. */
+  /** Shows at once the lines that were said before the visitor arrived. */
   show(thread: string, lines: readonly Line[]): void {
     const fresh = lines.filter((line) => this.#isNew(line));
     if (fresh.length === 0) return;
@@ -73,7 +73,9 @@ export class Reader<Line extends Readable> {
     this.#give(fresh.at(-1) ?? null, LINE_MS_MIN);
   }
 
-  /** Takes a line that was just said. Where too much waits, only a thread that `begins` with it is taken up. */
+  /**
+   * Adds a line that was just said. If too much is waiting, a thread is accepted only if it `begins` with this line.
+   */
   hear(thread: string, line: Line, begins: boolean): void {
     const isFollowed = thread === this.#thread || this.#queues.has(thread);
     const isFull = !isFollowed && this.#queues.size >= this.options.threadsMax;
@@ -106,7 +108,7 @@ export class Reader<Line extends Readable> {
     this.#step();
   }
 
-  /** Shows all that waits. */
+  /** Shows all waiting lines. */
   catchUp(): void {
     let last: Line | null = null;
     const own = [...this.#queues].filter(([thread]) => thread === this.#thread);

@@ -9,7 +9,7 @@ export interface House extends Point, Size {
 
 export interface Street {
   houses: readonly House[];
-  /** Upper left corners, floor by floor from the ground: the first ones are lived in. */
+  /** Upper left corners, floor by floor from the ground: the first ones are occupied. */
   windows: readonly Point[];
   /** Side of a window. */
   side: number;
@@ -21,7 +21,7 @@ const SIDE_MAX = 88;
 const SIDE_MIN = 3;
 const NAMED_FROM = 38;
 const NAME_PX = 16;
-/** Floors that a house has fewer than the highest, from the left. */
+/** How many floors each house is lower than the tallest, from left to right. */
 const LOWER = [1, 0, 2, 0, 1, 1, 0, 2];
 
 function streetWith(side: number, { w, h }: Size): Street {

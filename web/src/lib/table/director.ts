@@ -3,7 +3,7 @@
 import type { Conversation } from '../api/client';
 import type { Thread } from './painter';
 
-/** The threads between those who talk: every two of a conversation, for the last ones opened. */
+/** The threads between speakers: one for each pair in a conversation, for the most recently opened conversations. */
 export function threadsOf(active: readonly Conversation[], most: number): Thread[] {
   const threads: Thread[] = [];
   for (const { participants, kind } of active.slice(-most)) {
@@ -38,7 +38,7 @@ export class Guests {
     return taken.length > 0;
   }
 
-  /** These have spoken; true when the table has changed. */
+  /** Records that these have spoken; true if the seating changed. */
   spoke(names: Iterable<string>): boolean {
     let changed = false;
     for (const name of names) {

@@ -1,6 +1,6 @@
-// The two sheets that a stage is drawn on, one for threads and one for notes: what is to be drawn is
-// told by orders, and drawn as long as something moves. It needs nothing of the page, so that it can
-// live in a worker, where drawing takes no time from the page.
+// The two canvases that a stage is drawn on, one for threads and one for notes. Orders say what to
+// draw, and drawing continues while anything moves. It doesn't use the DOM, so it can run in a
+// worker, where drawing doesn't slow the page.
 
 import type { NoteKind } from '../conversations/kinds';
 import type { Point, Table } from '../geometry';
@@ -16,9 +16,9 @@ export interface Dispatch {
   to: string | null;
 }
 
-/** What is told of the stage. */
+/** An update about the stage. */
 export type Order =
-  /** Its size in pixels of the page, and how many of the sheet's make one of those. */
+  /** Its size in CSS pixels, and the canvas pixels per CSS pixel. */
   | { what: 'size'; w: number; h: number; scale: number }
   /** Who sits where; `fresh` when the stage has changed its shape, and what is in the air is lost. */
   | { what: 'seats'; places: ReadonlyMap<string, Point>; table: Table; fresh: boolean }
@@ -34,7 +34,7 @@ export class Easel {
   #table: Table | null = null;
   #colours: Colours | null = null;
   #calm = false;
-  /** Threads are drawn anew only when they or the seats have changed. */
+  /** Threads are redrawn only when they or the seats have changed. */
   #redraw = true;
   #running = false;
 

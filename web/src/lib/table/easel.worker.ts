@@ -1,4 +1,4 @@
-// An easel in a worker: the first message brings its sheets, every other one is an order.
+// An easel in a worker: the first message carries its canvases, and every later one is an order.
 
 import { Easel, type Order } from './easel';
 

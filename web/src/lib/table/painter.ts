@@ -41,14 +41,14 @@ export class Painter {
   #ripples: Ripple[] = [];
   #threads = new Map<string, Thread & { shown: number; wanted: 0 | 1 }>();
 
-  /** Sends a note on its way, to nobody at the table where `to` is null; false when the air is full. */
+  /** Launches a note; `to` is null if it is for nobody at the table. False if too many are already in the air. */
   send(kind: NoteKind, from: string, to: string | null, nowMs: number): boolean {
     if (this.#notes.length >= NOTES_MAX) return false;
     this.#notes.push({ kind, from, to, bornAt: nowMs, lasts: TRAVEL_MS[kind] });
     return true;
   }
 
-  /** Who talks with whom from now on; threads come and go softly. */
+  /** Sets who talks with whom; threads fade in and out. */
   threads(wanted: readonly Thread[]): void {
     for (const thread of this.#threads.values()) thread.wanted = 0;
     for (const thread of wanted) {
@@ -76,7 +76,7 @@ export class Painter {
     return this.#notes.length > 0 || this.#ripples.length > 0;
   }
 
-  /** Draws the threads; false once none comes or goes any more. They have a layer of their own. */
+  /** Draws the threads; false once none is fading in or out. They have a layer of their own. */
   drawThreads(context: Context, places: Places, table: Table, colours: Colours, calm: boolean): boolean {
     let fading = false;
     for (const [key, thread] of this.#threads) {
@@ -130,7 +130,7 @@ function drawThread(
   context.restore();
 }
 
-/** Slow at both ends, as a hand is. */
+/** Eases in and out, like a hand. */
 const eased = (t: number): number => (t < 0.5 ? 2 * t * t : 1 - (2 - 2 * t) ** 2 / 2);
 
 function drawNote(
@@ -166,7 +166,7 @@ function drawNote(
   context.restore();
 }
 
-/** A folded note with a coloured edge; an aside is a round one, so colour is not all that tells. */
+/** A folded note with a coloured edge. An aside is round, so that colour isn't the only cue. */
 function drawPaper(context: Context, kind: NoteKind, colours: Colours): void {
   context.fillStyle = colours.paper;
   context.strokeStyle = colours[kind];

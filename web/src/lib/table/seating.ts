@@ -21,7 +21,7 @@ interface Seat extends SimulationNodeDatum {
 
 type Lean = SimulationLinkDatum<Seat>;
 
-/** Faces that are drawn at most; the others come to the table when they speak. */
+/** The most faces drawn; the others come to the table when they speak. */
 export const SEATS_MAX = 60;
 
 /** Room at the foot of the stage for the legend, in pixels. */
@@ -30,7 +30,7 @@ const FOOT = 36;
 export const LOW = 340;
 const NAME = 14;
 
-/** Radius of a face in pixels, for so many on a stage of this size. */
+/** Radius of a face in pixels, for this many people on a stage of this size. */
 export function faceRadius(count: number, stage: Size): number {
   const room = Math.sqrt((stage.w * stage.h) / Math.max(4, count));
   const roomy = Math.min(room * (count > 8 ? 0.17 : 0.2), Math.min(stage.w, stage.h) * (stage.h < LOW ? 0.125 : 0.1));
@@ -88,7 +88,7 @@ export class Seating {
       .stop();
   }
 
-  /** Seats these people on a stage of this size; who sat before keeps the place. */
+  /** Seats these people on a stage of this size; anyone already seated keeps their place. */
   seat(names: readonly string[], stage: Size): void {
     this.#radius = faceRadius(names.length, stage);
     this.#table = tableOf(stage, this.#radius, names.length);
@@ -118,7 +118,7 @@ export class Seating {
     return true;
   }
 
-  /** Ends all movement at once, for those who want none. */
+  /** Ends all movement at once, for users who prefer reduced motion. */
   settle(): void {
     this.#settle(90);
   }

@@ -1,4 +1,4 @@
-// Where the stage is drawn: in a worker, or beside everything else in browsers that can't.
+// Where the stage is drawn: in a worker, or on the main thread in browsers that can't do that.
 
 import { Easel, type Order } from './easel';
 import type { Sheets } from './easel.worker';
@@ -9,14 +9,14 @@ export interface Studio {
   close(): void;
 }
 
-/** What browsers that know trusted types want to hear of a script's address; the page's policy names it. */
+/** Browsers with Trusted Types require a policy for a script's URL. The page's content security policy names it. */
 interface Policies {
   createPolicy(name: string, rules: { createScriptURL: () => string }): { createScriptURL: (url: string) => string };
 }
 const policies = (globalThis as { trustedTypes?: Policies }).trustedTypes;
 const trusted = policies?.createPolicy('parlor-worker', { createScriptURL: () => script });
 
-/** Opens a studio for these two sheets, which nobody else draws on from now on. */
+/** Opens a studio that takes exclusive control of these two canvases. */
 export function openStudio(notes: HTMLCanvasElement, threads: HTMLCanvasElement): Studio {
   if (!('transferControlToOffscreen' in notes)) {
     const easel = new Easel(notes, threads);

@@ -21,7 +21,7 @@ export class Acquaintance {
     this.checkIn = items.find(({ character_id }) => character_id === this.character) ?? null;
   }
 
-  /** At this time of day where the person is. */
+  /** At this time of day, in the person's time zone. */
   async allow(reason: string, time: string, perWeek: number): Promise<void> {
     const body = { reason, time, per_week: perWeek, zone: Intl.DateTimeFormat().resolvedOptions().timeZone };
     this.checkIn = await ask(client.PUT('/me/check-ins/{id}', { params: this.#params, body }));

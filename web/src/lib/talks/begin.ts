@@ -1,4 +1,4 @@
-// Sitting down with somebody, from anywhere in the house.
+// Starts a talk from anywhere on the page.
 
 import { ask, client, Refusal, type World } from '../api/client';
 import { me } from '../me.svelte';
@@ -10,13 +10,13 @@ import { pathOf, press, type Target } from './target';
 
 export const canTalk = (world: World): boolean => world.talk !== null;
 
-/** Goes on with the last talk with this character, or begins one. */
+/** Resumes the last talk with this character, or begins one. */
 export const talkWith = (world: World, slug: string): Promise<void> => begin(world, { world: world.name, with: slug });
 
 /** Takes a seat with those who talk in a conversation. */
 export const joinIn = (world: World, conversation: string): Promise<void> => begin(world, { conversation });
 
-/** Never fails: whoever has to sign in first, or is refused, comes to a page that says so and offers the next step. */
+/** Never fails: a user who must sign in first, or is refused, lands on a page that says so and offers the next step. */
 async function begin(world: World, target: Target): Promise<void> {
   const from = location.href;
   const path = await enter(world, target).catch(() => null);
@@ -25,7 +25,7 @@ async function begin(world: World, target: Target): Promise<void> {
   router.go(path ?? pathOf(target, world.name));
 }
 
-/** The address of the talk, which is made where there is none; a stranger becomes a guest where the world has guests. */
+/** The URL of the talk, which is created if needed. A stranger becomes a guest if the world allows guests. */
 export async function enter(world: World | null, target: Target): Promise<string> {
   if (!me.ready) await me.load();
   if (me.account === null) {

@@ -1,4 +1,4 @@
-// Whom a person can bring to a room of a world.
+// The characters that a person can bring into a room in a world.
 
 import { ask, client, type World } from '../api/client';
 import { noteAlike } from '../companions/marks.svelte';
@@ -7,7 +7,7 @@ import { askGallery } from './gallery.svelte';
 import type { Likeness } from './rooms';
 
 export interface Candidate extends Likeness {
-  /** What the server is given for them: a slug or an id. */
+  /** How they are identified to the server: a slug or an id. */
   key: string;
 }
 

@@ -1,4 +1,4 @@
-// A talk for two: a session with a character, which the first line makes.
+// A talk for two: a session with a character, created by the first line.
 
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
@@ -7,10 +7,10 @@ import type { TalkLine, WireLine } from './lines';
 import { sessions } from './sessions';
 import { type Action, Talk, type Unsent } from './talk.svelte';
 
-/** `after` this line, which no session has, comes all that was said. */
+/** No session has this line, so asking for lines `after` it returns them all. */
 const BEGINNING = '00000000-0000-0000-0000-000000000000';
 
-/** What waits in a talk in which nothing was said yet, and the session if there is one already. */
+/** The unsent text of a talk that has no lines yet, and its session if it has one. */
 type FirstWords = Unsent & { session: string | null };
 
 export class ChatTalk extends Talk {
@@ -18,7 +18,7 @@ export class ChatTalk extends Talk {
   /** What the server calls the character. */
   name = $state<string | null>(null);
 
-  /** It is kept under its character until something is said: no list leads to a session without lines. */
+  /** A new talk is stored under its character until something is said, since no list shows a session without lines. */
   #isNew: boolean;
 
   /** `character` and `session` are ids. */

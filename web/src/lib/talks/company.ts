@@ -1,4 +1,4 @@
-// Who is in a talk, in the same terms for two and at a table: what the one room shows of either.
+// Who is in a talk, in one shape for both chats and tables, so that one component can show either.
 
 import type { World } from '../api/client';
 import { names } from '../format';
@@ -35,7 +35,7 @@ export function companyOf(talk: AnyTalk): Company {
   return { name, title: talk.room?.title ?? '', world: worldOf(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
 }
 
-/** How the talk stands, as a sentence. */
+/** The talk's status, as a sentence. */
 export function standing(talk: AnyTalk, { name }: Company): string {
   if (talk.state === 'ended') return '';
   if (talk.state === 'lost') return 'The server can’t be reached; trying again';

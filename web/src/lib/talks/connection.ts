@@ -1,20 +1,20 @@
-// The WebSocket of a talk, which comes back by itself.
+// The WebSocket of a talk, which reconnects automatically.
 
 import { CLOSED, type Frame, parse, type SentFrame } from './frames';
 
 const RETRY_MS_MIN = 500;
 /** A server that was restarted keeps people at the table for 20 seconds: several attempts must fall within them. */
 const RETRY_MS_MAX = 4_000;
-/** A connection over which no answer has come by then is none, whatever the browser says. */
+/** If no answer arrives within this time, the connection is dead, whatever the browser says. */
 const ANSWER_MS_MAX = 10_000;
 
 interface Listener {
   /** Path and query of the next attempt. */
   address: () => string;
   onframe: (frame: Frame) => void;
-  /** It is tried again. */
+  /** It is reconnecting. */
   onlost: () => void;
-  /** The server does not want to be asked again. */
+  /** The server has closed it for good. */
   onend: (code: number) => void;
 }
 

@@ -1,4 +1,4 @@
-// Lines that have some words: in a person's own talks, and in the worlds that they may look into.
+// Searches for lines by their words, in a person's own talks and in the worlds they may read.
 
 import { ask, client, isPassing, type World } from '../api/client';
 import { plainly } from '../api/plain';
@@ -22,10 +22,10 @@ export interface FoundLine {
 
 export interface FoundLines {
   own: FoundLine[];
-  /** False where there are older ones of one's own. */
+  /** False if the person's own talks have older matches. */
   isComplete: boolean;
   public: FoundLine[];
-  /** Why some are missing, for people. */
+  /** Why some results are missing, in words for the user. */
   failure: string | null;
 }
 

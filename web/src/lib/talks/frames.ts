@@ -21,11 +21,11 @@ export type Command =
   | { type: 'regenerate' | 'continue' | 'delete' | 'branch'; line: string }
   | { type: 'choose'; line: string; version: number };
 
-/** A line that the server does not have yet. Its id makes it harmless to send twice. */
+/** A line that the server does not have yet. Its id makes it safe to resend. */
 export interface UnsentLine {
   id: string;
   content: string;
-  /** The seats of those who alone are to hear it. */
+  /** The seats of the only members who should hear it. */
   whisper?: readonly number[];
 }
 
@@ -34,7 +34,7 @@ export type SentFrame = UnsentLine | Command | { type: 'stop' } | { type: 'leave
 /** How the server ends a connection for good; after any other end the page connects again. */
 export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410 } as const;
 
-/** Where the server's own words are for programs. */
+/** Replacements for server messages that are meant for programs. */
 export const REFUSALS: Readonly<Record<string, string>> = {
   too_long: 'That is too long to be said at once. Shorten it, or say it in parts.',
   internal: 'The server made a mistake with this line. Say it again.',
@@ -43,7 +43,7 @@ export const REFUSALS: Readonly<Record<string, string>> = {
   guest_lines_spent: 'Your lines as a guest are used up. Keep this talk, and go on where you are.',
 };
 
-/** Reads one frame; null where it is none. Frames of a type that this page does not know match no case. */
+/** Parses one frame; null if it is invalid. Frames of a type that this page doesn't know match no case. */
 export function parse(data: unknown): Frame | null {
   if (typeof data !== 'string') return null;
   try {

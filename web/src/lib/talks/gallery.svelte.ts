@@ -8,7 +8,7 @@ import { me, perVisitor } from '../me.svelte';
 
 export type GalleryCharacter = components['schemas']['GalleryCharacter'];
 
-/** Who a character is to be. */
+/** The description of a character. */
 export interface CharacterDraft {
   name: string;
   system_prompt: string;
@@ -29,15 +29,15 @@ const ASK_AGAIN_MS = 3_000;
 const withId = (id: string) => ({ params: { path: { id } } });
 
 class Gallery {
-  /** Null until they are there. */
+  /** Null until loaded. */
   all = $state.raw<readonly GalleryCharacter[] | null>(null);
   error = $state<string | null>(null);
 
-  /** Those who were asked for by their id; null where there is nobody for this person. */
+  /** Characters fetched by id; null if this person has access to no such character. */
   #met = $state.raw<ReadonlyMap<string, GalleryCharacter | null>>(new Map());
   #asked = new Set<string>();
 
-  /** Undefined until it is known; whoever is in no list is asked for. */
+  /** Undefined until known. A character that is in no list is fetched. */
   find(id: string): GalleryCharacter | null | undefined {
     const found = this.all?.find((one) => one.id === id) ?? this.#met.get(id);
     if (found === undefined && !this.#asked.has(id)) void this.#meet(id);
@@ -53,12 +53,12 @@ class Gallery {
     }
   }
 
-  /** Makes a character of one's own; the cast knows of them within a second or two. */
+  /** Creates a character for this person. It appears in the cast within a second or two. */
   async make(draft: CharacterDraft): Promise<GalleryCharacter> {
     return this.#keep(await ask(client.POST('/api/characters', { body: { ...draft, world: null } })));
   }
 
-  /** One's own character with all that was written of them. */
+  /** One of this person's characters, with all its fields. */
   read({ id }: GalleryCharacter): Promise<GalleryCharacter> {
     return ask(client.GET('/api/characters/id/{id}', withId(id)));
   }
@@ -67,13 +67,13 @@ class Gallery {
     return this.#keep(await ask(client.PATCH('/api/characters/id/{id}', { ...withId(id), body: draft })));
   }
 
-  /** Gives a character of one's own a picture. As soon as they are made not every server knows them. */
+  /** Sets the picture of one of this person's characters. Right after creation, some servers may not know it yet. */
   async paint({ id }: GalleryCharacter, picture: Blob): Promise<void> {
     const put = (): Promise<GalleryCharacter> =>
       ask(
         client.PUT('/api/characters/id/{id}/picture', {
           ...withId(id),
-          // The description can't say what a file is in a browser.
+          // The OpenAPI document can't express a browser's file type.
           body: picture as unknown as string,
           bodySerializer: (file: unknown) => file as Blob,
           headers: { 'content-type': 'application/octet-stream' },
@@ -81,7 +81,7 @@ class Gallery {
       );
     for (let attempt = 1; ; attempt += 1) {
       try {
-        // Faces are kept by their address, which is the same for the next picture.
+        // Faces are cached by URL, and the new picture has the same URL.
         this.#keep({ ...(await put()), picture: URL.createObjectURL(picture) });
         return;
       } catch (error) {
@@ -117,7 +117,7 @@ class Gallery {
   }
 }
 
-/** The gallery as whoever is here now sees it. */
+/** The gallery as the current user sees it. */
 export const gallery = perVisitor(() => new Gallery());
 
 export async function askGallery(): Promise<GalleryCharacter[]> {

@@ -19,17 +19,17 @@ export interface TalkLine {
   at: string;
   /** A script spoke in place of a language model. */
   isFallback: boolean;
-  /** Only its place is left. */
+  /** The line was deleted; only its place remains. */
   isDeleted: boolean;
-  /** How many versions it has where it was answered anew, and which one is shown, from 0. */
+  /** How many versions it has if it was regenerated, and which one is shown, from 0. */
   versions: { count: number; chosen: number } | null;
-  /** Where help is to be had, beside a line that speaks of killing or harming oneself. */
+  /** Where to get help, shown beside a line that mentions suicide or self-harm. */
   help: string | null;
   /** Null in a talk for two. */
   seating: Seating | null;
 }
 
-/** A line as frames and lists of both protocols have it. */
+/** A line as it appears in the frames and lists of both protocols. */
 export interface WireLine {
   id: string;
   order: number;
@@ -65,13 +65,13 @@ export function lineOf(wire: WireLine): TalkLine {
   };
 }
 
-/** Both together by their order, each line once: as `lines` has it. */
+/** Merges both by order, without duplicates. The version in `lines` wins. */
 export function merged(lines: readonly TalkLine[], more: readonly TalkLine[]): TalkLine[] {
   const byId = new Map([...more, ...lines].map((line) => [line.id, line]));
   return [...byId.values()].sort((a, b) => a.order - b.order);
 }
 
-/** The same lines, some in a newer state. Help stays beside its line, since a frame tells of it only once. */
+/** The same lines, some in a newer state. Help stays beside its line, since a frame sends it only once. */
 export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]): TalkLine[] {
   const byId = new Map(newer.map((line) => [line.id, line]));
   return lines.map((line) => {
@@ -80,13 +80,13 @@ export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]):
   });
 }
 
-/** Who heard a line beside its speaker, and who did not. */
+/** Who heard a line besides its speaker, and who did not. */
 export function audienceOf({ seat, from, heardBy }: Seating, members: readonly Member[]): { heard: string[]; missed: string[] } {
   const heard = heardBy.filter((name) => name !== from);
   return { heard, missed: members.filter((member) => member.seat !== seat && !heard.includes(member.name)).map(({ name }) => name) };
 }
 
-/** The same told the shorter way; null where every member heard it. */
+/** The same, in whichever form is shorter; null if every member heard it. */
 export function audienceInShort(seating: Seating, members: readonly Member[]): { words: string; names: string[] } | null {
   const { heard, missed } = audienceOf(seating, members);
   if (missed.length === 0) return null;
@@ -94,6 +94,6 @@ export function audienceInShort(seating: Seating, members: readonly Member[]): {
   return { words: heard.length > 0 ? 'Heard only by' : 'Heard by', names: heard };
 }
 
-/** What an address ends in to lead to a line. */
+/** The end of a URL that links to a line. */
 export const anchorOf = (line: string): string => `m-${line}`;
 export const lineOfHash = (hash: string): string | null => /^#m-([0-9a-f-]{36})$/i.exec(hash)?.[1]?.toLowerCase() ?? null;

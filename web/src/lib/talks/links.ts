@@ -1,4 +1,4 @@
-// Numbers to call and addresses in a text, so that one can tap them.
+// Finds phone numbers and web addresses in a text, so that they can be tapped.
 
 export interface TextPart {
   text: string;

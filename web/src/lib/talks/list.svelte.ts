@@ -9,7 +9,7 @@ import { worlds } from '../worlds.svelte';
 import { type Member, type Room, rooms } from './rooms';
 import { type Session, sessions } from './sessions';
 
-/** A talk that can be taken up again. */
+/** A talk that can be resumed. */
 export type ListedTalk = {
   id: string;
   path: string;
@@ -22,7 +22,7 @@ export type ListedTalk = {
   last: Session['last'];
 } & ({ kind: 'chat'; character: string } | { kind: 'room'; others: readonly Member[] });
 
-/** A search goes through so many parts of the list at most. */
+/** The most pages of the list that a search goes through. */
 const PAGES_MAX = 20;
 
 export const listedSession = (session: Session): ListedTalk => ({
@@ -50,7 +50,7 @@ class TalkList {
 
   #chats = $state.raw<readonly ListedTalk[]>([]);
   #rooms = $state.raw<readonly ListedTalk[]>([]);
-  /** Where the list of sessions goes on. */
+  /** The cursor for the next page of sessions. */
   #next = $state<string | null>(null);
 
   all = $derived([...this.#chats, ...this.#rooms].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)));
@@ -64,7 +64,7 @@ class TalkList {
     return this.all.find((talk) => talk.kind === 'chat' && talk.character === character);
   }
 
-  /** Asks for the latest talks, and keeps the older ones that there are. */
+  /** Fetches the latest talks, and keeps the older ones that are already loaded. */
   load(): Promise<void> {
     return this.#attempt(async () => {
       const all = worlds.all ?? [];
@@ -116,5 +116,5 @@ class TalkList {
   }
 }
 
-/** The talks of whoever is here now. */
+/** The current user's talks. */
 export const talkList = perVisitor(() => new TalkList());

@@ -20,9 +20,9 @@ export interface News {
 
 const NEWS_MAX = 4;
 
-/** The latest first. What can't be asked for is left out: none of it is lost by that. */
+/** Newest first. Anything that can't be fetched is skipped; it isn't lost. */
 export async function askNews(worlds: readonly World[]): Promise<News[]> {
-  // A nest that is the only world is Home itself, and tells its own news.
+  // If the nest is the only world, it is the home page and shows its own news.
   const nests = worlds.length > 1 ? worlds.filter(hasCompanions) : [];
   const asked = [...(worlds.some(hasChat) ? [askCheckIns()] : []), ...nests.map(askCompanions)];
   const news = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []));

@@ -1,4 +1,4 @@
-// Everybody of the house whom one can meet: the casts of all worlds, and the characters that people made.
+// Everybody that a user can meet on this server: the casts of all worlds, and the characters that people made.
 
 import type { World } from '../api/client';
 import { casts } from '../casts.svelte';
@@ -20,11 +20,11 @@ export interface Person {
   isOwn: boolean;
   /** Their page; null for those whom not everybody may see. */
   page: string | null;
-  /** Where one talks with them, and what has to be begun on the way; null where one can't. */
+  /** Where to talk with them, and what must be started first; null if that isn't possible. */
   talk: { path: string; target: Target | null; goesOn: boolean } | null;
 }
 
-/** Those of one world, one's own first. Who is in the gallery is there with all that this person may see. */
+/** The characters of one world, the user's own first. Those in the gallery include all that the user may see. */
 export function peopleOf(world: World): Person[] {
   const cast = casts.of(world.name) ?? [];
   const listed = hasChat(world) ? gallery().all?.filter((one) => one.world === world.name) : undefined;
@@ -48,7 +48,7 @@ function ofGallery(world: World, one: GalleryCharacter, about: string | null | u
   return { key: id, world, name, about: about || one.greeting || '', likes, picture, isOwn: one.own, page, talk };
 }
 
-/** Those whom the words fit, by name before those who only have to do with them. */
+/** The characters that match the words, with matches by name first. */
 export function peopleFor(query: string, people: readonly Person[]): Person[] {
   const named = people.filter(({ name }) => matches(query, name));
   return [...named, ...people.filter((one) => !named.includes(one) && matches(query, one.name, one.about, ...one.likes))];

@@ -56,7 +56,7 @@ export class RoomTalk extends Talk {
     if (action === 'branch') return true;
     if (action === 'continue') return false;
     if (line.role === 'user') return line.seating?.seat === this.room?.you && action !== 'regenerate';
-    // Others than the owner may change what was said in answer to them.
+    // People other than the owner may change the answers to their own lines.
     return this.room?.is_owner === true || this.lines.findLast(({ order, role }) => order < line.order && role === 'user')?.seating?.seat === this.room?.you;
   }
 
@@ -74,7 +74,7 @@ export class RoomTalk extends Talk {
     await rooms.edit(this.id, line.id, text);
   }
 
-  /** Has this person leave the table or come back; with `who`, the character of that seat. */
+  /** Makes this person leave the table or come back; with `who`, the character in that seat instead. */
   setPresent(present: boolean, who?: number): void {
     if (who === undefined) this.#hasLeft = !present;
     this.send({ type: present ? 'return' : 'leave', ...(who === undefined ? {} : { who }) });
@@ -93,7 +93,7 @@ export class RoomTalk extends Talk {
   }
 
   protected address(): string {
-    // Only the connection tells where help is to be had: the first one goes over the lines on the page once more.
+    // Help notes come only over the connection, so the first connection replays the lines on the page.
     const after = this.state === 'connecting' ? (this.lines[0]?.order ?? 1) - 1 : (this.lines.at(-1)?.order ?? 0);
     return `/ws/rooms/${this.id}?stream=1&after=${after}`;
   }
@@ -107,7 +107,7 @@ export class RoomTalk extends Talk {
 
   #seat(members: Member[]): void {
     if (this.room) this.room = { ...this.room, members };
-    // The end of that line will not be told.
+    // The end of that line will never arrive.
     if (!this.you?.present || !this.memberAt(this.typing?.seat)?.present) this.typing = null;
   }
 

@@ -1,4 +1,4 @@
-// What a signed-in person asks the server about rooms.
+// A signed-in person's requests about rooms.
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
@@ -13,7 +13,7 @@ export type Likeness = { name: string; role: string; character?: string | null; 
 const inRoom = (id: string) => ({ params: { path: { id } } });
 const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } });
 
-/** Links that were made on this page, by room: the server tells each only once. */
+/** Links that were made on this page, by room: the server returns each only once. */
 export const invitationLinks = new Map<string, string>();
 
 function keepLink(room: Room): Room {

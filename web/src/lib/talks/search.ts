@@ -1,11 +1,11 @@
-// Finding words in what the page holds, and showing where they stand.
+// Finding words in what the page holds, and showing where they occur.
 
 /** Without case and accents. */
 const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 
 const wordsOf = (query: string): string[] => folded(query).split(/\s+/).filter((word) => word !== '');
 
-/** Whether each word of the query stands in one of the texts. */
+/** Whether each word of the query occurs in one of the texts. */
 export function matches(query: string, ...texts: readonly (string | null | undefined)[]): boolean {
   const all = folded(texts.join('\n'));
   return wordsOf(query).every((word) => all.includes(word));
@@ -16,11 +16,11 @@ export interface Piece {
   isFound: boolean;
 }
 
-/** So many letters stand before the first word that was found, and in all. */
+/** The excerpt's length before the first match, and its total length, in characters. */
 const LEAD_CHARS = 50;
 const EXCERPT_CHARS = 220;
 
-/** The part of a text around the first word of the query, in pieces of what was found and what lies between. */
+/** The part of a text around the first word of the query, split into matches and the text between them. */
 export function excerpt(text: string, query: string): Piece[] {
   const chars = [...text];
   const parts = chars.map(folded);

@@ -1,4 +1,4 @@
-// What a signed-in person asks the server about their talks for two.
+// A signed-in person's requests about their talks for two.
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
@@ -9,8 +9,8 @@ const PAGE = 50;
 
 export const sessions = {
   /**
-   * A part of them, the latest first; with `character` (an id), of those with that one. A session in which nobody has
-   * said anything is nothing to come back to.
+   * One page of sessions, newest first; with `character` (an id), only those with that character. Sessions without
+   * lines are not worth resuming.
    */
   async page(cursor: string | null, character?: string): Promise<{ items: Session[]; next: string | null }> {
     let next = cursor;

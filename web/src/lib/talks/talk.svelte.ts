@@ -8,7 +8,7 @@ import { Connection } from './connection';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
 import { lineOf, merged, type TalkLine, updated, type WireLine } from './lines';
 
-/** Lines that are asked for when a talk is opened, and at a time after that. */
+/** Lines fetched when a talk is opened, and per page after that. */
 export const LINES_FIRST = 60;
 export const LINES_PAGE = 200;
 /** Every line comes before this order. */
@@ -17,7 +17,7 @@ const RETRY_MS = 2_000;
 /** Refusals that are about a command, not about a line that waits. */
 const OF_COMMANDS = ['unknown_line', 'impossible', 'not_owner'];
 
-/** What of a talk the server does not have. */
+/** The parts of a talk that the server doesn't have. */
 export interface Unsent {
   draft: string;
   whisper: readonly number[] | null;
@@ -27,11 +27,11 @@ export interface Unsent {
 export type Action = Command['type'] | 'edit';
 
 export abstract class Talk {
-  /** `idle`: somebody only looks, and there is no connection. */
+  /** `idle`: the user is only viewing, and there is no connection. */
   state = $state<'idle' | 'connecting' | 'live' | 'lost' | 'ended'>('idle');
   /** The code with which the server ended it for good. */
   ended = $state<number | null>(null);
-  /** The latest lines have come. */
+  /** The latest lines have loaded. */
   isLoaded = $state(false);
   /** What this person heard, oldest first, without a gap up to the latest. */
   lines = $state.raw<readonly TalkLine[]>([]);
@@ -40,29 +40,29 @@ export abstract class Talk {
   draft = $state('');
   /** The seats that the draft is to be whispered to; null where it is said aloud. */
   whisper = $state.raw<readonly number[] | null>(null);
-  /** The character who is at work on a line, and what there is of it. */
+  /** The character who is writing a line, and its text so far. */
   typing = $state.raw<{ seat: number | null; text: string } | null>(null);
-  /** The line that is being written anew or further, and what there is of it. */
+  /** The line that is being regenerated or continued, and its text so far. */
   rewriting = $state.raw<{ line: string; text: string } | null>(null);
-  /** Why an answer is late, missing or not the model's, for people. */
+  /** Why an answer is late, missing or not the model's, in words for the user. */
   trouble = $state<string | null>(null);
-  /** What was refused, for people. */
+  /** What was refused, in words for the user. */
   failure = $state<string | null>(null);
-  /** The address of the talk that was just begun from a line of this one. */
+  /** The URL of the talk that was just branched from a line of this one. */
   branch = $state<string | null>(null);
 
   #connection: Connection | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #earlier: Promise<void> | null = null;
   #isClosed = false;
-  /** The trouble is no more than a wait. */
+  /** The current trouble is only a delay. */
   #isSlow = false;
 
   /** Its address on the page. */
   abstract get path(): string;
   /** Whether this person may do that with the line. */
   abstract allows(action: Action, line: TalkLine): boolean;
-  /** Puts other words in place of a line's. */
+  /** Replaces a line's text. */
   abstract edit(line: TalkLine, text: string): Promise<void>;
   /** Keeps what the server does not have, for the next time that the talk is opened in this tab. */
   abstract save(): void;
@@ -70,10 +70,10 @@ export abstract class Talk {
   protected abstract linesBefore(order: number, limit: number): Promise<readonly WireLine[]>;
   /** Path and query of its WebSocket. */
   protected abstract address(): string;
-  /** Sees every frame before the rest is done with it. */
+  /** Sees every frame before the shared handling does. */
   protected abstract notice(frame: Frame): void;
 
-  /** A character is at work on a line. */
+  /** A character is writing a line. */
   get isBusy(): boolean {
     return this.typing !== null || this.rewriting !== null;
   }
@@ -103,7 +103,7 @@ export abstract class Talk {
     if (this.unsent.length === 1) this.#sendFirst();
   }
 
-  /** What comes of it is told to everybody who is there. */
+  /** The result is sent to everybody present. */
   command(command: Command): void {
     this.send(command);
   }
@@ -112,7 +112,7 @@ export abstract class Talk {
     this.send({ type: 'stop' });
   }
 
-  /** Puts a page of earlier lines before those that there are. */
+  /** Prepends a page of earlier lines. */
   loadEarlier(): Promise<void> {
     this.#earlier ??= this.linesBefore(this.lines[0]?.order ?? ORDER_MAX, LINES_PAGE)
       .then((lines) => this.#prepend(lines, LINES_PAGE))
@@ -229,7 +229,7 @@ export abstract class Talk {
     }
   }
 
-  /** A connection tells of the lines that were missed, and not of what was done to older ones meanwhile. */
+  /** A new connection sends missed lines, but not changes made to older lines in the meantime. */
   async #catchUp(): Promise<void> {
     const latest = await this.linesBefore(ORDER_MAX, LINES_FIRST).catch(() => []);
     this.lines = updated(this.lines, latest.map(lineOf));
@@ -247,7 +247,7 @@ export abstract class Talk {
 
   #answered(line: TalkLine): void {
     if ((line.seating?.seat ?? null) === this.typing?.seat) this.typing = null;
-    // What went wrong stays on the page beside a line that is a stand-in's, or half of one.
+    // Keep showing the problem if the line is a fallback or was cut off.
     if (this.#isSlow || !(line.isFallback || line.text.endsWith('…'))) this.trouble = null;
   }
 
@@ -293,7 +293,7 @@ export abstract class Talk {
     this.ended = code;
     this.state = 'ended';
     this.typing = this.rewriting = null;
-    // Where there is no talk, nothing waits to be said in it.
+    // If the talk doesn't exist, drop the lines waiting to be sent.
     if (code !== CLOSED.nobody) this.restore({ draft: '', whisper: null, lines: [] });
   }
 }

@@ -1,4 +1,4 @@
-// Whom somebody wants to talk with. That has an address of its own, where they can sign in first.
+// Whom the user wants to talk with. It has its own URL, where they can sign in first.
 
 import { to, withQuery } from '../route';
 
@@ -6,10 +6,10 @@ export type JoinTarget = { conversation: string } | { world: string; place: stri
 /** `with` is the slug of a character. */
 export type Target = JoinTarget | { world: string; with: string };
 
-/** The address of the last button that was pressed. An address alone begins nothing: anybody can send one. */
+/** The URL of the last button pressed. A URL alone must not start a talk, since anybody can send a link. */
 let pressed: string | null = null;
 
-/** `world` tells where a conversation is, and so whether a guest may join it. */
+/** `world` says where a conversation is, and so whether a guest may join it. */
 export const pathOf = (target: Target, world: string): string => withQuery(to.talks(), { world, ...target });
 
 export function targetOf(query: URLSearchParams): Target | null {

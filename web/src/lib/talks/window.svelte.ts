@@ -2,7 +2,7 @@
 
 import type { TalkLine } from './lines';
 
-/** Lines that are shown at first, that come at a time when the reader nears an end, and that are shown at most. */
+/** How many lines are shown at first, added when the reader nears an end, and shown at most. */
 export const SHOWN_FIRST = 60;
 export const STEP = 40;
 export const SHOWN_MAX = 140;
@@ -11,7 +11,7 @@ export class LineWindow {
   /** The orders of the first and last line that are shown; null while the reader keeps up with the latest. */
   #bounds = $state.raw<{ first: number; last: number | null } | null>(null);
 
-  /** `all` gives the lines that are loaded, oldest first. */
+  /** `all` returns the lines that are loaded, oldest first. */
   constructor(readonly all: () => readonly TalkLine[]) {}
 
   /** The index of the first line that is shown. */
@@ -58,7 +58,7 @@ export class LineWindow {
     this.#bounds = { first: all[start]?.order ?? 0, last: end >= all.length ? null : (all[end - 1]?.order ?? null) };
   }
 
-  /** Of the first line that has this order or a later one. */
+  /** The index of the first line at or after this order. */
   #indexOf(order: number): number {
     const all = this.all();
     let [low, high] = [0, all.length];

@@ -1,4 +1,4 @@
-// A world is paused, goes on or gets another pace: by whoever operates it here, or elsewhere.
+// A world is paused, resumed or given a new pace, by an operator on this page or elsewhere.
 
 import { announcer } from '../announce.svelte';
 import { ask, client } from '../api/client';
@@ -10,7 +10,7 @@ export async function setPaused(world: string, isPaused: boolean): Promise<void>
   worlds.put(await ask(isPaused ? client.POST('/api/worlds/{world}/pause', params) : client.POST('/api/worlds/{world}/resume', params)));
 }
 
-/** Keeps the list of worlds as the live events tell; ends with the returned function. */
+/** Updates the list of worlds from live events. Returns a function that stops it. */
 export const followChanges = (): (() => void) =>
   events.listen((happenings) => {
     for (const change of happenings) {

@@ -1,4 +1,4 @@
-// What is told of a character where there is room for a sentence.
+// A one-sentence description of a character.
 
 import type { Character } from '../api/client';
 import { names } from '../format';

@@ -1,4 +1,4 @@
-// What is asked about one world.
+// Requests about one world.
 
 import { ask, client, type Conversation, type Message } from '../api/client';
 import type { Move } from '../live/happening';
@@ -30,6 +30,6 @@ export const askLines = async (id: string): Promise<Message[]> =>
 export const askScenes = async (world: string, limit: number): Promise<Move[]> =>
   (await ask(client.GET('/api/worlds/{world}/moves', { params: { path: { world }, query: { limit } } }))).items;
 
-/** Tells the world that somebody looks: it begins a conversation, or names one to play again. */
+/** Tells the world that somebody is watching: it begins a conversation, or names one to replay. */
 export const look = (world: string): Promise<{ began?: string | null; replay?: string | null }> =>
   ask(client.POST('/api/worlds/{world}/look', { params: { path: { world } } }));

@@ -9,11 +9,11 @@ export type Section = 'People' | 'Bonds' | 'Directory' | 'Scenes' | 'Conversatio
 interface Way {
   name: Section;
   path: string;
-  /** The mechanic without which there is no such page. */
+  /** The mechanic that this page requires. */
   needs?: string;
 }
 
-/** The pages under the same tab as this one, itself among them. */
+/** The pages under the same tab as this one, including itself. */
 export function sectionsBeside(section: Section, world: World): Way[] {
   const { name, mechanics } = world;
   const people: Way[] = [

@@ -1,4 +1,4 @@
-// One world while somebody looks at it: who talks with whom, how they feel, and what is read.
+// The world being viewed: who talks with whom, how they feel, and what is read.
 
 import { announcer } from '../announce.svelte';
 import { ask, type Conversation, client, isPassing, type Message } from '../api/client';
@@ -14,13 +14,13 @@ import { askConversation, askConversations, askLatest, askLines, isTalk, look } 
 export const ACTIVE_MAX = 30;
 const KNOWN_MAX = 600;
 const THREADS_MAX = 8;
-/** Lines that are asked for on arrival. */
+/** Lines that are fetched on arrival. */
 const LATEST = 24;
-/** Who talks is shown anew this often at most. */
+/** The minimum interval between updates of who is talking. */
 const SHOW_EVERY_MS = 400;
-/** How everybody feels is asked for so long after something was said. */
+/** How long after a line the moods are fetched. */
 const FEEL_AFTER_MS = 3_000;
-/** How often it is checked whether there is nothing left to read, and how long after a look that brought nothing. */
+/** How often to check for nothing left to read, and how long to wait after a check that found nothing new. */
 const LOOK_EVERY_MS = 1_500;
 const LOOK_AGAIN_MS = 10_000;
 const RETRY_MS = 3_000;
@@ -33,13 +33,13 @@ export class LiveWorld {
   readonly reader = new Reader<Message>({ isOpen: (id) => this.#known.get(id)?.status === 'ACTIVE', threadsMax: THREADS_MAX });
 
   #known = new Map<string, Conversation>();
-  /** Grows when a conversation became known after its lines. */
+  /** Incremented when a conversation's details arrive after its lines. */
   #learnt = $state(0);
   /** Conversations that were in the column during this visit: none is played twice. */
   #read = new Set<string>();
-  /** What comes live while the past is still asked for. */
+  /** Live events that arrive while the history is still loading. */
   #early: Message[] | null = [];
-  /** Lines that were said before somebody came. */
+  /** Lines that were said before the visitor arrived. */
   #before = new Set<string>();
   #onLines = new Set<(messages: readonly Message[]) => void>();
   #timers: Partial<Record<'show' | 'feel' | 'look' | 'load', ReturnType<typeof setTimeout>>> = {};
@@ -81,14 +81,14 @@ export class LiveWorld {
     for (const timer of Object.values(this.#timers)) clearTimeout(timer);
   }
 
-  /** Asks for what was said and who talks; while the server is away, again and again. */
+  /** Fetches what was said and who is talking, retrying while the server is down. */
   async load(): Promise<void> {
     const wereOpen = [...this.#known.values()].filter(({ status }) => status === 'ACTIVE');
     try {
       const [latest, open] = await Promise.all([askLatest(this.name, LATEST), askConversations(this.name, 'ACTIVE', ACTIVE_MAX)]);
       if (this.#isGone) return;
       const still = new Set(open.map(({ id }) => id));
-      // Those that ended unheard; what was heard meanwhile is newer than the answer.
+      // Close those whose end we missed. Events received in the meantime are newer than the response.
       for (const one of wereOpen) if (!still.has(one.id)) this.#known.set(one.id, { ...one, status: 'CLOSED' });
       for (const one of open.reverse()) if (!this.#known.has(one.id)) this.#known.set(one.id, one);
       this.#showActive();
@@ -103,7 +103,7 @@ export class LiveWorld {
     }
   }
 
-  /** The conversation that was heard last is there at once; others that go on wait for their turn. */
+  /** The most recently heard conversation is shown at once; other active ones wait their turn. */
   async #arrive(latest: readonly Message[]): Promise<void> {
     const isOpen = ({ conversationId }: Message): boolean => this.#known.get(conversationId)?.status === 'ACTIVE';
     this.#before = new Set(latest.map(({ id }) => id));
@@ -131,7 +131,7 @@ export class LiveWorld {
     });
   }
 
-  /** The conversation to play again, where the world begins none. A world that can't be woken is only quiet. */
+  /** The conversation to replay, if the world starts none. A world that can't be woken just stays quiet. */
   async #look(): Promise<string | null> {
     try {
       const { replay = null } = await look(this.name);
@@ -150,7 +150,7 @@ export class LiveWorld {
     this.reader.replay(id, lines);
   }
 
-  /** This conversation is read: its heading is needed. */
+  /** This conversation is being read, so its heading is needed. */
   #note(id: string): void {
     this.#read.add(id);
     if (this.#known.has(id)) return;
@@ -159,7 +159,7 @@ export class LiveWorld {
         if (!this.#known.has(id)) this.#known.set(id, conversation);
         this.#learnt += 1;
       },
-      // Its lines say who talks.
+      // On failure, its lines still show who is talking.
       () => undefined,
     );
   }
@@ -201,7 +201,7 @@ export class LiveWorld {
     this.active = [...this.#known.values()].filter(({ status }) => status === 'ACTIVE').slice(-ACTIVE_MAX);
   }
 
-  /** Moods follow what is said against somebody, which the server can tell. */
+  /** Fetches the moods from the server, which knows what was said against whom. */
   async #feel(): Promise<void> {
     if (!this.showsMoods) return;
     const params = { path: { world: this.name } };
@@ -209,7 +209,7 @@ export class LiveWorld {
     if (moods) this.moods = new Map(moods.items.map(({ name, mood }) => [name, mood]));
   }
 
-  /** Does something after a while, unless it is already due. */
+  /** Schedules something, unless it is already scheduled. */
   #later(what: 'show' | 'feel' | 'look' | 'load', ms: number, act: () => unknown): void {
     if (this.#isGone) return;
     this.#timers[what] ??= setTimeout(() => {

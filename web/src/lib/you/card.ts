@@ -1,5 +1,5 @@
-// Character cards, as far as the page reads them: what they say of a character fills in the form, and
-// the reader sees it before anything is sent. What has no field there goes along as it is.
+// The page's reader of character cards. A card fills in the form, so the user sees it before anything
+// is sent. Data with no field in the form is passed along unchanged.
 
 export interface CardWords {
   name: string;
@@ -9,14 +9,14 @@ export interface CardWords {
   more?: Record<string, unknown>;
 }
 
-/** Larger files are no cards. */
+/** Larger files are not accepted as cards. */
 export const CARD_BYTES_MAX = 8_000_000;
 const PNG = [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a];
 const MORE = ['mes_example', 'post_history_instructions', 'alternate_greetings', 'character_book'];
 /** The newer form first. */
 const KEYWORDS = ['ccv3', 'chara'];
 
-/** Reads a card, a PNG picture or JSON; null where there is none in it. */
+/** Reads a card, a PNG picture or JSON; null if the file holds no card. */
 export function readCard(bytes: Uint8Array): CardWords | null {
   const isPng = PNG.every((byte, i) => bytes[i] === byte);
   const texts = isPng ? textsOf(bytes) : new Map([['json', new TextDecoder(encodingOf(bytes)).decode(bytes)]]);
@@ -28,7 +28,7 @@ export function readCard(bytes: Uint8Array): CardWords | null {
   return null;
 }
 
-/** JSON begins with an ASCII character, of which UTF-16 makes two bytes. */
+/** JSON begins with an ASCII character, which is two bytes in UTF-16. */
 function encodingOf([first, second]: Uint8Array): string {
   if (first === 0xff || second === 0) return 'utf-16le';
   return first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8';
@@ -68,11 +68,11 @@ function wordsOf(json: string): CardWords | null {
     return null;
   }
   if (typeof card !== 'object' || card === null) return null;
-  // What the first form of cards has at the top, the later ones have under `data`.
+  // Version 1 cards have their fields at the top level, later versions under `data`.
   const data = (card as { data?: unknown }).data;
   const outer = card as Record<string, unknown>;
   const fields = (typeof data === 'object' && data !== null ? data : card) as Record<string, unknown>;
-  // The first of these that says something. Pygmalion and text-generation-webui have words of their own.
+  // The first of these that isn't empty. Pygmalion and text-generation-webui use their own field names.
   const text = (...keys: string[]): string => {
     const said = keys.map((key) => fields[key]).filter((value) => typeof value === 'string');
     return said.map((value) => value.trim()).find((value) => value !== '') ?? '';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { clearDrafts, handOverDrafts, loadDraft, saveDraft } from './drafts';
 
-/** As a browser's: what is kept are its own keys. */
+/** Like a browser's storage, where stored items are its own keys. */
 class FakeStorage {
   [key: string]: unknown;
   getItem(key: string): unknown {

@@ -1,5 +1,5 @@
-// What a person has written and the server does not have yet. It stays in this tab when the page is loaded again,
-// and is theirs alone.
+// What a person has written and the server does not have yet. It stays in this tab across reloads, and is private
+// to them.
 
 const PREFIX = 'parlor.waiting';
 const keyOf = (account: string, name: string): string => `${PREFIX}.${account}.${name}`;
@@ -14,7 +14,7 @@ export function loadDraft<T>(account: string, name: string): T | null {
   }
 }
 
-/** Null takes it away. */
+/** Null deletes it. */
 export function saveDraft(account: string, name: string, draft: object | null): void {
   try {
     if (draft === null) sessionStorage.removeItem(keyOf(account, name));
@@ -42,7 +42,7 @@ export function handOverDrafts(guest: string, account: string): void {
   }
 }
 
-/** Nothing is kept of who leaves. */
+/** Nothing is kept after signing out. */
 export function clearDrafts(): void {
   for (const key of keysFrom(PREFIX)) sessionStorage.removeItem(key);
 }

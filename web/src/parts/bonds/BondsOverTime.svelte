@@ -5,7 +5,7 @@
 
   interface Props {
     graph: BondGraph;
-    /** Whose bonds alone are shown. */
+    /** Show only this character's bonds. */
     chosen: string | null;
     onchoose: (name: string | null) => void;
   }

@@ -7,11 +7,11 @@
 
   interface Props {
     graph: BondGraph;
-    /** Those that are asked for, most lines first. */
+    /** The edges to show, most lines first. */
     edges: readonly Edge[];
     /** The most lines that an edge has at any time: a thickness means the same in each period. */
     linesMax: number;
-    /** Whose bonds alone are shown. */
+    /** Show only this character's bonds. */
     chosen: string | null;
     onchoose: (name: string | null) => void;
   }
@@ -20,7 +20,7 @@
   const NAMES_MAX = 42;
   const EDGES_PER_NAME = 3;
   const [WIDTH_PX_MIN, WIDTH_PX_MAX] = [1.5, 8];
-  /** So much of the sheet is left to the threads. */
+  /** The area per name, which leaves room for the threads. */
   const ROOM_PER_NAME = 1.9 * NODE_PX * NODE_PX;
   const TONES = [['warm', 0.5], ['even', 0], ['cold', -0.5]] as const;
 

@@ -14,7 +14,7 @@
 
 <svelte:options namespace="svg" />
 
-<!-- Its tone is told by its pattern as well as by its colour. -->
+<!-- Both pattern and colour show its tone. -->
 <g class="thread {toneOf(warmth)}" style:--width={widthPx} style:--strength="{Math.round(Math.min(100, 55 + Math.abs(warmth) * 120))}%">
   {#if title}<title>{title}</title>{/if}
   <path class="bow" d={path} />

@@ -6,7 +6,7 @@
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';
 
-  /** `showsInboxes`: they lead to Operations, which is for whoever may operate. */
+  /** `showsInboxes`: inboxes link to Operations, which is for operators only. */
   let { guests, world, showsInboxes }: { guests: readonly Guest[]; world: string; showsInboxes: boolean } = $props();
 </script>
 

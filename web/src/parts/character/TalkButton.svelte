@@ -3,7 +3,7 @@
   import type { World } from '../../lib/api/client';
   import { canTalk, talkWith } from '../../lib/talks/begin';
 
-  /** `isMain`: the one great button of a character's page. */
+  /** `isMain`: the primary button of a character's page. */
   let { world, slug, name, isMain = false }: { world: World; slug: string; name: string; isMain?: boolean } = $props();
 
   let isBusy = false;

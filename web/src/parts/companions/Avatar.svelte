@@ -11,7 +11,7 @@
     /** Which companion it is: each of several alike has a mark. */
     creature: string;
     mood: Mood;
-    /** Its side, as a length. */
+    /** Its width and height, as a CSS length. */
     size: string;
     talks?: boolean;
     /** Its eyes are shut. */

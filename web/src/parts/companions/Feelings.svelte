@@ -14,13 +14,13 @@
   let { owned }: { owned: Companions } = $props();
 
   let busy = $state<string | null>(null);
-  /** Who is to meditate, once it is clear what that means. */
+  /** The companion who will meditate, once the user has confirmed. */
   let meditating = $state.raw<Creature | null>(null);
   let failure = $state<string | null>(null);
 
   const STEP_X = 20;
   const STEP_Y = 11;
-  // Who needs somebody comes first.
+  // Companions who need attention come first.
   const companions = $derived(
     [...(owned.moods?.companions ?? [])].sort((a, b) => LEVEL[a.mood] - LEVEL[b.mood] || b.unhappyCount - a.unhappyCount),
   );

@@ -26,7 +26,7 @@
 
   const RETRY_MS = 3_000;
   const FRESH_MS = 60_000;
-  /** So many stand in the room while nobody talks. */
+  /** How many stand in the room while nobody is talking. */
   const AT_HOME_MAX = 5;
   const PARTS = { latest: 'Listen', before: 'Before', companions: 'Companions' };
   const OPENINGS: Record<string, string> = { absence: 'They missed you,', rare_event: 'Something rare happened' };
@@ -40,7 +40,7 @@
   const newest = $derived(owned.talks[0] ?? null);
   const atHome = $derived(owned.moods?.companions ?? []);
   const isEmpty = $derived(atHome.length === 0 && owned.runaways.length === 0 && newest === null);
-  /** Nobody is there who could talk with somebody. */
+  /** No companion has anybody to talk to. */
   const isLonely = $derived(atHome.length < 2);
   const unheard = $derived(unread.count - (newest && !newest.readAt ? 1 : 0));
 
@@ -48,16 +48,16 @@
     untrack(refresh);
     return () => untrack(() => playback)?.leave();
   });
-  // The conversation of the address, or else the latest, begins by itself, once.
+  // The conversation in the URL, or else the latest, plays automatically once.
   $effect(() => {
     const first = owned.talks.find(({ id }) => id === router.query.get('talk')) ?? newest;
     if (first && part === 'latest') untrack(() => playback === null && play(first));
   });
-  // What nobody can read does not go on, and does not count as heard.
+  // While it can't be seen, playback pauses and doesn't count as heard.
   $effect(() => {
     if (part !== 'latest') untrack(() => playback?.pause());
   });
-  // What is new is asked for when somebody comes back to look, or the badge tells of it.
+  // Fetch updates when the user returns to the page, or when the badge reports some.
   $effect(() => {
     const again = (): void => {
       if (!document.hidden && Date.now() - loadedAt > FRESH_MS) refresh();
@@ -79,7 +79,9 @@
 
   const show = (wanted: Part): void => router.ask({ show: wanted === 'latest' ? '' : wanted });
 
-  /** Puts a conversation on the stage. Whoever wants no movement has all of it at once, unless they ask to play it. */
+  /**
+   * Puts a conversation on the stage. With reduced motion, the user sees all of it at once, unless they ask to play it.
+   */
   function play(wanted: Talk, isAsked = false): void {
     playback?.leave();
     playback = new Playback(wanted, () => void owned.read(wanted));

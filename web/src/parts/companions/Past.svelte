@@ -12,7 +12,7 @@
     talks: readonly Talk[];
     onopen: (talk: Talk) => void;
     onplay: (talk: Talk) => void;
-    /** What stands below the heading. */
+    /** Content shown below the heading. */
     children: Snippet;
   }
   let { talks, onopen, onplay, children }: Props = $props();

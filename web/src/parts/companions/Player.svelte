@@ -11,7 +11,7 @@
 
   interface Props {
     playback: Playback;
-    /** What stands below the topic, and beside the buttons. */
+    /** Content shown below the topic, and beside the buttons. */
     about: Snippet;
     children?: Snippet;
   }
@@ -26,7 +26,7 @@
     return isOver ? { Icon: RotateCcw, name: 'Replay', act: () => playback.play() } : { Icon: Play, name: 'Go on', act: () => playback.resume() };
   });
 
-  // The last line stays in sight. Whoever had all of it at once begins at its top.
+  // Keep the last line in view, but start at the top if everything was shown at once.
   let wasPlayed = false;
   $effect(() => {
     void [playback.shown, playback.typing];
@@ -47,7 +47,7 @@
       {#if !isOver}<button type="button" class="button small" onclick={() => playback.skip()}><FastForward size={16} aria-hidden="true" /> Skip</button>{/if}
     </div>
   </div>
-  <!-- Told line by line to whoever hears the page; scrolled by keyboard, too. -->
+  <!-- Screen readers announce it line by line, and it scrolls by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="log" bind:this={log} tabindex="0" role="log" aria-label="What they say">
     <Script {talk} lines={playback.lines} typing={playback.typing} over={isOver} />

@@ -14,7 +14,7 @@
 
   let { world }: { world: World } = $props();
 
-  /** What came of one sample is shown for so long before the next begins. */
+  /** How long a sample's outcome is shown before the next one starts. */
   const BETWEEN_MS = 7_000;
   const RETRY_MS = 3_000;
   const loadSheet = () => import('./MoveInSheet.svelte');

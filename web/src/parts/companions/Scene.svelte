@@ -9,7 +9,7 @@
     world: string;
     /** `isMoved`: their mood has just changed. */
     people: readonly { creatureId: string; character: string; name: string; mood: Mood; isMoved?: boolean }[];
-    /** Whose line is being read, and who looks for words. */
+    /** Whose line is being read, and who is typing. */
     speaker?: string | null;
     typing?: string | null;
     /** The time that shows in the window. */

@@ -5,11 +5,11 @@
 
   interface Props {
     talk: Talk;
-    /** Those of its lines that are said by now. */
+    /** The lines played so far. */
     lines: readonly TalkLine[];
-    /** Who types. */
+    /** Who is typing. */
     typing?: string | null;
-    /** All was said: faces show what it did to them. */
+    /** The conversation is over: faces show its effect on each mood. */
     over?: boolean;
   }
   let { talk, lines, typing = null, over = false }: Props = $props();

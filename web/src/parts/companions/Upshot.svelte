@@ -9,7 +9,7 @@
   const words = $derived(talk.conflict ? 'They fell out' : 'They got on');
 </script>
 
-<!-- What came of a conversation. -->
+<!-- The outcome of a conversation. -->
 <div class="upshot" class:conflict={talk.conflict}>
   <svelte:element this={`h${level}`} class="title">{words}</svelte:element>
   <ul class="moods">

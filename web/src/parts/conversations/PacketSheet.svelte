@@ -43,7 +43,7 @@
   ] as const);
 
   async function copy(): Promise<void> {
-    // Only a page on this machine or over TLS may use the clipboard.
+    // Only a page on localhost or over TLS may use the clipboard.
     await navigator.clipboard?.writeText(location.origin + to.message(message.conversationId, message.id)).then(
       () => (copied = true),
       () => undefined,

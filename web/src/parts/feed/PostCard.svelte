@@ -14,12 +14,12 @@
     world: string;
     /** What it replies to, where that is not just above. */
     quote?: Quote | null;
-    /** How many replies deep it stands. */
+    /** Its depth in the reply thread. */
     depth?: number;
   }
   let { post, world, quote = null, depth = 0 }: Props = $props();
 
-  /** Replies to replies are shown so deep. */
+  /** The deepest level of replies that is shown. */
   const DEPTH_MAX = 3;
   const REPLIES_MAX = 50;
   let open = $state(false);
@@ -27,12 +27,12 @@
   let failure = $state<string | null>(null);
 
   const author = $derived(post.kind === 'repost' ? (post.heardFrom ?? post.author) : post.author);
-  // What is said to a post that was passed on is said to the original.
+  // A reply to a repost goes to the original.
   const original = $derived(post.kind === 'repost' ? (post.about ?? post.id) : post.id);
   const said = $derived(post.replies);
 
   $effect(() => {
-    // Asked anew when there are more of them.
+    // Refetched when their count grows.
     if (open && said > 0) void load(original);
   });
 

@@ -2,13 +2,13 @@
   import { me } from '../../lib/me.svelte';
   import Later from '../Later.svelte';
 
-  /** `isStrip`: above the stage of a house that has one world. */
+  /** `isStrip`: above the stage of a server that has one world. */
   let { isStrip = false }: { isStrip?: boolean } = $props();
 
   const load = () => import('../talks/GoOn.svelte');
 </script>
 
-<!-- A stranger has no talk to go on with, and does not wait for its file. -->
+<!-- A stranger has no talk to resume, so don't make them wait for that component to load. -->
 {#if me.account}<div class="meanwhile" class:strip={isStrip}><Later {load} props={{}} as="sheet" /></div>{/if}
 
 <style>

@@ -18,9 +18,9 @@
   const stage = $derived(stageOf(world));
   const glimpse = untrack(() => new Glimpse(world));
   const line = $derived(glimpse.line);
-  // A cast may be large: it is asked for once there is something to read, or known to be nothing.
+  // A cast may be large, so fetch it only once there is something to read, or it is clear that there is nothing.
   const cast = $derived(glimpse.hasLooked ? casts.of(world.name) : undefined);
-  // Whoever is on show keeps their place; somebody new takes that of one who has no part in the line.
+  // Visible characters keep their places; a new one replaces somebody who has no part in the line.
   let before: readonly string[] = [];
   const faces = $derived.by(() => {
     const wanted = line?.who.slice(0, FACES) ?? [];

@@ -9,9 +9,9 @@
 
   let { branch, depth = 0 }: { branch: Branch; depth?: number } = $props();
 
-  /** Deeper steps stand below each other: a telephone has no more room. */
+  /** Deeper steps are not indented further, since a phone has no room. */
   const INDENT_DEPTH_MAX = 5;
-  /** Of a larger audience the others are counted. */
+  /** In a larger audience, the rest are shown as a count. */
   const NAMES_MAX = 8;
 
   const { line, newTo, branches } = $derived(branch);

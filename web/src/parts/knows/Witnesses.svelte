@@ -6,7 +6,7 @@
 
   interface Props {
     witnesses: readonly Witness[];
-    /** Whose way is shown. */
+    /** The character whose chain is shown. */
     followed: Witness | null;
     onfollow: (witness: Witness | null) => void;
   }

@@ -12,11 +12,11 @@
   import MapStage from './MapStage.svelte';
   import Scene from './Scene.svelte';
 
-  /** A world whose characters travel. It is made anew for another world. */
+  /** A world whose characters travel. It is recreated when the world changes. */
   let { world }: { world: World } = $props();
 
   const travels = untrack(() => new Travels(world.name, () => theme.calm));
-  /** So long the faces wait for a first scene: words are read sooner than dozens of pictures come. */
+  /** How long faces wait for the first scene, so that dozens of pictures don't delay the text. */
   const WORDS_FIRST_MS = 1_500;
   let hasWaited = $state(false);
   let failure = $state<string | null>(null);

@@ -10,9 +10,9 @@
   /** `told`: the place whose scene is being read. */
   let { world, travels, hasFaces, told }: { world: string; travels: Travels; hasFaces: boolean; told: string | null } = $props();
 
-  /** Places that are drawn; a map of more is nothing but names. */
+  /** The most places drawn; with more, the map would be nothing but names. */
   const PLACES_MAX = 40;
-  /** A smaller face can't be hit with a finger. */
+  /** A smaller face can't be tapped. */
   const SIDE_MIN = 24;
 
   let size = $state.raw<Size>({ w: 0, h: 0 });

@@ -48,7 +48,7 @@
     <ul class="here" aria-label="At {place.place}">
       {#each shown as { name, outside } (name)}
         <li class:outside>
-          <!-- They don't stay; the keyboard finds them in the column and under People. -->
+          <!-- These links come and go, so keyboard users find them in the column and under People instead. -->
           <a tabindex="-1" href={casts.page(world, name)} aria-label="{name}, {outside ? 'before' : 'at'} {place.place}" title={outside ? `${name}, not let in yet` : name}>
             <Face {name} size="var(--side)" />
           </a>

@@ -13,14 +13,14 @@
   }
   let { walk, route, side, onend }: Props = $props();
 
-  /** Those who are drawn of a party; the others walk behind them, unseen. */
+  /** How many of a party are drawn; the others walk behind them, unseen. */
   const SHOWN_MAX = 5;
   const PIXELS_PER_MS = 0.19;
   const MS_MIN = 1_200;
   const MS_MAX = 3_600;
   const STEPS_EACH = 10;
 
-  /** Along the road, gently at both ends; each walks a little behind the one before. */
+  /** Along the road, easing in and out; each walks a little behind the one before. */
   function walks(element: HTMLElement, index: number): { destroy: () => void } {
     const points = route.slice(1).flatMap((goal, leg) => Array.from({ length: STEPS_EACH + 1 }, (_, step) => along(route[leg] ?? goal, goal, step / STEPS_EACH)));
     const far = points.reduce((sum, { x, y }, at) => sum + Math.hypot(x - (points[at - 1]?.x ?? x), y - (points[at - 1]?.y ?? y)), 0);

@@ -8,15 +8,15 @@
   let { worlds }: { worlds: readonly World[] } = $props();
 
   const SHOWN_MAX = 50;
-  /** Characters of a letter that are shown. */
+  /** How many characters of a dead letter are shown. */
   const BODY_MAX = 4_000;
   let letters = $state.raw<readonly DeadLetter[] | null>(null);
   let failure = $state<string | null>(null);
   let busy = $state(false);
-  /** What is asked for a second time before it is done: it can't be taken back. */
+  /** An action that needs confirmation, since it can't be undone. */
   let sure = $state<string | null>(null);
 
-  /** How often it is looked for letters that have come since. */
+  /** How often to poll for new dead letters. */
   const EVERY_MS = 4_000;
   let more = $state(false);
   const asked = $derived(worlds.map(({ name }) => name).join('\n'));

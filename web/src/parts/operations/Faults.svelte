@@ -11,7 +11,7 @@
   let faults = $state.raw<Faults | null>(null);
   let failure = $state<string | null>(null);
   let lasts = $state('30s');
-  /** Counts questions, so that a late answer does not undo a newer one. */
+  /** Counts requests, so that a late response doesn't overwrite a newer one. */
   let asked = 0;
 
   $effect(() => {
@@ -26,7 +26,7 @@
     if (mine === asked) faults = answer;
   }
 
-  /** That the server is away is told at the top of the page. */
+  /** The top of the page already reports that the server is down. */
   const load = (): Promise<void> => show(ask(client.GET('/api/faults'))).catch(() => undefined);
 
   async function turn(kind: string, on: boolean): Promise<void> {

@@ -21,7 +21,7 @@
   let typing: ReturnType<typeof setTimeout> | undefined;
 
   const wish = $derived({ inbox: router.query.get('inbox') ?? '', world: router.query.get('world') ?? '' });
-  // The deepest are what one looks for; else they keep their order.
+  // The deepest inboxes matter most; otherwise they keep their order.
   const rows = $derived(
     list === null || list.length <= ROWS_MAX
       ? (list ?? [])

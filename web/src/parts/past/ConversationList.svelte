@@ -37,7 +37,7 @@
   let page = $state.raw<Page | null>(null);
   let next = $state<string | null>(null);
   let failure = $state<string | null>(null);
-  /** Asks again by itself after a failure that may pass. */
+  /** Retries automatically after a transient failure. */
   let retry: ReturnType<typeof setTimeout> | undefined;
   let busy = $state(false);
   let turn = 0;
@@ -54,13 +54,13 @@
     router.ask({ ...kept(), ...wish, sort: wish.q === '' || wish.sort === 'best' ? '' : wish.sort });
   }
 
-  /** What the address says beside the filters: in which world and list one is. */
+  /** The URL's parameters other than filters: the current world and list. */
   const kept = (): Record<string, string> => ({
     world: router.query.get('world') ?? '',
     of: worlds.named(world)?.mechanics.includes('travel') ? 'conversations' : '',
   });
 
-  /** Loads the first part of the list, or the part after `cursor`; a later wish wins. */
+  /** Loads the first page of the list, or the page after `cursor`. The latest request wins. */
   async function load(cursor: string | null): Promise<void> {
     turn += 1;
     const mine = turn;

@@ -22,7 +22,7 @@
   }
   let { world, reader, failure = $bindable(), head, passage, silence, actions }: Props = $props();
 
-  /** So near to the end counts as the end. */
+  /** Within this distance of the end counts as being at the end. */
   const NEAR_PX = 48;
 
   let list: HTMLElement | undefined = $state();
@@ -62,7 +62,7 @@
     {@render head?.()}
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
-  <!-- Below the lines, and before them for the keyboard: there may be hundreds of links in those. -->
+  <!-- Shown below the lines but before them in tab order, since the lines may hold hundreds of links. -->
   <div class="foot">
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     {@render actions()}

@@ -17,7 +17,7 @@
     talks: { name: 'Talks', path: to.talks(), Icon: MessagesSquare },
     you: { name: 'You', path: to.you(), Icon: UserRound },
   };
-  /** The entry under which a view stands; all others are inside a world. */
+  /** The menu entry for each view; all other views are inside a world. */
   const UNDER: Partial<Record<View, MenuEntry | 'none'>> = {
     home: 'home',
     talks: 'talks',
@@ -49,7 +49,7 @@
       </a>
     {/each}
   </nav>
-  <!-- A house of several worlds says it on its first page. -->
+  <!-- A server with several worlds shows the welcome on its home page instead. -->
   <p class="welcome soft">{worlds.only && here === 'home' ? WELCOME : ''}</p>
   <LiveMark />
   <SchemeButton />

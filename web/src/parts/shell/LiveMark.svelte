@@ -20,7 +20,7 @@
   });
 </script>
 
-<!-- Told by words and shape, not by colour alone; a screen reader hears of changes. -->
+<!-- Shown by words and shape, not by colour alone. Screen readers announce changes. -->
 <p class="mark {events.state}" role="status">
   {#if said}<span class="dot" aria-hidden="true"></span><span class="said">{said}</span>{/if}
 </p>

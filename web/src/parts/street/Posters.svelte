@@ -7,7 +7,7 @@
   let { world, live }: { world: string; live: LiveWorld } = $props();
 
   const POSTERS = 3;
-  /** Posters are changed this often at most, so that they can be read. */
+  /** The minimum interval between poster changes, so that they can be read. */
   const STAY_MS = 8_000;
 
   const name = $derived(world);

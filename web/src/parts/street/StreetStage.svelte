@@ -16,12 +16,12 @@
   let { world, live, cast }: { world: World; live: LiveWorld; cast: readonly Character[] } = $props();
 
   const RESIDENTS_MAX = 1_200;
-  /** Smaller windows can't be hit, and show no face. */
+  /** Smaller windows can't be tapped, and show no face. */
   const FACE_FROM = 24;
   const FACES_MAX = 80;
-  /** A window is lit for two of these after a word. */
+  /** A window stays lit for two of these intervals after its resident speaks. */
   const LIGHT_EVERY_MS = 1_000;
-  /** Those who leave are told by no event. */
+  /** No event reports departures. */
   const CENSUS_EVERY_MS = 15_000;
 
   let size = $state.raw<Size | null>(null);

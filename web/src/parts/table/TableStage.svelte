@@ -20,12 +20,12 @@
 
   let { world, live, cast }: { world: World; live: LiveWorld; cast: readonly Character[] } = $props();
 
-  /** Notes a second in a crowd: more than that nobody can follow. */
+  /** Notes per second in a crowd; nobody could follow more. */
   const NOTES_PER_SECOND = 30;
   const THREADS_MAX = 40;
-  /** More is a crowd: no cups, and notes fly for all that is said, not only for what is read. */
+  /** More than this is a crowd: no cups, and notes fly for all that is said, not only for what is read. */
   const FEW = 16;
-  /** Beyond this many pixels a canvas costs more than its sharpness gives. */
+  /** Beyond this many pixels, the extra sharpness isn't worth the canvas's cost. */
   const CANVAS_PIXELS_MAX = 4_000_000;
 
   const guests = new Guests(SEATS_MAX);
@@ -119,7 +119,7 @@
     tell({ what: 'seats', places, table: seating.table, fresh });
   }
 
-  /** A note for each who listens and has a seat; an aside goes to nobody at the table. */
+  /** A note for each seated listener; an aside goes to nobody at the table. */
   function notesOf(message: Message): Dispatch[] {
     const [kind, from] = [noteKind(message), message.from];
     if (!places.has(from)) return [];
@@ -143,7 +143,7 @@
     faces.set(name, element);
     return { destroy: () => faces.delete(name) };
   };
-  // Before all that is told to it.
+  // This must run before anything sends orders to the studio.
   $effect(() => {
     if (!above || !below) return;
     const opened = openStudio(above, below);
@@ -182,7 +182,7 @@
     night.addEventListener('change', readColours);
     return () => night.removeEventListener('change', readColours);
   });
-  // Whoever is read has a seat.
+  // The speaker of the line being read always has a seat.
   $effect(() => {
     const said = line;
     if (said === null) return;

@@ -14,7 +14,7 @@
   let reason = $state(allowed?.reason ?? '');
   let time = $state(allowed?.time ?? '18:00');
   let perWeek = $state(allowed?.per_week ?? 2);
-  /** What came of the last thing that was done, in the part where it was done. */
+  /** The outcome of the last action, shown in the section where it was taken. */
   let outcome = $state.raw<{ part: string; text: string; failed: boolean } | null>(null);
 
   async function attempt(part: string, act: () => Promise<unknown>, done: string): Promise<void> {

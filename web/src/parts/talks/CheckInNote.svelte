@@ -5,7 +5,7 @@
 
   let { talk, name, acquaintance }: { talk: Talk; name: string; acquaintance: Acquaintance } = $props();
 
-  // Without it there is only no line that says so; the sheet tells of what fails there.
+  // If this fails, the note is just missing; the sheet reports the failure.
   $effect(() => void acquaintance.loadCheckIn().catch(() => undefined));
 
   function end(): void {

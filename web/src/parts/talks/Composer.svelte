@@ -6,19 +6,19 @@
 
   interface Props {
     talk: Talk;
-    /** Names the box, and stands in it while it is empty. */
+    /** The box's label and placeholder. */
     label: string;
     /** The line can't go yet, whatever it says. */
     isHeld?: boolean;
     onsay: (text: string) => void;
-    /** What stands above the box. */
+    /** Content shown above the box. */
     children?: Snippet;
   }
   let { talk, label, isHeld = false, onsay, children }: Props = $props();
 
   const unsent = $derived(talk.state === 'lost' ? talk.unsent.length : 0);
 
-  /** As long as the server takes; it says so itself where it takes less. */
+  /** The longest text that the server accepts. If its limit is lower, it says so itself. */
   const TEXT_CHARS_MAX = 4_000;
 
   function say(event?: SubmitEvent): void {
@@ -29,7 +29,7 @@
     onsay(text);
   }
 
-  /** One can begin to type at once, except where that would raise a keyboard over the talk. */
+  /** Focus the box at once, unless that would raise an on-screen keyboard over the talk. */
   function takeFocus(box: HTMLElement): void {
     if (!matchMedia('(pointer: coarse)').matches && location.hash === '') void tick().then(() => box.focus({ preventScroll: true }));
   }

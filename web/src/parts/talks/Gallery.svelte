@@ -9,7 +9,7 @@
   import Later from '../Later.svelte';
   import PersonCards from './PersonCards.svelte';
 
-  /** Of one world among several so many are shown at first; of the only one, or of those found, more. */
+  /** How many are shown at first for one of several worlds. More are shown for a single world or a search. */
   const FIRST_OF_EACH = 6;
   const FIRST = 24;
   const loadSheet = () => import('../you/CharacterSheet.svelte');

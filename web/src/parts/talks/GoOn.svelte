@@ -9,7 +9,7 @@
   import { worlds } from '../../lib/worlds.svelte';
   import TalkFace from './TalkFace.svelte';
 
-  // The last talk to go on with, and what happened meanwhile; nothing for a stranger.
+  // The last talk to resume, and what happened meanwhile; nothing for a stranger.
 
   let heard = $state.raw<{ visitor: string; news: readonly News[] } | null>(null);
 

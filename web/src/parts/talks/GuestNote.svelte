@@ -6,7 +6,7 @@
 
   let { talk, onkeep }: { talk: Talk; onkeep: () => void } = $props();
 
-  /** With so few left the button stands out. */
+  /** With this few lines left, the button is highlighted. */
   const FEW = 3;
 
   const left = $derived(me.account?.guest?.linesLeft ?? 0);

@@ -3,7 +3,7 @@
   import { linked } from '../../lib/talks/links';
 
   interface Props {
-    /** Where help is to be had, in the language of the one who needs it. */
+    /** Where to get help, in the user's language. */
     text: string;
   }
   let { text }: Props = $props();

@@ -5,7 +5,7 @@
   import Line from './Line.svelte';
   import TalkFace from './TalkFace.svelte';
 
-  /** What stands before the first line: whom one sits with, and, until one has spoken, something to begin with. */
+  /** Shown before the first line: who the talk is with and, until the user has spoken, a way to start. */
   let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
 
   const OPENERS_MAX = 2;

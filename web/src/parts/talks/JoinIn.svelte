@@ -6,7 +6,7 @@
     /** Nothing is shown where this world has no rooms. */
     world: string;
     target: JoinTarget;
-    /** Tells it from others on the page: "with Ross and Rachel". */
+    /** Distinguishes this button from others on the page: "with Ross and Rachel". */
     where: string;
     /** `where` is shown, too. */
     spelled?: boolean;

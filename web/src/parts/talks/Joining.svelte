@@ -12,7 +12,7 @@
   import Notice from '../Notice.svelte';
   import SignIn from '../you/SignIn.svelte';
 
-  /** The way into a talk: at once for whoever pressed a button and may, else after signing in. */
+  /** Enters a talk: at once if the user pressed a button and is allowed to, otherwise after signing in. */
   let { target, world }: { target: Target; world: World | null } = $props();
 
   let isWanted = $state(false);

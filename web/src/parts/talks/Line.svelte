@@ -6,7 +6,7 @@
   import Words from './Words.svelte';
 
   interface Props {
-    /** What an address can lead to, and whether the present one does. */
+    /** The anchor that a URL can link to, and whether the current URL does. */
     id?: string;
     isMarked?: boolean;
     /** Who speaks: the reader, another person, or a character. */
@@ -18,9 +18,9 @@
     to?: readonly string[] | undefined;
     isWhisper?: boolean | undefined;
     text: string;
-    /** `typing`: a character is at work on it; `unsent`: the server does not have it yet. */
+    /** `typing`: a character is writing it; `unsent`: the server does not have it yet. */
     stage?: 'said' | 'typing' | 'unsent';
-    /** What stands in place of its words, and below them. */
+    /** Content shown instead of its text, and below it. */
     editor?: Snippet | undefined;
     children?: Snippet;
   }

@@ -18,9 +18,9 @@
   interface Props {
     talk: Talk;
     line: TalkLine;
-    /** All of them are out; else only those for another answer. */
+    /** All tools are shown; otherwise only those for getting another answer. */
     isOpen: boolean;
-    /** What takes more than a press. */
+    /** Called for actions that need more than one press. */
     onwant: (what: 'edit' | 'delete' | 'knows') => void;
   }
   let { talk, line, isOpen, onwant }: Props = $props();

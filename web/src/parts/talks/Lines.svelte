@@ -25,7 +25,7 @@
   const DAY_MS = 86_400_000;
 
   let log: Log | undefined = $state();
-  /** The line whose tools are out, and the one with which something is being done. */
+  /** The line whose tools are open, and the line that is being acted on. */
   let opened = $state<string | null>(null);
   let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows'; line: TalkLine } | null>(null);
 
@@ -33,7 +33,7 @@
   const isMixed = $derived((table?.members.length ?? 0) > 2);
   const last = $derived(talk.lines.findLast(({ isDeleted }) => !isDeleted));
   const marked = $derived(lineOfHash(router.hash));
-  /** Times are told anew when the day changes, not with every step of the clock. */
+  /** Times are reformatted when the day changes, not on every clock tick. */
   const today = $derived(new Date(clock.now).setHours(0, 0, 0, 0) + DAY_MS / 2);
 
   export function follow(): void {

@@ -17,7 +17,7 @@
   }
   let { talk, beginning, line, ending }: Props = $props();
 
-  /** So near to the end counts as the end; so near to an edge more lines come. */
+  /** The distance from the end that counts as the end, and the distance from an edge at which more lines load. */
   const NEAR_PX = 80;
   const EDGE_PX = 600;
 
@@ -25,10 +25,10 @@
   let list: HTMLElement | undefined = $state();
   let follows = $state(true);
   let isLoading = $state(false);
-  /** What the window leaves to the talk, and what its lines take: both change with every new line, window and font. */
+  /** The height available to the talk, and the height of its lines. Both change with each new line, window and font. */
   let listHeight = $state(0);
   let linesHeight = $state(0);
-  /** The same when the list was last at its end. */
+  /** Those heights when the list was last scrolled to its end. */
   let heights = [0, 0];
 
   const shown = $derived(talk.lines.slice(view.start, view.end));
@@ -61,7 +61,7 @@
 
   function scrolled(): void {
     if (!list) return;
-    // With other heights it was moved by the window's new size, not by the reader.
+    // If the heights changed, a resize moved it, not the reader.
     if (follows && (list.clientHeight !== heights[0] || list.scrollHeight !== heights[1])) {
       toEnd();
       return;
@@ -87,7 +87,7 @@
     if (anchor?.isConnected) list.scrollTop += anchor.getBoundingClientRect().top - before;
   }
 
-  /** False where lines were on their way already, or did not come. */
+  /** False if lines were already loading, or failed to load. */
   async function load(request: () => Promise<void>): Promise<boolean> {
     if (isLoading) return false;
     follows = false;

@@ -15,7 +15,9 @@
   import Room from './Room.svelte';
 
   interface Props {
-    /** Ids: of who is here; of the character of a talk for two; of the session, if there is one yet, or of the room. */
+    /**
+     * Ids of the current user, of the character in a talk for two, and of the session (if there is one yet) or room.
+     */
     account: string;
     character: string | null;
     id: string | null;
@@ -23,7 +25,7 @@
   }
   let { account, character, id, onkeep }: Props = $props();
 
-  /** The list of talks is asked for again when no line has come for so long. */
+  /** The list of talks is refetched once no line has arrived for this long. */
   const SETTLE_MS = 400;
 
   let talk = $state.raw<AnyTalk | null>(null);
@@ -31,14 +33,14 @@
   const company = $derived(talk && companyOf(talk));
   const found = $derived(character === null ? null : gallery().find(character));
   const latest = $derived(talk?.lines.at(-1)?.id);
-  /** With whom they talked is gone: what was said can be read. */
+  /** The character is gone, but the talk can still be read. */
   const isOver = $derived(talk instanceof ChatTalk && talk.ended === CLOSED.unknown && found === null && talk.lines.length > 0);
   const isNobody = $derived(talk?.state === 'idle' && found === null);
   const isReady = $derived(talk instanceof ChatTalk ? talk.isLoaded || (id === null && found !== undefined) : talk?.isLoaded);
 
   entitle(() => [isReady ? company?.title : 'A talk']);
 
-  // A new talk's address gets its id once the server has told it, and it stays the same talk.
+  // A new talk's URL gets its id once the server has sent it, and it stays the same talk.
   $effect(() => {
     const [who, wanted] = [character, id];
     untrack(() => {
@@ -53,7 +55,7 @@
     if (path !== null) untrack(() => id === null && router.go(path, { replace: true, stay: true }));
   });
   $effect(() => {
-    // Nothing is kept of who has signed out.
+    // Nothing is kept after signing out.
     if (talk?.account === me.account?.id) talk?.save();
   });
   $effect(() => {

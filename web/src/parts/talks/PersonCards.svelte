@@ -7,7 +7,7 @@
 
   interface Props {
     people: readonly Person[];
-    /** So many are shown at first. */
+    /** How many are shown at first. */
     first: number;
     /** Where a card leads, if the character has both. */
     leadsTo: 'talk' | 'page';

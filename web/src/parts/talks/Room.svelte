@@ -44,7 +44,7 @@
   });
 
   function say(text: string): void {
-    // Whoever has lost their seat meanwhile is not whispered to.
+    // Don't whisper to anyone who has since lost their seat.
     if (talk.whisper !== null) talk.whisper = whisperedTo.map(({ seat }) => seat);
     talk.say(text);
     lines?.follow();

@@ -10,7 +10,7 @@
   import TalkFace from './TalkFace.svelte';
 
   interface Props {
-    /** The id of the character by whose address somebody came. */
+    /** The id of the character whose link the visitor followed. */
     character: string | null;
     /** The address is that of somebody's talk. */
     isTalk: boolean;

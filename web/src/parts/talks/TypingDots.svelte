@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Somebody is looking for words.
+  // Somebody is typing.
 </script>
 
 <div class="dots"><span></span><span></span><span></span></div>

@@ -10,14 +10,14 @@
   /** `speaker`: the name of whoever is being read. */
   let { world, cast, speaker }: { world: string; cast: readonly Character[]; speaker: string | null } = $props();
 
-  /** A portrait with its name is so much higher than wide, and needs so much room to be recognised. */
+  /** The height-to-width ratio of a portrait with its name, and the smallest width at which it is recognisable. */
   const TALL = 1.3;
   const WIDTH_MIN = 84;
   const WIDTH_MAX = 300;
 
   let size = $state.raw<Size>({ w: 0, h: 0 });
 
-  /** The widest that so many portraits can be, and in how many columns. */
+  /** The largest width at which this many portraits fit, and the number of columns. */
   function hang(count: number): { columns: number; width: number } {
     const ways = Array.from({ length: count }, (_, at) => {
       const columns = at + 1;

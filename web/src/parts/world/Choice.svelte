@@ -14,7 +14,7 @@
   }
   let { legend, name, cast, not, chosen = $bindable() }: Props = $props();
 
-  /** Of a larger cast so many are shown, and the others are found by their names. */
+  /** How many of a large cast are shown; the rest are found by name. */
   const FACES_MAX = 14;
   let typed = $state('');
   const found = $derived(cast.filter((one) => holds(one.name, typed)));

@@ -11,7 +11,7 @@
   interface Props {
     world: World;
     tab: 'Now' | 'People' | 'Past' | 'About';
-    /** Above all else. */
+    /** Shown above everything else. */
     strip?: Snippet;
     children: Snippet;
   }

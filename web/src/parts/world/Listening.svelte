@@ -12,7 +12,7 @@
   import StageAndColumn from './StageAndColumn.svelte';
   import TalkingNow from './TalkingNow.svelte';
 
-  /** A world whose characters talk among themselves. It is made anew for another world. */
+  /** A world whose characters talk among themselves. It is recreated when the world changes. */
   let { world }: { world: World } = $props();
 
   type Stage = () => Promise<{ default: Component<{ world: World; live: LiveWorld; cast: readonly Character[] }> }>;
@@ -29,9 +29,10 @@
   let inspected = $state.raw<Message | null>(null);
   let failure = $state<string | null>(null);
 
-  // The words come first: the stage and its cast are asked for once there is something to read, or known to be nothing.
+  // Text comes first: the stage and its cast load once there is something to read, or it is clear that there is
+  // nothing.
   const cast = $derived((live.ready ? casts.of(world.name) : undefined) ?? []);
-  /** One joins those who were heard last, and nobody who whispers. */
+  /** The user joins those who were heard last, but never a whispered conversation. */
   const latest = $derived(live.reader.passages.findLast(({ lines }) => lines[0]?.conversationKind !== 'side'));
   const silence = $derived.by(() => {
     if (!live.ready) return live.error ? `${live.error} The page tries again by itself.` : 'Listening …';

@@ -6,7 +6,7 @@
   import Later from '../Later.svelte';
   import Listening from './Listening.svelte';
 
-  /** `isMap`: the address asks for the map, whatever stage the world has chosen. */
+  /** `isMap`: the URL asks for the map, whatever stage the world has chosen. */
   let { world, isMap }: { world: World; isMap: boolean } = $props();
 
   const nest = () => import('../companions/Nest.svelte');

@@ -19,7 +19,7 @@
   let message = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
-  // The same wish sent twice, by a double click or after a cut, starts one conversation.
+  // The same request sent twice, by a double click or after a dropped connection, starts only one conversation.
   const key = uuid();
   let attempt = 0;
 
@@ -40,7 +40,7 @@
       onclose();
     } catch (error) {
       failure = plainly(error);
-      // Where no answer came it may have begun all the same.
+      // With no response, it may have started anyway.
       if (!isPassing(error)) attempt += 1;
     } finally {
       busy = false;

@@ -4,7 +4,7 @@
   import { entitle } from '../../lib/title.svelte';
   import { type Section, sectionsBeside } from '../../lib/world/sections';
 
-  /** The head of a page under People or Past, with the ways to the others there. */
+  /** The header of a page under People or Past, with links to the other pages there. */
   let { world, section, about }: { world: World; section: Section; about: string } = $props();
 
   const sections = $derived(sectionsBeside(section, world));

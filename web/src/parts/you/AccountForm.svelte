@@ -8,13 +8,13 @@
   import Starters from '../companions/Starters.svelte';
 
   interface Props {
-    /** It asks for a new account at first, where one can be made. */
+    /** Starts in sign-up mode, if accounts can be created. */
     beginsNew?: boolean;
     /** The world of companions for which somebody signs up, if they do. */
     forNest?: World;
-    /** Of its heading. */
+    /** The level of its heading. */
     level?: 2 | 3;
-    /** Called when it is sent, and once somebody is signed in; by then the form may be gone. */
+    /** Called when the form is submitted, and once somebody is signed in; by then the form may be gone. */
     onsend?: (() => void) | undefined;
     ondone?: () => void;
   }
@@ -44,7 +44,7 @@
     try {
       if (isNew) await me.signUpAs({ username: username.trim(), name: name.trim(), password, invitation });
       else await me.signIn(username.trim(), password);
-      // The account is there either way, and an empty nest asks again.
+      // The account exists either way, and an empty nest offers the choice again.
       if (first) companionsOf(first.world).choose(first.kind, first.name).catch(() => undefined);
       done?.();
     } catch (error) {

@@ -10,7 +10,7 @@
   import { loadDraft, saveDraft } from '../../lib/you/drafts';
   import Sheet from '../Sheet.svelte';
 
-  /** With `character` that one is changed; else a new one is made. */
+  /** With `character`, edits that character; otherwise creates a new one. */
   let { character, onclose }: { character?: GalleryCharacter | undefined; onclose: () => void } = $props();
 
   interface Words {
@@ -70,7 +70,7 @@
       if (address !== null) URL.revokeObjectURL(address);
     };
   });
-  /** They were made, though their picture was not taken: there is only the picture to mend. */
+  /** The character was created but their picture was rejected, so only the picture needs fixing. */
   let made = $state.raw<GalleryCharacter | null>(null);
 
   onMount(() => void load());

@@ -9,9 +9,9 @@
     title: string;
     lead: string;
     note?: string;
-    /** What the button says that lets somebody in as a guest; there is none without it. */
+    /** The label of the button for continuing as a guest. Without it there is no such button. */
     asGuest?: string | undefined;
-    /** The form is sent. */
+    /** Called when the form is submitted. */
     onsend?: () => void;
     /** What is shown above the words, and below them. */
     picture?: Snippet | undefined;

@@ -8,7 +8,7 @@
   let failure = $state<string | null>(null);
   const others = $derived(all?.filter(({ current }) => !current) ?? []);
 
-  /** Does something, and looks what is left. */
+  /** Runs an action, then reloads the list. */
   async function after(end: () => Promise<void>): Promise<void> {
     failure = null;
     try {

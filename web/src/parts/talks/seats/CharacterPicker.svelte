@@ -18,7 +18,7 @@
   }
   let { world, legend, seated = [], chosen = $bindable() }: Props = $props();
 
-  /** Of a larger cast the others are found by name. */
+  /** In a larger cast, the rest are found by name. */
   const SHOWN_MAX = 12;
 
   const id = $props.id();

@@ -15,7 +15,7 @@
   }
   let { room, latest, origin }: Props = $props();
 
-  /** No frame tells of gossip, so it is asked for: this often while the room talks, and while it is quiet. */
+  /** No frame reports gossip, so it is polled: at one interval while the room is talking, another while it is quiet. */
   const BUSY_MS = 2_000;
   const QUIET_MS = 15_000;
 

@@ -41,7 +41,7 @@
       await navigator.clipboard.writeText(link ?? '');
       outcome = 'Copied. Whoever opens it and signs in has a seat.';
     } catch {
-      // Only a page on this machine or over TLS may use the clipboard.
+      // Only a page on localhost or over TLS may use the clipboard.
       field?.select();
       outcome = 'The link is selected: copy it from there.';
     }

@@ -14,7 +14,7 @@
     talk: RoomTalk;
     label: string;
     members: readonly Member[];
-    /** Given to whoever may take seats away. */
+    /** Passed only if the user may remove seats. */
     onremove: ((member: Member) => void) | undefined;
   }
   let { talk, label, members, onremove }: Props = $props();

@@ -13,12 +13,12 @@
   interface Props {
     talk: RoomTalk;
     room: Room;
-    /** Of its headings. */
+    /** The level of its headings. */
     level: 2 | 3;
   }
   let { talk, room, level }: Props = $props();
 
-  /** What can't be undone, and is asked about first. */
+  /** An action that can't be undone, and needs confirmation. */
   let question = $state.raw<{ title: string; text: string; verb: string; drop: () => Promise<void> } | null>(null);
 
   const present = $derived(room.members.filter((member) => member.present));

@@ -16,7 +16,7 @@
   }
 </script>
 
-<!-- With one other there is nobody to keep anything from. -->
+<!-- With only one other member, there is nobody to keep anything from. -->
 <div class="tools" class:alone={talk.members.length <= 2 && talk.whisper === null && !talk.isAway}>
   <button type="button" class="button small whispers" aria-pressed={talk.whisper !== null} onclick={() => (talk.whisper = talk.whisper === null ? [] : null)}>
     <Ear size={16} aria-hidden="true" /> Whisper
