@@ -9,7 +9,7 @@ const snapshot = fileURLToPath(
 );
 const target = fileURLToPath(new URL('../src/lib/api/schema.d.ts', import.meta.url));
 
-/** The snapshot is a head between two lines of hyphens, then the document. */
+/** The snapshot is a header between two lines of hyphens, then the document. */
 async function document() {
   const text = await readFile(snapshot, 'utf8');
   const end = text.indexOf('\n---\n');

@@ -1,4 +1,4 @@
-// Checks that dist/page, which lies in the repository, is what its source gives.
+// Checks that the committed dist/page matches a fresh build of its source.
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -30,7 +30,7 @@ test('after signing out the way back shows nothing of who was here', async () =>
     window.isKept = true;
   });
   await page.goto(`${server.url}/docs/`);
-  // A page that was kept is not loaded again.
+  // A page restored from the browser's cache is not reloaded.
   await page.goBack({ waitUntil: 'commit' });
   await talks.getByText('This stays between us.').waitFor();
   assert.ok(await page.evaluate(() => window.isKept), 'the browser has kept the page');

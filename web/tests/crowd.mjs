@@ -1,4 +1,4 @@
-// The built page before a world that talks at a chosen rate, without a server of Parlor.
+// The built page in front of a fake world that talks at a chosen rate, with no Parlor server.
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { extname, join } from 'node:path';
@@ -12,7 +12,7 @@ const list = (items) => ({ items, nextCursor: null });
 /** Lines after which a conversation ends and another one opens in its place. */
 const EXCHANGES = 20;
 
-/** So many people in pairs, who say so many lines a second; gives the address and how to end it. */
+/** Serves people in pairs, talking at the given lines per second. Returns the URL and a way to stop it. */
 export async function crowd(cast, rate, stage) {
   const names = Array.from({ length: cast }, (_, i) => `Guest ${i + 1}`);
   const pairs = Array.from({ length: Math.max(1, Math.floor(cast / 2)) }, (_, i) => [names[i * 2], names[(i * 2 + 1) % cast]]);
@@ -26,7 +26,7 @@ export async function crowd(cast, rate, stage) {
     topic: `matter ${talks[i].id}`, exchanges: talks[i].said, createdAt: at(), endedAt: null,
   });
 
-  /** The next line, and the end and the beginning of conversations where it is the last one. */
+  /** The next line. After a conversation's last line, also its end and the start of a new one. */
   function next() {
     said += 1;
     const i = said % pairs.length;

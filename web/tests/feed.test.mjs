@@ -16,7 +16,7 @@ before(async () => {
   server = await Server.start(['chatter'], ['--bots', '0'], QUIET);
   browser = await openBrowser();
   for (const name of ['ada', 'bert', 'quiet-heron-42']) keys[name] = (await ask('register', { name })).key;
-  // Who is not heard of is gone.
+  // A bot that stays silent is dropped.
   pulse = setInterval(() => Object.values(keys).forEach((key) => void ask('renew', { key }).catch(() => undefined)), 2_000);
   ids.first = await say('ada', 'The lighthouse is dark tonight. Has anybody seen the keeper, or at least his dog?');
   ids.reply = (await ask('reply', { key: keys.bert, post: ids.first, text: 'The lighthouse keeper is here, and so is the dog.' })).post;
@@ -125,7 +125,7 @@ test('older posts come when they are asked for, and a server that went away is t
   await posts(page).getByText('The lighthouse is dark tonight.').waitFor();
   assert.equal(await page.getByRole('button', { name: 'Older posts' }).count(), 0);
   await page.route('**/api/feeds/**', (route) => route.abort());
-  // As when somebody comes back to the tab: it asks at once.
+  // Simulate returning to the tab, which refetches at once.
   const comeBack = () => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   await comeBack();
   await page.getByText('Not live:').waitFor();

@@ -10,7 +10,7 @@ import { PASSWORD } from './guest.mjs';
 import { binary, faultsOf, openBrowser, picture, Server, SIZES } from './support.mjs';
 
 const run = promisify(execFile);
-/** Whatever the page asks now and then it has asked once more by then. */
+/** By then, everything that the page polls has been fetched once more. */
 const AGAIN_MS = 61_000;
 
 let browser;
@@ -29,7 +29,7 @@ async function serve(...worlds) {
   server = await Server.start(worlds);
 }
 
-/** A page with all that its console would show in red. */
+/** A page, and the errors in its console. */
 async function open(url) {
   const context = await browser.newContext({ viewport: SIZES[1], reducedMotion: 'reduce' });
   const page = await context.newPage();
@@ -42,7 +42,7 @@ async function open(url) {
   return page;
 }
 
-/** Lets the page ask for all that it wants to know, and keeps a picture of it. */
+/** Lets the page finish its requests, and takes a screenshot. */
 async function settle(page, name) {
   await page.clock.fastForward(AGAIN_MS);
   await page.evaluate(() => fetch('/health'));

@@ -1,4 +1,4 @@
-// What others wrote is only ever text.
+// Content that others wrote is always rendered as plain text.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { drawn, lines, live, openBrowser, picture, QUIET, Server, SIZES, visit, worldFile } from './support.mjs';

@@ -15,16 +15,16 @@ after(async () => {
   await server?.end();
 });
 
-/** Waits for `condition` as somebody does who skips ahead. */
+/** Waits for `condition`, skipping ahead as a reader would. */
 const skipping = (page, what, condition) => until(what, () => catchUp(page).then(condition));
 const quiet = () => until('silence', async () => (await server.get('/api/worlds/friends/conversations?status=ACTIVE')).items.length === 0);
 
-/** Tells in `noteSeen` once a note was in the air: none stays there for long. */
+/** Sets `noteSeen` once a note has been in the air, since none stays there long. */
 const watchNotes = (page) =>
   page.evaluate(() => {
     const notes = document.querySelector('.stage canvas.notes');
     const look = () => {
-      // It is drawn elsewhere; here one can only take a copy.
+      // A worker draws the canvas, so the page can only read a copy.
       const copy = new OffscreenCanvas(notes.width / 4, notes.height / 4).getContext('2d');
       copy.drawImage(notes, 0, 0, copy.canvas.width, copy.canvas.height);
       const { data } = copy.getImageData(0, 0, copy.canvas.width, copy.canvas.height);

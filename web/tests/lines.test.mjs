@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { answered, doWithLast, lines, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
-/** What the model says next; after a comma it says no more, and null is a refusal to pay. */
+/** The model's next replies. It stops after a comma, and null stands for a "payment required" error. */
 const replies = [];
 const model = createServer((request, response) => {
   if (request.method !== 'POST') return response.writeHead(404).end();

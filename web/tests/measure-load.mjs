@@ -1,9 +1,9 @@
-// Measures how pages of a running server come to a slow phone that has seen nothing of them:
+// Measures how the pages of a running server load on a slow phone with an empty cache:
 //
 //     node tests/measure-load.mjs http://127.0.0.1:8000/ http://127.0.0.1:8000/worlds/friends
 //
-// The line has 1.6 Mb/s and 150 ms there and back, and the processor is slowed four times. It prints when the first
-// content is painted, and when and after how many bytes the first line of a character is on the page.
+// The connection has 1.6 Mb/s and a 150 ms round trip, and the processor is slowed four times. It prints when the
+// first content is painted, and when and after how many bytes the first line of a character is on the page.
 import { openBrowser } from './support.mjs';
 
 const LINE = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
@@ -22,7 +22,7 @@ function watch(selector) {
 
 function found() {
   const entries = [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')];
-  // Fonts count whenever they came.
+  // Fonts count no matter when they loaded.
   const before = entries.filter(({ name, responseEnd }) => responseEnd <= window.lineAt || name.endsWith('.woff2'));
   return {
     paint: performance.getEntriesByName('first-contentful-paint')[0].startTime,

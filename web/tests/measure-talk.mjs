@@ -11,7 +11,7 @@ const devtools = await page.context().newCDPSession(page);
 await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
 const busyMs = async () => 1_000 * (await devtools.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration').value;
 
-/** The processor's time that the page's main thread takes for a key: script, style, layout and paint. */
+/** The main thread's CPU time per keystroke: script, style, layout and paint. */
 async function typing(where) {
   await box(page).fill('');
   const before = await busyMs();

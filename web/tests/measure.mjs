@@ -4,9 +4,9 @@
 //     node tests/measure.mjs --soak 30 --rate 100
 //
 // The first prints frames per second, layout shift and first paint, and then, from a trace of as many
-// seconds again (a trace slows the page down), what a frame costs the page's main thread
-// (`--trace FILE` keeps the trace for Chromium's own tools). Without a graphics card the frames per
-// second are those of a drawing program. The second prints what the page holds, minute by minute.
+// seconds again (a trace slows the page down), what a frame costs the page's main thread (`--trace
+// FILE` keeps the trace for Chromium's own tools). Without a graphics card the frames per second are
+// those of a software renderer. The second prints the page's memory use, minute by minute.
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { crowd } from './crowd.mjs';
@@ -35,7 +35,7 @@ const tab = await browser.newPage({ viewport: { width, height } });
 tab.on('pageerror', (error) => console.error(error));
 const devtools = await tab.context().newCDPSession(tab);
 
-/** What the page holds after a collection of what it does not. */
+/** The page's memory use after garbage collection. */
 async function held() {
   for (let turn = 0; turn < 2; turn += 1) await devtools.send('HeapProfiler.collectGarbage');
   const { usedSize } = await devtools.send('Runtime.getHeapUsage');

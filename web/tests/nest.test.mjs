@@ -1,4 +1,4 @@
-// The nest: what companions said is played, won back, and mended, over plain questions and answers.
+// The nest: what companions said is played, won back, and mended, over plain requests and responses.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { copyFile, readFile } from 'node:fs/promises';
@@ -61,11 +61,11 @@ const talk = () => parlor('generate', world, '--json');
 const part = (page, name) => page.getByRole('group', { name: 'Your nest' }).getByRole('button', { name }).click();
 const atHome = (page) => page.locator('.purse').waitFor();
 
-/** A page of somebody new at the nest, with so many companions, after so many runs. */
+/** The nest page of a new user, with the given number of companions and runs. */
 async function nester({ companions = 0, coins = 0, runs = 0, clock = false, ...options } = {}) {
   const page = await newcomer(browser, server, options);
   page.sockets = 0;
-  // One tells of a sign-out, on every page.
+  // Every page has one socket that reports sign-outs; don't count it.
   page.on('websocket', (socket) => (page.sockets += socket.url().endsWith('/me/watch') ? 0 : 1));
   page.on('request', (request) => (page.sockets += request.resourceType() === 'eventsource' ? 1 : 0));
   if (companions > 0) await give(page, '--companions', String(companions), '--coins', String(coins));
@@ -204,7 +204,7 @@ test('a runaway is won back for coins, or it gets harder (CL-43, CL-47, CL-73 to
   await page.getByText('45 coins', { exact: true }).waitFor();
   await row.getByText('100 in 100 come back').waitFor();
   await row.getByText('You tried once.').waitFor();
-  // An answer that gets lost: asked again, nothing is paid twice.
+  // Lose a response: the retry must not pay twice.
   let lost = 0;
   await page.route('**/api/chatroom/recover/**', async (route) => {
     if (lost === 0) await route.fetch();

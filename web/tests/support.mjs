@@ -17,7 +17,7 @@ const browserPath = process.env.WEB_TEST_CHROMIUM ?? '/usr/bin/chromium';
 /** Chromium without windows and their controls, which cost more than most tests' pages. */
 const LEAN_BROWSER = '/usr/bin/chromium-headless-shell';
 const isLong = (process.env.PARLOR_TEST_LONG ?? '0') !== '0';
-/** Where pictures of the page go, for people to look at; an everyday run takes none. */
+/** Where screenshots go, for people to look at. An everyday run takes none. */
 const pictures = process.env.WEB_TEST_PICTURES ?? (isLong ? join(target, 'web-pictures') : undefined);
 
 export const SIZES = [
@@ -27,13 +27,13 @@ export const SIZES = [
 ];
 export const SCHEMES = ['light', 'dark'];
 
-/** The sizes in which a view is looked at. The dark changes only colours: an everyday run sees it in one of them. */
+/** The sizes at which a view is checked. Dark mode changes only colours, so an everyday run checks it at one size. */
 export const sizesFor = (scheme, sizes = SIZES) => (scheme === 'light' || isLong ? sizes : [sizes[1]]);
 
 /** Long enough for anything that should happen soon, beside other tests too. */
 const SOON_MS = 60_000;
 
-/** Waits until `condition` gives something, and says what for when it does not. */
+/** Waits until `condition` returns a value. On timeout, says what it was waiting for. */
 export async function until(what, condition, ms = SOON_MS) {
   const end = Date.now() + ms;
   for (;;) {
@@ -54,7 +54,7 @@ async function freePort() {
   return port;
 }
 
-/** For a server whose worlds begin nothing for those who look: all that is said there comes from the test. */
+/** For a server whose worlds start nothing for viewers, so that every line comes from the test. */
 export const QUIET = { PARLOR_WHEN_WATCHED: 'replay' };
 
 /** A server of this checkout on a port and a folder of its own. */
@@ -121,12 +121,12 @@ export class Server {
   }
 }
 
-/** How the page's own fonts come to a reader: in time, after the page has been drawn, or never. */
+/** When the page's own fonts arrive: in time, after the page has been drawn, or never. */
 export const FONTS = ['in time', 'late', 'never'];
 /** A page that is drawn by then does without them. */
 const LATE_MS = 1_000;
 
-/** Lets the fonts come to the pages of this context in this way. */
+/** Makes fonts arrive this way for the pages of this context. */
 export async function bringFonts(context, how) {
   if (how === 'in time') return;
   await context.route(/\.woff2$/, async (route) => {
@@ -173,10 +173,10 @@ export async function visit(browser, url, options = {}) {
 export const lines = (page) => page.locator('.transcript .line');
 export const live = (page) => page.locator('.mark.live').waitFor();
 
-/** Shows what waits to be read, if anything does: tests read faster than people. */
+/** Shows any lines that are waiting to be read: tests read faster than people. */
 export const catchUp = (page) => page.locator('.transcript .skip').evaluate((button) => button.click());
 
-/** Until every face that is in view has its portrait. */
+/** Waits until every face that is in view has its portrait. */
 export const drawn = (page) =>
   until('the portraits', () =>
     page.evaluate(() => [...document.querySelectorAll('.face')].every((face) => face.querySelector('img')?.complete)),
@@ -187,12 +187,12 @@ export const lineIds = (page) => page.locator('li.line').evaluateAll((all) => al
 
 const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-/** Animations that take longer are the stage's own life, which nobody waits for. */
+/** Longer animations are the stage's ambient motion, and are not waited for. */
 const FADE_MS_MAX = 1_000;
 
-/** What is wrong with a view as it stands: accessibility, and what sticks out. It is kept as a picture. */
+/** The problems with a view as it stands: accessibility and overflow. Also takes a screenshot. */
 export async function faultsOf(page, name) {
-  // What is sized by the window's width follows some frames after the window was given another size.
+  // Elements sized by the window's width catch up a few frames after a resize.
   const wide = await page.evaluate(async (ms) => {
     const end = performance.now() + ms;
     for (let frame = 0; ; frame++) {
@@ -201,19 +201,19 @@ export async function faultsOf(page, name) {
       await new Promise((done) => requestAnimationFrame(done));
     }
   }, 5_000);
-  // What is still fading in has less contrast than it will have.
+  // Elements that are still fading in have less contrast than they will end up with.
   await page.evaluate((ms) => {
     const ending = document.getAnimations().filter((one) => one.playState === 'running' && one.effect.getComputedTiming().endTime <= ms);
     return Promise.race([Promise.allSettled(ending.map((one) => one.finished)), new Promise((done) => setTimeout(done, 5 * ms))]).then(() => {});
   }, FADE_MS_MAX);
-  // What is placed freely in a region that scrolls, and not held by it, makes the whole page longer.
+  // An absolutely positioned element that its scrolling region doesn't contain makes the whole page longer.
   const loose = await page.evaluate(() =>
     [...document.querySelectorAll('body *')]
       .filter((region) => /auto|scroll/.test(getComputedStyle(region).overflowY))
       .flatMap((region) => [...region.querySelectorAll('*')].filter((part) => getComputedStyle(part).position === 'absolute' && !region.contains(part.offsetParent)))
       .map((part) => part.outerHTML.slice(0, 120)),
   );
-  // The policy of the page lets nothing be put into it; the tester's own world is outside of it.
+  // The page's content security policy blocks injected scripts, but doesn't apply to the test's own evaluation.
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(`${axe}; true`);
   const violations = await page.evaluate(async () => (await globalThis.axe.run(document, { resultTypes: ['violations'] })).violations);
   await picture(page, name);
@@ -230,7 +230,7 @@ export async function picture(page, name) {
   await page.screenshot({ path: join(pictures, `${name}.png`) });
 }
 
-/** Writes a world file and gives its path. */
+/** Writes a world file and returns its path. */
 export async function worldFile(name, text) {
   const folder = await mkdtemp(join(tmpdir(), 'parlor-world-'));
   const path = join(folder, `${name}.toml`);

@@ -1,4 +1,4 @@
-// Talks and the room in every size and light: readable, reachable, and nothing that sticks out.
+// Talks and the room at every size and in both themes: readable, reachable, and with no overflow.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { answered, newcomer, say, sitDown } from './guest.mjs';
@@ -15,7 +15,7 @@ after(async () => {
   await server?.end();
 });
 
-/** Looks at the page as it stands, in every size. */
+/** Checks the page as it stands, at every size. */
 async function looks(page, name, scheme) {
   const problems = [];
   for (const size of sizesFor(scheme)) {
@@ -49,13 +49,13 @@ for (const scheme of SCHEMES) {
   });
 }
 
-/** Telephones, with and without a keyboard on the screen, tablets, and screens; upright and on their side. */
+/** Phones with and without an on-screen keyboard, tablets and desktops, in portrait and landscape. */
 const WINDOWS = [
   [320, 568], [320, 300], [390, 844], [390, 430], [568, 320], [740, 360], [740, 190],
   [768, 1024], [820, 1180], [832, 500], [1024, 768], [1024, 420], [1090, 700], [1280, 400], [1920, 1080],
 ];
 
-/** What of the text box and its button can't be touched, and which way the page has grown out of the window. */
+/** Which parts of the text box and its button can't be tapped, and in which direction the page overflows the window. */
 const hidden = (page) =>
   page.evaluate(() => {
     const parts = [document.querySelector('textarea'), document.querySelector('.compose button[type=submit]')];

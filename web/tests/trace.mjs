@@ -10,8 +10,8 @@ const groupOf = (name) => Object.keys(GROUPS).find((group) => GROUPS[group].test
 const part = (sorted, share) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
 
 /**
- * Milliseconds of the processor that each frame takes on the main thread, and of what they consist.
- * Time of the processor, so that other programs of the machine do not count.
+ * CPU milliseconds per frame on the main thread, and their breakdown. CPU time, so that other programs on the machine
+ * don't count.
  */
 export function frameCosts(trace) {
   const main = mainThread(trace);

@@ -1,4 +1,4 @@
-// Every view, in every size and light: readable, reachable, and nothing that sticks out.
+// Every view, at every size and in both themes: readable, reachable, and with no overflow.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
@@ -18,7 +18,7 @@ after(async () => {
   await server?.end();
 });
 
-/** `grows`: it fills a wide window; the others look there as they do in a middling one. */
+/** `grows`: the view fills a wide window. The others look the same there as in a medium one. */
 const views = () => [
   { name: 'now', path: '/', shows: 'li.line', grows: true },
   { name: 'start', opens: (page) => page.getByRole('button', { name: 'Start a conversation' }).click() },
