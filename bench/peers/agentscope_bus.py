@@ -1,5 +1,5 @@
-"""agentscope 2: pairs whose two bots are in two processes and talk over the Redis message bus, by its
-transient broadcast: the quickest way that it has, which keeps nothing."""
+"""agentscope 2: pairs of bots in two processes, talking over the Redis message bus. They use its transient
+broadcast, which is its fastest mode and stores nothing."""
 
 import asyncio
 import multiprocessing

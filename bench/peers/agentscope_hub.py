@@ -1,4 +1,4 @@
-"""agentscope 1: rooms of ten at a message hub. Whoever has the word says again what was said before."""
+"""agentscope 1: rooms of ten at a message hub. Each speaker repeats the previous line."""
 
 import asyncio
 

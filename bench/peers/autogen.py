@@ -65,7 +65,7 @@ class Guest(RoutedAgent):
 
 
 async def talk(runtime, count, key):
-    """One of a pair: says a line, hears it again, says that."""
+    """One bot of a pair: says a line, then repeats whatever comes back."""
     line = Line(LINE)
     while count.goes_on():
         line = await runtime.send_message(line, AgentId("echo", key))

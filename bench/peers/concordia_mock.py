@@ -1,5 +1,5 @@
-"""gdm-concordia with a model that is not there: two people and a game master that lets them talk in turn. A
-message is a line that one of them says and the other observes."""
+"""gdm-concordia with a mock model: two people and a game master that lets them talk in turn. A message is a line
+that one of them says and the other observes."""
 
 import contextlib
 import os
@@ -18,7 +18,7 @@ STEPS = 1
 
 
 class Mock(NoLanguageModel):
-    """Says always the same, and that nothing is over yet."""
+    """Always gives the same reply, and never ends the game."""
 
     def sample_text(self, prompt, **_):
         return LINE

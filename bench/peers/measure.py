@@ -1,10 +1,10 @@
-"""What the programs of this directory share: the words that bots say, and how they tell what they did."""
+"""Shared by the programs in this directory: the line that bots say, and how results are reported."""
 
 import json
 import sys
 import time
 
-# As long as a line of Parlor's bots.
+# The same length as a line from Parlor's bots.
 LINE = "nabo tilu weso rami pelo dune vasi koru mela"
 # How long each program talks, after it has warmed up.
 SECONDS = float(sys.argv[2]) if len(sys.argv) > 2 else 5.0
@@ -20,7 +20,7 @@ class Count:
         self.before = None
 
     def hear(self):
-        """True while the bots are to go on."""
+        """True while the bots should keep talking."""
         self.heard += 1
         return self.goes_on()
 

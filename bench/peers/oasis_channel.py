@@ -1,6 +1,5 @@
 """camel-oasis: groups of ten whose members say lines through the channel of the platform, which writes them to
-SQLite. A thousand members wait for their replies at the same time, since the channel is looked at ten times a
-second."""
+SQLite. A thousand members wait for their replies at the same time, since the channel is polled ten times a second."""
 
 import asyncio
 import os

@@ -11,7 +11,7 @@ import sys
 
 
 async def main(profiles: str, url: str, steps: int) -> None:
-    # By name, as they are only in the peer's own environment.
+    # Imported by name, since they exist only in the peer's own environment.
     oasis, models, types = map(importlib.import_module, ("oasis", "camel.models", "camel.types"))
     utils = importlib.import_module("camel.utils")
 

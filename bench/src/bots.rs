@@ -11,9 +11,9 @@ use parlor_sandbox::{Samples, Scenario, ServerProcess};
 use std::time::{Duration, Instant};
 use toml::{Table, Value};
 
-/// The counter of what is said.
+/// The counter of messages.
 const SAID: &str = "parlor_world_messages_total";
-/// Bots that are there and do nothing.
+/// Idle bots.
 const REGISTERED: u32 = 1_000_000;
 /// Bots that talk, in one process.
 const ACTIVE: u32 = 100_000;
@@ -23,14 +23,14 @@ const ON_RABBITMQ: u32 = 5_000;
 const BODY_BYTES: usize = 400;
 /// Messages of the bare client.
 const BARE: usize = 50_000;
-/// From when nearly everybody talks until messages are counted: who began last has to come into step.
-/// Fewer than [`ACTIVE`] bots need less.
+/// The wait between nearly all bots talking and the start of counting, so that the last to start can
+/// settle. Fewer than [`ACTIVE`] bots need less.
 const SETTLED: Duration = Duration::from_secs(15);
 /// How long messages are counted.
 const COUNTED: Duration = Duration::from_secs(10);
-/// How often the server is asked.
+/// How often the server is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// How long bots may take to come, and to find each other.
+/// How long bots may take to join and find each other.
 const PATIENCE: Duration = Duration::from_secs(900);
 const MIB: f64 = 1_048_576.0;
 
@@ -43,7 +43,7 @@ const FOR_A_CROWD: [(&str, &str); 3] = [
 ];
 const LARGE_PAGES: (&str, &str) = ("MIMALLOC_ALLOW_LARGE_OS_PAGES", "1");
 
-/// How bots are in a run.
+/// The bots' settings for one run.
 struct Crowd<'a> {
     bots: u32,
     /// Whether they open conversations.
@@ -52,22 +52,22 @@ struct Crowd<'a> {
     pace: &'a str,
     /// `[routing] inbox`.
     inbox: &'a str,
-    /// Where they meet and what is kept.
+    /// Which bus they use and what is stored.
     servers: Vec<String>,
-    /// In the server's environment.
+    /// Environment variables for the server.
     tuning: &'a [(&'a str, &'a str)],
 }
 
-/// A server with its bots, all of them there.
+/// A server whose bots have all joined.
 pub(crate) struct Running {
     server: RunningServer,
     address: String,
-    /// From the start of the program until the last bot had come.
+    /// From the start of the program until the last bot has joined.
     came: Duration,
     play: Stageplay,
 }
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     registered(setting, report).await?;
     let (mut passing, mut kept) = (Vec::new(), Vec::new());
@@ -95,7 +95,7 @@ async fn registered(setting: &Setting, report: &mut Report) -> anyhow::Result<()
     let running = crowd.start(setting, "registered").await?;
     let peak = running.server.peak_rss_bytes()?;
     let came = running.came;
-    // A million who take their leave would take their time: it is killed.
+    // Kill the server: a clean shutdown with a million bots would be slow.
     drop(running);
     let name = format!("{REGISTERED} bots registered in one process");
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
@@ -170,7 +170,7 @@ async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<(
             };
             let (per_s, running) = crowd.messages_per_s(setting, inbox).await?;
             measured.push(per_s);
-            // They leave, and their queues with them.
+            // When the bots leave, their queues are deleted.
             running.server.stop().await?;
             let world = &running.play.world;
             let mut left = world.topology();
@@ -199,7 +199,7 @@ async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<(
 }
 
 impl Crowd<'_> {
-    /// Starts a server and waits until all bots are there.
+    /// Starts a server and waits until all bots have joined.
     async fn start(&self, setting: &Setting, part: &str) -> anyhow::Result<Running> {
         let play = self.play(setting, part)?;
         let file = play.file.display().to_string();
@@ -236,7 +236,7 @@ impl Crowd<'_> {
         Ok(running)
     }
 
-    /// Messages per second, and the server that goes on.
+    /// Returns messages per second and the server, which is still running.
     async fn messages_per_s(
         &self,
         setting: &Setting,
@@ -276,7 +276,7 @@ impl Crowd<'_> {
                 set(mechanics, "bots", "bored", 0.0);
                 set(mechanics, "bots", "dialect", "gibberish");
                 set(mechanics, "exchange_limit", "max", 1_000_000);
-                // What is measured is what they say to each other.
+                // Only messages between bots are measured.
                 mechanics.remove("feed");
             }
         });
@@ -290,7 +290,7 @@ impl Crowd<'_> {
 }
 
 impl Running {
-    /// Waits until a counter of the server is as wanted.
+    /// Waits until a server counter meets the condition.
     async fn until(&self, name: &str, wanted: impl Fn(f64) -> bool) -> anyhow::Result<()> {
         let deadline = Instant::now() + PATIENCE;
         loop {

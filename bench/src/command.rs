@@ -9,7 +9,7 @@ use tokio::process::Command;
 
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
-/// A command that ended well.
+/// A command that succeeded.
 pub(crate) struct EndedCommand {
     pub(crate) took: Duration,
     pub(crate) peak_mib: f64,
@@ -63,7 +63,7 @@ pub(crate) async fn to_its_end(mut command: Command) -> anyhow::Result<EndedComm
     })
 }
 
-/// The most memory that a process has had resident so far.
+/// A process's peak resident memory so far.
 fn resident_peak_mib(pid: u32) -> Option<f64> {
     let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
     let line = status

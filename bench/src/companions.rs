@@ -1,9 +1,8 @@
-//! People who talk with characters: memory of open sessions, how soon they hear, and how many lines the
-//! whole way carries.
+//! People chatting with characters: memory per open session, latency, and end-to-end throughput.
 //!
 //! The measured world is Companions with `parlor up --split` on RabbitMQ, PostgreSQL and Redis; people
-//! connect to its chat-ws, from this process. Beside it stands a bare echo server on axum, in a process
-//! of its own, to which the same client says the same lines.
+//! connect to its chat-ws, from this process. The baseline is a bare echo server on axum, in a process
+//! of its own, to which the same client sends the same lines.
 
 use crate::people::{AT_ONCE, Person, Socket, many};
 use crate::processors::{Shares, Ticks, other_work};
@@ -27,14 +26,14 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::http::{HeaderValue, header};
 use toml::{Table, Value as Toml};
 
-/// Roles that must be there before anybody comes.
+/// Roles that must be up before anyone connects.
 const ROLES: [&str; 5] = ["gateway", "auth", "chat-ws", "mind", "dispatcher"];
 /// Accounts that all the sessions belong to.
 const ACCOUNTS: usize = 20;
-/// Sessions before memory is looked at, so that what a process takes once is not counted.
+/// Sessions opened before memory is sampled, so that one-time allocations are not counted.
 const WARM_UP: usize = 200;
-/// Lines a second, by how many people, for how long; first half as many, which shows what of the time is
-/// waiting for processors.
+/// Lines per second, the number of people, and the duration. Half the rate runs first, to show how much
+/// of the time is spent waiting for a processor.
 const RATE: usize = 500;
 /// Each rate, and the `nice` value of other programs that keep all processors busy meanwhile.
 const RATES: [(usize, Option<u8>); 4] = [
@@ -51,14 +50,14 @@ const EAGER: usize = 256;
 const BODY_BYTES: usize = 450;
 /// Rows that a bare client commits, one after the other.
 const COMMITS: usize = 300;
-/// Messages of the bare two hops.
+/// Messages for the bare two-hop baseline.
 const BARE: usize = 30_000;
 
 fn beside(nice: u8) -> String {
     format!(", all processors busy at nice {nice}")
 }
 
-/// A person's line. No two are the same, as the server remembers what it has checked.
+/// A person's line. No two are the same, as the server caches the results of its checks.
 fn line() -> String {
     static COUNT: AtomicU64 = AtomicU64::new(0);
     let n = COUNT.fetch_add(1, Ordering::Relaxed);
@@ -90,7 +89,7 @@ impl Times {
     }
 }
 
-/// How people talked at a rate.
+/// The results at one rate.
 #[derive(Default)]
 struct Talk {
     echo: Times,
@@ -111,7 +110,7 @@ impl Talk {
     fn tell(&self, report: &mut Report, (rate, nice): (usize, Option<u8>)) {
         let beside = nice.map(beside).unwrap_or_default();
         let at = format!("{rate} lines/s, {TALKERS} people{beside}");
-        // What must be reached is reached at the full rate.
+        // Targets apply at the full rate.
         let most = |ms: f64| (rate == RATE).then_some(ms);
         self.echo.tell(report, &format!("echo at {at}"), most(10.0));
         let name = format!("line to the character's answer at {at}");
@@ -124,7 +123,7 @@ impl Talk {
     }
 }
 
-/// What was said at a rate: until the echo and until the answer of each line.
+/// Each line's latency at one rate: to its echo and to its answer.
 struct Said {
     times: Vec<(Duration, Duration)>,
     processors: Shares,
@@ -146,7 +145,7 @@ struct Rounds {
     share: Vec<f64>,
 }
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,
@@ -157,14 +156,14 @@ pub(crate) async fn measure(
         .context("PARLOR_TEST_REDIS_URL is not set: use bench/run")?;
     let mut rounds = Rounds::default();
     for round in 0..setting.rounds {
-        // A database for each: the last one has ten thousand sessions whose people vanished.
+        // One database per round: the previous one holds ten thousand abandoned sessions.
         let servers = setting.servers(&format!("companions{round}")).await?;
         let bare = bare(sessions).await?;
         rounds.bare_kb.push(bare.0);
         rounds.bare_echo.add(bare.1);
         rounds.bare_echo_busy.add(bare.2);
 
-        // An echo says that a line is on disk, so it can't come sooner than the disk says so.
+        // An echo confirms that the line is on disk, so it can't be faster than a commit.
         let mut postgres = RawPostgres::open(&servers.postgres_url).await?;
         let commits = postgres.commits(COMMITS, BODY_BYTES).await?;
         rounds.bare_commit.add(commits);
@@ -189,7 +188,7 @@ pub(crate) async fn measure(
         rounds.share.push(lines / hops);
         house.down(&servers, &play).await?;
 
-        // Another house: thousands who leave keep the first one busy.
+        // Use a second server: thousands of disconnects keep the first one busy.
         let play = companions(setting, &format!("crowd{round}"))?;
         let house = House::up(setting, &servers, &play, &cache).await?;
         let (open, answered) = house.crowd(sessions).await?;
@@ -244,7 +243,7 @@ impl Rounds {
     }
 }
 
-/// Companions under a name of their own.
+/// The Companions world under a unique name.
 fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
     let name = setting.name(part);
     let scenario = Scenario::bundled("companions")?.named(&name).with(|file| {
@@ -256,7 +255,7 @@ fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
         }
     });
     let dir = tempfile::tempdir()?;
-    // Everybody is one of a few accounts here.
+    // All sessions share a few accounts here.
     let settings =
         "llm = \"none\"\n[limits]\nlines_per_minute = 100000000\nconnections_per_person = 100000\n";
     std::fs::write(dir.path().join("parlor.toml"), settings)?;
@@ -267,7 +266,7 @@ fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
     })
 }
 
-/// Memory of each connection, in kB, and how soon a line came back: on a quiet machine, and on a busy one.
+/// Memory per connection in kB, and echo latency on a quiet machine and on a busy one.
 async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>, Vec<Duration>)> {
     let echo = Echo::start().await?;
     let request =
@@ -349,7 +348,7 @@ impl House {
         Ok(socket)
     }
 
-    /// Opens so many sessions, and has each of them answered. Memory of each in kB: open, and answered.
+    /// Opens the sessions and gets an answer in each. Returns kB per session, after opening and after the answer.
     async fn crowd(&self, sessions: usize) -> anyhow::Result<(f64, f64)> {
         let warm: Vec<_> = many(WARM_UP, |n| self.sit_down(n)).await?;
         let warm: Vec<_> = all_answered(warm).await?;
@@ -363,7 +362,7 @@ impl House {
         Ok((open_kb, answered_kb))
     }
 
-    /// How soon people hear themselves, and the character, at each of [`RATES`].
+    /// Latency of the echo and of the character's answer, at each of [`RATES`].
     async fn steady(&self) -> anyhow::Result<Vec<Said>> {
         let open: Vec<_> = many(TALKERS, |n| self.sit_down(n)).await?;
         let mut open = all_answered(open).await?;
@@ -427,8 +426,8 @@ async fn all_answered(open: Vec<Socket>) -> anyhow::Result<Vec<Socket>> {
         .await
 }
 
-/// People who say their lines at their times, together `rate` a second, whether others are answered or
-/// not. Nobody leaves before all are done: that would be measured, too.
+/// People send lines on a fixed schedule, `rate` per second in total, without waiting for answers.
+/// Nobody disconnects until all are done, since that would affect the measurement.
 async fn at_a_rate<T: Send + 'static>(
     open: Vec<Socket>,
     rate: usize,
@@ -472,7 +471,7 @@ fn kb_each(before: u64, after: u64, n: usize) -> f64 {
 
 /// The tokens of the accounts that all sessions belong to.
 async fn sign_up(gateway: SocketAddr, world: &str) -> anyhow::Result<Vec<String>> {
-    // Names are one's own in an installation, and the houses of a round share a database.
+    // Account names are unique per installation, and the servers of a round share a database.
     let round: String = world
         .chars()
         .filter(char::is_ascii_alphanumeric)

@@ -12,13 +12,13 @@ use std::time::Duration;
 const PACE: Duration = Duration::from_secs(10);
 /// Lines of a conversation of the Friends.
 const LINES: u64 = 10;
-/// How often the end is looked for.
+/// How often to check whether the run has finished.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// How long it may take.
 const PATIENCE: Duration = Duration::from_secs(600);
 const MIB: f64 = 1_048_576.0;
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,

@@ -15,7 +15,7 @@ const TALKS: f64 = 24.0;
 const POSTS: f64 = 2.0;
 const READS: f64 = 6.0;
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let (mut seconds, mut peaks, mut lines) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..setting.rounds {
@@ -37,7 +37,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     Ok(())
 }
 
-/// One day of so many characters.
+/// Simulates one day with this many characters.
 pub(crate) async fn run(setting: &Setting, characters: u32) -> anyhow::Result<EndedCommand> {
     let chatter = Scenario::bundled("chatter")?.with(|file| {
         if let Some(mechanics) = file.get_mut("mechanics").and_then(Value::as_table_mut) {
@@ -53,7 +53,7 @@ pub(crate) async fn run(setting: &Setting, characters: u32) -> anyhow::Result<En
     to_its_end(command::parlor(setting, dir.path(), &args)).await
 }
 
-/// From ".., 2000 lines, ..".
+/// Parsed from ".., 2000 lines, ..".
 fn lines_of(totals: &str) -> Option<f64> {
     let (before, _) = totals.rsplit_once(" lines")?;
     before.rsplit(' ').next()?.parse().ok()

@@ -12,7 +12,7 @@ const TARGET: f64 = 200_000.0;
 /// It has no target: what it costs depends on the export.
 const REPLAY: &str = "replay";
 
-/// Measures each of them as often as there are rounds.
+/// Measures each dialect once per round.
 pub(crate) fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let dialects = run::dialects().map_err(|error| anyhow::anyhow!("{error}"))?;
     for dialect in dialects {

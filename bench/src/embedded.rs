@@ -1,6 +1,6 @@
 //! Messages per second of the embedded default, against bare SQLite.
 //!
-//! The openings lie in the data directory before the server starts, due at once; its relay finds
+//! The openings are in the data directory before the server starts, due at once; its relay finds
 //! them. The clock starts when the server prints its address and stops when no conversation is
 //! active any more.
 
@@ -24,12 +24,12 @@ const CONVERSATIONS: usize = 5_000;
 const LINES: usize = 10;
 /// Size of a bare row's text: about that of a line with its names.
 const BODY_BYTES: usize = 160;
-/// How often the end is looked for.
+/// How often to check whether the run has finished.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// How long a run may take.
 const PATIENCE: Duration = Duration::from_secs(300);
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let mut bare = Vec::new();
     let mut exact = (Vec::new(), Vec::new());
@@ -121,7 +121,7 @@ impl Embedded {
         Ok(house)
     }
 
-    /// Starts the server; gives the moment at which it was up.
+    /// Starts the server and returns the time at which it was up.
     pub(crate) async fn start(
         &self,
         setting: &Setting,
@@ -142,7 +142,7 @@ impl Embedded {
         Ok((server.drain(), Instant::now()))
     }
 
-    /// The server's store, opened beside it.
+    /// A second connection to the server's store.
     pub(crate) async fn store(&self, setting: &Setting) -> anyhow::Result<Arc<dyn Store>> {
         open(&self.data.join("parlor.db"), &setting.clock).await
     }

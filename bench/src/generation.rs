@@ -25,7 +25,7 @@ use tokio::process::Command;
 const COMPANIONS: u32 = 8;
 /// Connections that write the bare rows.
 const WRITERS: u32 = 4;
-/// What a run inserts, and the column that it is parted by.
+/// The tables that a run inserts into, each with the column that its rows are split by.
 const TABLES: [(&str, &str); 4] = [
     ("conversations", "id"),
     ("messages", "conversation_id"),
@@ -34,19 +34,19 @@ const TABLES: [(&str, &str); 4] = [
 ];
 /// People who sign in and read.
 const READERS: usize = 50;
-/// Reads a second while a run goes on.
+/// Reads per second during a run.
 const READS_PER_S: u32 = 100;
-/// Reads a second of what is stored.
+/// Reads per second of stored data.
 const STORED_READS_PER_S: u32 = 500;
-/// How long those go on.
+/// How long those reads last.
 const STORED_READS_FOR: Duration = Duration::from_secs(30);
 const COPIED_AT_ONCE: usize = 1 << 20;
 const MIB: f64 = 1_048_576.0;
-/// What a run of 100,000 people may take.
+/// The time limit for a run of 100,000 people.
 const SECONDS_MAX: f64 = 30.0;
-/// What one of 1,000,000 people may take.
+/// The time limit for a run of 1,000,000 people.
 const LARGE_SECONDS_MAX: f64 = 240.0;
-/// A run may take so many times what the bare write takes.
+/// A run's time limit, as a multiple of the bare write's time.
 const RATIO_MAX: f64 = 1.3;
 
 /// A run, measured from outside.
@@ -56,7 +56,7 @@ pub(crate) struct Run {
     summary: Value,
 }
 
-/// A run for so many people into PostgreSQL and into SQLite.
+/// A run for this many people into PostgreSQL and into SQLite.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,
@@ -172,7 +172,7 @@ fn one(value: f64) -> parlor_sandbox::Spread {
     std::iter::once(value).collect::<Samples>().spread()
 }
 
-/// How many times as many as the 100,000 people that targets are given for.
+/// `people` as a multiple of the 100,000 that the targets assume, and at least 1.
 fn share(people: u32) -> f64 {
     (f64::from(people) / 100_000.0).max(1.0)
 }
@@ -213,8 +213,8 @@ async fn generate(setting: &Setting, store: &str, dir: &Path) -> anyhow::Result<
     })
 }
 
-/// What a run wrote is copied out of its database and into one with the same people and tables, by [`WRITERS`]
-/// connections, each in one transaction. Gives the time and the rows.
+/// Copies a run's rows into another database with the same people and tables, over [`WRITERS`] connections
+/// with one transaction each. Returns the time and the row count.
 async fn write_bare(
     setting: &Setting,
     from: &Servers,
@@ -258,7 +258,7 @@ async fn copy_out(from: &Servers, dir: &Path) -> anyhow::Result<Vec<String>> {
         .fetch_one(&pool)
         .await?;
         for quarter in 0..WRITERS as usize {
-            // The first two bits of an id are as good as dice.
+            // The first two bits of an id are effectively random.
             let first_bits = format!("get_byte(uuid_send({key}), 0) >> 6 = {quarter}");
             let copy = format!(
                 "COPY (SELECT {columns} FROM {table} WHERE {first_bits}) TO STDOUT (FORMAT binary)"
@@ -382,7 +382,7 @@ impl House {
         })
     }
 
-    /// Reads at a steady rate until `end` has come; milliseconds from when each was due.
+    /// Reads at a steady rate until `end`. Returns latencies in milliseconds, from when each read was due.
     async fn read<T>(
         &self,
         per_s: u32,
@@ -419,11 +419,11 @@ impl House {
     }
 }
 
-/// Signs somebody up and in; gives the token.
+/// Creates an account, signs in and returns the token.
 async fn signed_in(client: &Client, url: &str, name: &str) -> anyhow::Result<String> {
     let password = "two wet umbrellas";
     let wish = json!({ "username": name, "name": name, "password": password });
-    // Who is there already signs in.
+    // If the account already exists, just sign in.
     client
         .post(format!("{url}/register"))
         .json(&wish)

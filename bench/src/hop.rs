@@ -22,14 +22,13 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 use uuid::Uuid;
 
-/// Bare round trips and commits after each conversation at idle: taking turns, both see the same
-/// moods of the machine.
+/// Bare round trips and commits after each conversation at idle: by alternating, both see the same machine noise.
 const BARE: usize = 10;
 /// Size of a bare body: about that of a line.
 const BODY_BYTES: usize = 450;
 /// Envelopes of a conversation of ten: the opening, and every line but the last.
 const ENVELOPES: usize = 10;
-/// Conversations before it is measured.
+/// Warm-up conversations.
 const WARM_UP: usize = 20;
 /// Conversations of one round at idle, one after the other.
 const IDLE: usize = 100;
@@ -65,7 +64,7 @@ impl Rounds {
     }
 }
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let servers = setting.servers("hop").await?;
     let mut bare = Bare {
@@ -140,7 +139,7 @@ async fn run(
 ) -> anyhow::Result<Times> {
     let server = setting.up(servers, play, house).await?;
     let bus = servers.bus(&play.world, &setting.clock).await?;
-    // A node that acts for nobody: it opens conversations, as the gateway does.
+    // A node that runs no characters: it only opens conversations, as the gateway does.
     let node = Node::start(NodeOptions {
         world: play.world.clone(),
         pace: Duration::ZERO,
@@ -229,7 +228,7 @@ async fn at_a_rate(
     times
 }
 
-/// Hears every envelope of a world.
+/// Receives every envelope of a world.
 struct Tap {
     connection: Connection,
     consumer: Consumer,
@@ -264,7 +263,7 @@ impl Tap {
         })
     }
 
-    /// Hears `conversations` conversations to their end; gives all hops.
+    /// Follows `conversations` conversations to their end and returns all hops.
     async fn hear(&mut self, conversations: usize) -> anyhow::Result<Vec<Duration>> {
         let deadline = tokio::time::Instant::now() + PATIENCE;
         let mut heard: HashMap<String, (Instant, usize)> = HashMap::with_capacity(conversations);

@@ -1,10 +1,10 @@
-//! Journeys on Kafka and PostgreSQL: how long a move is on its way beyond the pace, and moves per second.
+//! Journeys on Kafka and PostgreSQL: how much longer than the pace a move takes, and moves per second.
 //!
 //! The measured world is Hogwarts with `parlor up --split`: every place is a process of its own. Both
-//! figures come from what the places themselves wrote: when some left, and when the next place received
-//! them, with its reading of the place and its wait for the batch before. The pace keeps the moves at
-//! about 500 a second; a move is published when its pace is over, which is after its commit. Where a
-//! commit takes longer than the pace, it counts.
+//! figures come from what the places themselves wrote: when a group left, and when the next place
+//! received them, including the time to read the place and to wait for the previous batch. The pace
+//! keeps the moves at about 500 a second; a move is published when its pace is over, which is after its
+//! commit. Where a commit takes longer than the pace, it counts.
 
 use crate::raw::kafka::{BATCH_MAX, RawKafka};
 use crate::report::{Figure, Report, Target};
@@ -22,7 +22,7 @@ use uuid::Uuid;
 
 /// Gateway, sign-in, relay and seven places.
 const ROLES: usize = 10;
-/// The bundled cast, as many groups as it is enough for.
+/// The bundled cast, in as many groups as it can fill.
 const SCHOOL: Crowd = Crowd {
     copies: 1,
     groups: 21,
@@ -32,22 +32,22 @@ const CROWD: Crowd = Crowd {
     copies: 24,
     groups: 336,
 };
-/// On the way for so long, they make about 500 moves per second.
+/// At this travel time they make about 500 moves per second.
 const PACE_MS: u32 = 39;
 /// Records of the bare round trips, and how many a second.
 const TRIPS: usize = 5_000;
 const TRIPS_PER_S: u32 = 500;
-/// Size of a move until the first run has told the real one.
+/// The assumed size of a move, until the first run has measured it.
 const BODY_BYTES: usize = 700;
 /// How long a run may take.
 const PATIENCE: Duration = Duration::from_secs(180);
-/// How often its end is looked for: seldom, as all moves are counted for it.
+/// How often to check whether the run has finished. Rarely, since each check counts all moves.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// Who travels in the measured world.
 #[derive(Clone, Copy)]
 struct Crowd {
-    /// Everybody of the bundled cast so many times.
+    /// The number of copies of each bundled character.
     copies: usize,
     /// Groups on their way at once.
     groups: u32,
@@ -56,7 +56,7 @@ struct Crowd {
 /// What a run left in the store.
 struct Run {
     per_s: f64,
-    /// Beyond the pace.
+    /// Time beyond the pace.
     took: Vec<Duration>,
     body_bytes: usize,
 }
@@ -71,17 +71,17 @@ struct Rounds {
     loops: [Loops; 2],
 }
 
-/// Records and moves that go round, of all rounds.
+/// Loop throughput of records and moves, for all rounds.
 #[derive(Default)]
 struct Loops {
     /// The bare client, one record after the other.
     single: Vec<f64>,
-    /// The bare client, whatever is there at once.
+    /// The bare client, in batches of whatever has arrived.
     bare: Vec<f64>,
     moves: Vec<f64>,
 }
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,
@@ -193,7 +193,7 @@ impl Rounds {
     }
 }
 
-/// Hogwarts under a name of its own, by its rules, for runs of so many moves.
+/// Hogwarts with its own rules under a unique name, for runs of this many moves.
 fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::Result<Stageplay> {
     let name = setting.name(part);
     let scenario = Scenario::bundled("hogwarts")?.named(&name).with(|file| {
@@ -231,7 +231,7 @@ fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::
     })
 }
 
-/// Somebody just like `who`, with friends of their own.
+/// A copy of `who`, with their own friends.
 fn double(who: &Toml, n: usize) -> Toml {
     let mut double = who.clone();
     if let Some(Toml::String(name)) = double.get_mut("name") {
@@ -246,7 +246,7 @@ fn double(who: &Toml, n: usize) -> Toml {
     double
 }
 
-/// The running processes, and how they are spoken to.
+/// The running processes and how to reach them.
 struct House {
     server: parlor_sandbox::process::RunningServer,
     gateway: SocketAddr,

@@ -1,9 +1,9 @@
 //! What Parlor adds to the time of a language model, and the memory of very many calls at once.
 //!
-//! The model is a stub in a process of its own that says in its reply how long it took. With a pause
-//! of zero between lines, the time from one stored line of a conversation to the next holds
+//! The model is a stub in a process of its own that reports in its reply how long it took. With a
+//! pause of zero between lines, the time from one stored line of a conversation to the next covers
 //! everything: the commit of the first, the way to the next character, scene, prompt, call and
-//! cleaning. What is left when the stub's own time is taken off is Parlor's (and the network's).
+//! cleaning. What is left when the stub's own time is subtracted is Parlor's (and the network's).
 
 use crate::embedded::Embedded;
 use crate::report::{Figure, Report, Target};
@@ -20,11 +20,11 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use toml::Table;
 
-/// Calls under way at the same time: with the stub's mean of half a second 200 lines a second.
+/// Concurrent calls. At the stub's mean of half a second, that is 200 lines per second.
 const AT_ONCE: usize = 100;
 const LEAST: Duration = Duration::from_millis(250);
 const MOST: Duration = Duration::from_millis(750);
-/// Lines of a conversation, and how many of the first are left out: all begin at one moment.
+/// Lines per conversation, and how many early ones are ignored because all conversations start at once.
 const LINES: u32 = 40;
 const WARM_UP: usize = 10;
 /// The crowd.
@@ -98,7 +98,7 @@ async fn bare_loop(stub: &Stub) -> anyhow::Result<Samples> {
     Ok(try_join_all(callers).await?.into_iter().flatten().collect())
 }
 
-/// About what Parlor asks.
+/// Roughly the request that Parlor sends.
 fn question() -> Value {
     json!({ "model": "stub", "messages": [
         { "role": "system", "content": "You are Ross. ".repeat(60) },
@@ -106,7 +106,7 @@ fn question() -> Value {
     ]})
 }
 
-/// What was added to each line, and lines a second.
+/// The overhead per line, and lines per second.
 async fn talk(setting: &Setting, stub: &Stub, round: u32) -> anyhow::Result<(Samples, f64)> {
     let play = through(setting, stub, &format!("l{round}"), LINES)?;
     let house = Embedded::prepare(setting, &play, AT_ONCE, Duration::ZERO).await?;
@@ -139,7 +139,7 @@ fn added_to(before: &Message, line: &Message) -> anyhow::Result<Duration> {
     Ok(all.saturating_sub(took))
 }
 
-/// Memory of one process with very many calls on their way.
+/// Memory of one process with very many calls in flight.
 async fn crowd(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let stub = Stub::start(CROWD_TAKES, CROWD_TAKES).await?;
     let play = through(setting, &stub, "lc", CROWD_LINES)?;

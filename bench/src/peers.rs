@@ -1,5 +1,6 @@
-//! What people would use instead, in the same run: programs of `bench/peers`, whose bots say again what
-//! they hear, each beside what Parlor does in the same place (one process or several, stored or not).
+//! The alternatives to Parlor, measured in the same run: the programs in `bench/peers`, whose bots
+//! repeat what they hear. Each is compared with Parlor in the same setup (one process or several,
+//! stored or not).
 
 use crate::bots;
 use crate::report::{Figure, Report, Target};
@@ -34,7 +35,7 @@ enum Place {
 impl Place {
     const ALL: [Self; 3] = [Self::Process, Self::Stored, Self::Across];
 
-    /// What Parlor does there.
+    /// Parlor's equivalent in that setup.
     fn name(self) -> &'static str {
         match self {
             Self::Process => "Parlor, one process, not stored",
@@ -140,14 +141,14 @@ const PEERS: [Peer; 7] = [
     ),
 ];
 
-/// What a program tells.
+/// What a program reports.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Told {
     messages_per_second: f64,
 }
 
-/// Measures it. One whose environment is not there is left out, and the table says so.
+/// Runs the benchmark. A peer that isn't installed is skipped, and the table says so.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let installed = std::env::var("PARLOR_BENCH_PEERS")
         .context("PARLOR_BENCH_PEERS is not set: use bench/run --only peers")?;
@@ -197,7 +198,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
 impl Peer {
     async fn messages_per_s(&self, installed: &Path) -> anyhow::Result<f64> {
         let programs = Path::new(env!("CARGO_MANIFEST_DIR")).join("peers");
-        // Some write logs to where they are started.
+        // Some write logs to their working directory.
         let dir = tempfile::tempdir()?;
         let mut command = Command::new(installed.join(self.environment).join("bin/python"));
         command

@@ -1,4 +1,4 @@
-//! People as the benchmarks play them: accounts, requests and WebSockets.
+//! Simulated people for the benchmarks: accounts, requests and WebSockets.
 
 use anyhow::{Context, bail, ensure};
 use futures::SinkExt;
@@ -71,7 +71,7 @@ impl Person {
         Ok(answer)
     }
 
-    /// Comes to the table of a room, as `POST /me/rooms` gave it.
+    /// Joins the table of a room returned by `POST /me/rooms`.
     pub(crate) async fn sit_down(&self, room: &Value) -> anyhow::Result<Socket> {
         let (id, invite) = room["id"]
             .as_str()
@@ -87,7 +87,7 @@ impl Person {
     }
 }
 
-/// So many, some of them at the same time.
+/// Runs `one` `n` times, with limited concurrency.
 pub(crate) async fn many<T, F>(n: usize, one: impl Fn(usize) -> F) -> anyhow::Result<Vec<T>>
 where
     F: Future<Output = anyhow::Result<T>>,

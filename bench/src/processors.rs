@@ -4,7 +4,7 @@ use anyhow::Context;
 use std::process::Stdio;
 use tokio::process::{Child, Command};
 
-/// A process for each processor that computes without a pause, with this `nice` value, until this is dropped.
+/// One busy-looping process per processor, at this `nice` value. They stop when this is dropped.
 pub(crate) fn other_work(nice: u8) -> anyhow::Result<Vec<Child>> {
     let program = std::env::current_exe()?;
     let start = |_| {
@@ -18,7 +18,7 @@ pub(crate) fn other_work(nice: u8) -> anyhow::Result<Vec<Child>> {
         .collect()
 }
 
-/// What such a process does. It can't outlive the benchmark, which holds its standard input.
+/// The busy loop of one such process. It can't outlive the benchmark, which holds its standard input.
 pub(crate) fn keep_busy() -> anyhow::Result<()> {
     std::thread::spawn(|| {
         loop {
@@ -37,17 +37,17 @@ pub(crate) struct Ticks {
     stolen: f64,
 }
 
-/// What became of the processors' time, in percent.
+/// How processor time was spent, in percent.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Shares {
-    /// Nothing was left to do, or it waited for a disk.
+    /// Idle, or waiting for a disk.
     pub(crate) idle: f64,
-    /// Another virtual machine had them.
+    /// Taken by another virtual machine.
     pub(crate) stolen: f64,
 }
 
 impl Ticks {
-    /// The time up to now.
+    /// Reads the current counters.
     pub(crate) fn now() -> anyhow::Result<Self> {
         let stat = std::fs::read_to_string("/proc/stat").context("/proc/stat can't be read")?;
         Self::of(&stat).context("/proc/stat begins with the time of all processors")
@@ -72,7 +72,7 @@ impl Ticks {
         })
     }
 
-    /// What became of the time since then.
+    /// How the time since then was spent.
     pub(crate) fn since(self, before: Self) -> Shares {
         let percent = |now: f64, then: f64| 100.0 * (now - then) / (self.all - before.all).max(1.0);
         Shares {

@@ -9,7 +9,7 @@ use std::path::Path;
 /// A figure is worse when its best round is behind the release's worst round by more than this factor: runs on a
 /// quiet machine differ that much.
 const NOISE: f64 = 1.4;
-/// The same for the slowest of a hundred, which one hiccup moves.
+/// The same factor for p99, which a single hiccup can move.
 const NOISE_OF_P99: f64 = 2.0;
 /// Units of figures that say little about the machine: ratios, shares and memory.
 const PORTABLE: [&str; 4] = ["", "%", "MiB", "kB"];
@@ -31,7 +31,7 @@ impl Released {
         read().with_context(|| format!("'{}' can't be read", path.display()))
     }
 
-    /// Takes over the figures of a run, keeps the others, and writes all of them.
+    /// Updates the figures that this run measured, keeps the others, and writes them all.
     pub(crate) fn replace(mut self, report: &Report, path: &Path) -> anyhow::Result<()> {
         for figure in report.figures.iter().filter(|f| f.target.is_some()) {
             let (machine, runs) = (report.machine.clone(), figure.runs);

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 use std::path::Path;
 
-/// Median and ends of several runs.
+/// The median and range of several runs.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Runs {
     pub(crate) median: f64,
@@ -53,11 +53,11 @@ pub(crate) struct Figure {
     pub(crate) runs: Runs,
     /// What the median must reach, if anything.
     pub(crate) target: Option<Target>,
-    /// True when it does.
+    /// True when the median meets the target.
     pub(crate) met: Option<bool>,
 }
 
-/// Median, least and greatest of some rounds.
+/// The median, minimum and maximum of some rounds.
 pub(crate) fn spread(values: &[f64]) -> Spread {
     values
         .iter()
@@ -78,7 +78,7 @@ impl Figure {
         }
     }
 
-    /// Says what the median must reach.
+    /// Sets the target for the median.
     pub(crate) fn target(mut self, target: Target) -> Self {
         self.met = Some(target.is_met(self.runs.median));
         self.target = Some(target);
@@ -167,7 +167,7 @@ fn row(figure: &Figure) -> String {
     )
 }
 
-/// Three digits that matter, thousands apart.
+/// Three significant digits, with thousands separators.
 fn short(value: f64) -> String {
     match value.abs() {
         v if v >= 1_000.0 => thousands(value),
@@ -189,7 +189,7 @@ fn thousands(value: f64) -> String {
     text
 }
 
-/// Processors and their model, as far as the system tells.
+/// Processors and their model, if the system reports them.
 fn machine() -> String {
     let cpus = std::thread::available_parallelism().map_or(0, usize::from);
     let info = std::fs::read_to_string("/proc/cpuinfo").unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Many rooms at once: how soon a line reaches everybody in its room.
 //!
-//! Beside it stands a bare echo server, to which all people of a room send the line at the same moment.
+//! The baseline is a bare echo server, to which all people of a room send the line at the same moment.
 
 use crate::people::{Person, Socket, many};
 use crate::processors::Ticks;
@@ -26,16 +26,16 @@ const PEOPLE: usize = 8;
 const CHARACTERS: usize = 8;
 /// Groups of accounts; each sits in a share of the rooms.
 const GROUPS: usize = 8;
-/// In each room a person says a line so often, so many times.
+/// The interval between lines in each room, and the number of lines.
 const EVERY: Duration = Duration::from_secs(10);
 const LINES: usize = 3;
-/// Before the number of a line.
+/// The text before a line's number.
 const MARK: &str = "Is the owl late again with letter ";
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// What one talk came to.
+/// The timings of one run.
 struct RoomTimes {
-    /// For each line, until the last of its room had it.
+    /// For each line, the time until everyone in its room had received it.
     reached: Samples,
     answers_per_second: f64,
     idle: f64,
@@ -119,7 +119,7 @@ async fn on_bare_echo() -> anyhow::Result<RoomTimes> {
 async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTimes> {
     let scenario = Scenario::bundled("hogwarts")?;
     let dir = tempfile::tempdir()?;
-    // Everybody is one of a few accounts here.
+    // All sessions share a few accounts here.
     let settings = "data_dir = \"data\"\nllm = \"none\"\n[limits]\nlines_per_minute = 100000000\nconnections_per_person = 100000\n";
     std::fs::write(dir.path().join("parlor.toml"), settings)?;
     let play = Stageplay {
@@ -154,7 +154,7 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
     times
 }
 
-/// Has a line said in each room in turn, by so many of its people at once, until all have heard all.
+/// In each room in turn, `senders` people send a line at once. Ends when everyone has received every line.
 async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTimes> {
     let (heard, mut hearings) = mpsc::channel(ROOMS * LINES * PEOPLE);
     let (mut readers, mut mouths, answers) =

@@ -4,7 +4,7 @@ use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{House, Setting};
 use crate::{bots, day, embedded, generation, throughput};
 
-/// What ten times the work may cost for each piece of it, where the smaller job costs 1.
+/// The limit on cost per unit of work at ten times the size, relative to the smaller job.
 const COST_MAX: f64 = 1.5;
 
 #[derive(Debug, Clone, Copy)]
@@ -25,7 +25,7 @@ impl Job {
         Self::Postgres,
     ];
 
-    /// What there is more of, and how many in the smaller job.
+    /// What is scaled, and its count in the smaller job.
     fn size(self) -> (&'static str, u32) {
         match self {
             Self::Bots => ("bots in one process", 10_000),
@@ -64,7 +64,7 @@ impl Job {
     }
 }
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     for job in Job::ALL {
         let (what, size) = job.size();

@@ -25,10 +25,10 @@ use uuid::Uuid;
 const ROLES: usize = 6;
 /// The same with two workers instead of the characters.
 const ROLES_WITH_WORKERS: usize = 4;
-/// A file of PostgreSQL's log, and how many there are to be.
+/// The size of a PostgreSQL WAL file, and how many to prepare.
 const LOG_FILE_BYTES: u32 = 16 << 20;
 const LOG_FILES: u32 = 30;
-/// Where the environment names a Kafka.
+/// The environment variable that names a Kafka.
 const KAFKA_BROKERS: &str = "PARLOR_TEST_KAFKA_BROKERS";
 
 /// What all measurements need.
@@ -48,18 +48,18 @@ pub(crate) struct Servers {
     database: String,
 }
 
-/// A Kafka that runs while somebody needs it: even idle it takes a tenth of a small machine, which the
+/// A Kafka that runs only while it is needed: even idle it takes a tenth of a small machine, which the
 /// other measurements would miss.
 pub(crate) struct Kafka {
     pub(crate) brokers: String,
-    /// What holds it, until this ends its input; `None`: the environment names one.
+    /// The process that keeps it running until its input is closed. `None` if the environment names a Kafka.
     holder: Option<Child>,
 }
 
 /// A world of one run.
 pub(crate) struct Stageplay {
     pub(crate) world: Arc<World>,
-    /// Its file, in a directory that goes with it.
+    /// Its file, in a directory that is deleted with it.
     pub(crate) file: PathBuf,
     pub(crate) dir: TempDir,
 }
@@ -103,8 +103,7 @@ impl Setting {
         format!("bench-{part}-{:08x}", high >> 32)
     }
 
-    /// The Friends under a name of their own. `exact`: without gossip and asides, so that a
-    /// conversation is ten lines.
+    /// The Friends under a unique name. `exact`: without gossip and asides, so that a conversation is ten lines.
     pub(crate) fn friends(&self, part: &str, exact: bool) -> anyhow::Result<Stageplay> {
         let mut friends = Scenario::bundled("friends")?.named(&self.name(part));
         if exact {
@@ -193,7 +192,7 @@ impl Kafka {
         let tell = format!("echo \"${KAFKA_BROKERS}\"; exec cat");
         let mut holder = Command::new(services)
             .args(["run", "kafka", "--", "sh", "-c", &tell])
-            // A set of servers of its own, which ends without asking who uses the others.
+            // A separate set of servers, so that it can stop regardless of who uses the others.
             .env("PARLOR_SERVICES_INSTANCE", "bench")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -206,7 +205,7 @@ impl Kafka {
         })
     }
 
-    /// Ends it, if it is ours.
+    /// Stops it, if we started it.
     pub(crate) async fn end(self) -> anyhow::Result<()> {
         if let Some(mut holder) = self.holder {
             drop(holder.stdin.take());
@@ -216,7 +215,7 @@ impl Kafka {
     }
 }
 
-/// `parlor up WORLD` that starts nothing by itself, with the dice of the scenarios.
+/// `parlor up WORLD` that starts nothing by itself, with the same dice as the scenarios.
 pub(crate) fn up_args(play: &Stageplay) -> Vec<String> {
     let seed = scenario::SEED.to_string();
     let file = play.file.display().to_string();
@@ -283,8 +282,8 @@ impl Servers {
     }
 }
 
-/// Has PostgreSQL write its log into files that it has used before, as one does that has run for a while. A
-/// new one makes each file first, 16 MB of zeros, and whoever commits waits for it.
+/// Makes PostgreSQL recycle its WAL files, as a long-running server does. A new server first fills each
+/// file with 16 MB of zeros, and commits wait for that.
 async fn settle_log(admin: &mut PgConnection) -> anyhow::Result<()> {
     let fill = format!(
         "SELECT pg_logical_emit_message(false, 'bench', repeat('x', {LOG_FILE_BYTES}))
@@ -294,7 +293,7 @@ async fn settle_log(admin: &mut PgConnection) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A name as AMQP wants it.
+/// A name as the AMQP client's string type.
 pub(crate) fn short(text: &str) -> anyhow::Result<ShortString> {
     ShortString::try_new(text)
         .ok()

@@ -1,5 +1,5 @@
-//! A language model that is not one: it waits, and says how long it took. Runs as a process of its
-//! own, so that it shares nothing with what is measured.
+//! A stub language model: it waits, then reports how long it took. Runs as a process of its own, so
+//! that it shares nothing with what is measured.
 
 use anyhow::Context;
 use axum::extract::State;
@@ -80,7 +80,7 @@ async fn running_max(State(shared): State<Arc<Shared>>) -> String {
     shared.running_max.load(Ordering::Relaxed).to_string()
 }
 
-/// How long the stub says that it took.
+/// The duration that the stub reported.
 pub(crate) fn took(reply: &str) -> Option<Duration> {
     let rest = reply.strip_prefix(TOOK)?;
     let digits = rest.split(' ').next()?;
@@ -90,7 +90,7 @@ pub(crate) fn took(reply: &str) -> Option<Duration> {
 /// A stub in a process of its own; killed when dropped.
 pub(crate) struct Stub {
     _child: Child,
-    /// Where it is, without a slash at the end.
+    /// Its URL, without a trailing slash.
     pub(crate) url: String,
 }
 
@@ -113,7 +113,7 @@ impl Stub {
         })
     }
 
-    /// Most requests that it answered at the same time.
+    /// The peak number of concurrent requests.
     pub(crate) async fn running_max(&self) -> anyhow::Result<u64> {
         let url = format!("{}/running-max", self.url);
         let client = reqwest::Client::builder().no_proxy().build()?;

@@ -17,17 +17,17 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Conversations that a server has before it is measured.
+/// Warm-up conversations.
 const WARM_UP: usize = 50;
-/// How often the end is looked for.
+/// How often to check whether the run has finished.
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 /// How long a run may take.
 const PATIENCE: Duration = Duration::from_secs(120);
 /// Lines of a conversation of the Friends.
 const LINES: usize = 10;
-/// Messages whose size is looked at.
+/// The number of messages sampled for their size.
 const SIZED: u32 = 1_000;
-/// Size of a body until the first run has told the real one.
+/// The assumed size of a body, until the first run has measured it.
 const BODY_BYTES: usize = 450;
 
 /// A way to run the Friends.
@@ -40,7 +40,7 @@ struct Variant {
     stored: Vec<f64>,
 }
 
-/// Measures it.
+/// Runs the benchmark.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,
@@ -173,7 +173,7 @@ async fn bare_loop(
     per_s
 }
 
-/// One server's life: warmed up, measured, stopped. Gives messages per second and what is stored.
+/// Starts a server, warms it up, measures it and stops it. Returns messages per second and what is stored.
 async fn run(
     setting: &Setting,
     servers: &Servers,
@@ -241,7 +241,7 @@ impl Run<'_> {
         Ok(said.map_or(took, |said| said.max(took)))
     }
 
-    /// Waits until nothing is on its way: no row in the outbox, no message in an inbox.
+    /// Waits until nothing is in flight: no row in the outbox, no message in an inbox.
     async fn settled(&self) -> anyhow::Result<()> {
         let inboxes: Vec<_> = self
             .world

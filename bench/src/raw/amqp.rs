@@ -14,7 +14,7 @@ use parlor_workers::worker::character::Concurrency;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// Queues: as many as the Friends have.
+/// The number of queues, the same as in Friends.
 const QUEUES: usize = 4;
 /// Messages that wait for their confirm at once.
 const IN_FLIGHT_MAX: usize = 1_024;
@@ -33,7 +33,7 @@ pub(crate) struct RawBroker {
 }
 
 impl RawBroker {
-    /// Declares its queues. `name` is not used by anybody else.
+    /// Declares its queues. `name` must be unique.
     pub(crate) async fn open(
         servers: &Servers,
         name: &str,
@@ -69,7 +69,7 @@ impl RawBroker {
         })
     }
 
-    /// Publishes, consumes and acknowledges `n` messages; gives messages per second.
+    /// Publishes, consumes and acknowledges `n` messages; returns messages per second.
     pub(crate) async fn messages_per_s(&self, n: usize) -> anyhow::Result<f64> {
         let started = Instant::now();
         let (publish, consume) = (self.publish(&self.queues, n), self.consume(&self.queues, n));
@@ -110,7 +110,7 @@ impl RawBroker {
         self.cancel("raw-pass-on").await
     }
 
-    /// Publishes one message after the other; gives how long each took to reach its consumer.
+    /// Publishes one message after the other; returns how long each took to reach its consumer.
     pub(crate) async fn round_trips(&self, n: usize) -> anyhow::Result<Vec<Duration>> {
         let queue = self.queues.first().context("there are queues")?;
         let mut consumer = self.consumer(queue, "raw-round-trip").await?;
@@ -215,7 +215,7 @@ async fn confirmed(confirm: PublisherConfirm) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Headers as long as Parlor's.
+/// Headers of the same size as Parlor's.
 fn properties() -> anyhow::Result<BasicProperties> {
     let mut headers = FieldTable::default();
     let id = "00000000-0000-0000-0000-000000000000";

@@ -1,4 +1,4 @@
-//! A bare WebSocket server on axum that says what it hears, in a process of its own.
+//! A bare WebSocket server on axum that echoes what it receives, in a process of its own.
 
 use anyhow::Context;
 use axum::Router;
@@ -17,14 +17,14 @@ pub(crate) async fn run() -> anyhow::Result<()> {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
     println!("{}", listener.local_addr()?);
     let listener = listener.tap_io(|stream| {
-        // Where it can't be set, lines come later.
+        // If this can't be set, lines just arrive later.
         let _ = stream.set_nodelay(true);
     });
     Ok(axum::serve(listener, app).await?)
 }
 
 async fn enter(upgrade: WebSocketUpgrade) -> Response {
-    // As little as can be: by default a connection sets aside 128 KiB.
+    // Keep the buffer minimal: by default a connection reserves 128 KiB.
     upgrade
         .read_buffer_size(2_048)
         .write_buffer_size(0)

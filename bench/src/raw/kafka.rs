@@ -1,5 +1,5 @@
-//! A bare client on Kafka: a topic, a consumer group and a producer for each place, as Parlor has
-//! them: all copies acknowledged, idempotent, no lingering, offsets committed by hand; the same headers
+//! A bare client on Kafka: a topic, a consumer group and a producer for each place, as Parlor has them:
+//! acknowledged by all replicas, idempotent, no lingering, offsets committed by hand; the same headers
 //! and size of body as a move.
 
 use anyhow::{Context, bail};
@@ -16,11 +16,11 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
-/// Topics: as many as Hogwarts has places.
+/// The number of topics: one per place in Hogwarts.
 const TOPICS: usize = 7;
-/// Records that a consumer takes at once where it takes what is there: as many as a place does.
+/// The most records that a batching consumer takes at once, the same as for a place.
 pub(crate) const BATCH_MAX: usize = 128;
-/// Records before the loop is measured.
+/// Warm-up records.
 const WARM_UP: usize = 700;
 /// How long a loop may take.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -41,7 +41,7 @@ struct RawPlace {
 }
 
 impl RawKafka {
-    /// Makes its topics and joins their groups. `name` is not used by anybody else.
+    /// Creates its topics and joins their groups. `name` must be unique.
     pub(crate) async fn open(brokers: &str, name: &str) -> anyhow::Result<Self> {
         let admin: AdminClient<_> = client(brokers).create()?;
         let topics: Vec<_> = (0..TOPICS).map(|n| format!("{name}-raw-{n}")).collect();
@@ -68,7 +68,7 @@ impl RawKafka {
         Ok(raw)
     }
 
-    /// Sends one record to each and hears it: from then on all consumers are members of their groups.
+    /// Sends one record to each topic and waits for it, after which every consumer has joined its group.
     async fn joined(&self) -> anyhow::Result<()> {
         for (place, topic) in self.places.iter().zip(&self.topics) {
             place.send(topic, b"first")?.await?.map_err(|(e, _)| e)?;
@@ -77,8 +77,7 @@ impl RawKafka {
         Ok(())
     }
 
-    /// Sends `n` records at a fixed rate, whether they arrive or not; gives how long each took from
-    /// being sent to its consumer.
+    /// Sends `n` records at a fixed rate, whether they arrive or not; returns how long each took to reach its consumer.
     pub(crate) async fn latencies(
         &self,
         n: usize,
@@ -122,8 +121,8 @@ impl RawKafka {
         Ok(times)
     }
 
-    /// Lets `tokens` records go round among the topics: consume up to `batch_max`, produce to the next,
-    /// commit. Gives records per second over `n` of them. Ends the client.
+    /// Circulates `tokens` records among the topics: consume up to `batch_max`, produce to the next,
+    /// commit. Returns records per second over `n` of them. Closes the client.
     pub(crate) async fn loop_per_s(
         mut self,
         n: usize,
@@ -201,11 +200,11 @@ impl RawPlace {
         Ok(sent.map_err(|(error, _)| error)?)
     }
 
-    /// Takes what has come, one record at least and `max` at most; gives the bodies.
+    /// Takes between one and `max` of the records that have arrived, and returns their bodies.
     async fn take(&self, max: usize) -> anyhow::Result<Vec<Vec<u8>>> {
         let mut message = loop {
             match self.consumer.recv().await {
-                // The broker is still making the topic.
+                // The broker is still creating the topic.
                 Err(KafkaError::MessageConsumption(RDKafkaErrorCode::UnknownTopicOrPartition)) => {}
                 message => break message?,
             }
@@ -280,7 +279,7 @@ fn consumer(brokers: &str, group: &str) -> ClientConfig {
 
 const ID: &str = "00000000-0000-0000-0000-000000000000";
 
-/// Headers as long as Parlor's.
+/// Headers of the same size as Parlor's.
 fn headers() -> OwnedHeaders {
     let pairs = [
         ("ce_specversion", "1.0"),

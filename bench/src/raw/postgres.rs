@@ -22,7 +22,7 @@ impl RawPostgres {
         })
     }
 
-    /// Writes and commits one row after the other; gives how long each took.
+    /// Writes and commits one row after the other; returns how long each took.
     pub(crate) async fn commits(
         &mut self,
         n: usize,
@@ -52,7 +52,7 @@ impl RawPostgres {
         Ok(())
     }
 
-    /// How the server keeps its promises, for the report.
+    /// The server's durability settings, for the report.
     pub(crate) async fn durability(&mut self) -> anyhow::Result<String> {
         let sql = "SELECT current_setting('fsync'), current_setting('synchronous_commit')";
         let (fsync, commit): (String, String) =

@@ -5,13 +5,12 @@ use std::path::Path;
 use std::time::Instant;
 use uuid::Uuid;
 
-/// Rows of one transaction: what one step may carry at most.
+/// Rows per transaction: the most that one step may carry.
 const BATCH: usize = 256;
 /// Lines of one conversation.
 const LINES: usize = 10;
 
-/// Writes `rows` rows to a new database, journal and synchronisation as in Parlor's store; gives
-/// rows per second.
+/// Writes `rows` rows to a new database, journal and synchronisation as in Parlor's store; returns rows per second.
 pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow::Result<f64> {
     let mut connection = Connection::open(path)?;
     connection.execute_batch(
@@ -35,7 +34,7 @@ pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow:
             let mut insert = transaction.prepare_cached(sql)?;
             let end = rows.min(written + BATCH);
             for row in written..end {
-                // All conversations go on in turn, as they do in Parlor; ids are spread evenly.
+                // All conversations take turns, as they do in Parlor; ids are spread evenly.
                 let (line, n) = (row / conversations, row % conversations);
                 let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, &n.to_le_bytes());
                 let (line, at) = (i64::try_from(line)?, i64::try_from(row)?);

@@ -13,11 +13,12 @@ pub(super) const FACTS: usize = 1_000;
 pub(super) const CAST: usize = 8;
 pub(super) const TABLES: usize = 10;
 pub(super) const PEOPLE: usize = 3;
-/// Of each hundred facts so many are told at a table, half of them in each of its two rooms; the rest among characters.
+/// How many of every hundred facts are told at a table, half in each of its two rooms. The rest are told among
+/// characters.
 const AT_TABLE: usize = 80;
 /// Lines of small talk after each fact.
 const SMALL_TALK: usize = 3;
-/// What a shared history holds: about the 4,096 tokens that Parlor's prompts may have.
+/// The size of a shared history: about the 4,096 tokens that Parlor's prompts may have.
 const SHARED_CHARS: usize = 16_000;
 
 const NAMES: [&str; CAST] = [
@@ -39,7 +40,7 @@ pub(super) fn person_name(table: usize, n: usize) -> String {
     format!("Visitor {}", table * PEOPLE + n)
 }
 
-/// No two facts have the same, and each of its words is in 25 or 40 of them.
+/// A fact's subject. Each is unique, but each of its words occurs in 25 or 40 subjects.
 fn subject(fact: usize) -> String {
     let (kinds, things): (Vec<_>, Vec<_>) =
         (KINDS.split(' ').collect(), THINGS.split(' ').collect());
@@ -54,7 +55,7 @@ fn statement(fact: usize) -> String {
     format!("The {}{HIDDEN}{fact}.", subject(fact))
 }
 
-/// Known by where they are hidden, which no question tells.
+/// The facts in a text, recognised by their hiding places, which no question mentions.
 pub(super) fn facts_in(text: &str) -> impl Iterator<Item = usize> {
     text.split("vault-").skip(1).filter_map(|rest| {
         rest.split(|c: char| !c.is_ascii_digit())
@@ -70,17 +71,17 @@ pub(super) fn fact_asked_in(line: &str) -> Option<usize> {
 }
 
 pub(super) struct Fact {
-    /// Of the cast.
+    /// Indexes into the cast.
     pub(super) witnesses: Vec<usize>,
     /// Where a person told it.
     pub(super) table: Option<usize>,
-    /// Who of the table asks for it.
+    /// Which person at the table asks about it.
     person: usize,
 }
 
 pub(super) struct Day {
     pub(super) facts: Vec<Fact>,
-    /// What a program with one history for each table would have asked its model.
+    /// The prompt that a program with one history per table would have sent.
     pub(super) shared_prompts: Vec<SeenPrompt>,
 }
 
@@ -197,7 +198,7 @@ impl PlayedTable {
         )
         .await?;
         for _ in 0..SMALL_TALK {
-            // With the words of facts, but not in their order.
+            // Small talk uses the words of facts, but in other combinations.
             let (one, other) = (
                 subject(self.roll.below(FACTS)),
                 subject(self.roll.below(FACTS)),
@@ -242,7 +243,7 @@ impl PlayedTable {
         Ok(())
     }
 
-    /// Has these characters be away, and the others at the table.
+    /// Sends these characters away and brings the others to the table.
     async fn send_away(&mut self, away: Vec<usize>) -> anyhow::Result<()> {
         for me in (0..CAST).filter(|me| away.contains(me) != self.away.contains(me)) {
             let frame = json!({ "type": if away.contains(&me) { "leave" } else { "return" }, "who": NAMES[me] });

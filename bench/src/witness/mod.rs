@@ -1,7 +1,7 @@
 //! The rate of leaks: facts are planted in a day of talks, and every prompt that the model gets is searched for them.
 //!
-//! Who witnessed what is taken from the script of the day, never from the server. Beside Parlor's prompts stand those
-//! of a program that shares one history among all characters of a table.
+//! Who witnessed what is taken from the script of the day, never from the server. Parlor's prompts are compared with
+//! those of a program that shares one history among all characters of a table.
 
 mod day;
 mod model;

@@ -12,10 +12,10 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 
-/// What counts of a prompt.
+/// What is recorded about a prompt.
 #[derive(Clone)]
 pub(super) struct SeenPrompt {
-    /// Of the cast.
+    /// An index into the cast.
     pub(super) speaker: usize,
     /// The table of the person who is spoken to.
     pub(super) table: Option<usize>,
@@ -62,7 +62,7 @@ async fn complete(State(log): State<PromptLog>, Json(request): Json<Value>) -> R
     let turns = request["messages"].as_array().into_iter().flatten();
     let turns: Vec<_> = turns.filter_map(|turn| turn["content"].as_str()).collect();
     let (system, last) = (turns.first().unwrap_or(&""), turns.last().unwrap_or(&""));
-    // A prompt of nobody counts as that of somebody who has witnessed nothing.
+    // A prompt that belongs to no character is treated as if its character had witnessed nothing.
     let speaker = (0..CAST)
         .find(|n| system.starts_with(&format!("You are {}", cast_name(*n))))
         .unwrap_or(CAST);
