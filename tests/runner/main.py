@@ -24,7 +24,7 @@ def main() -> int:
     chosen = [part for part in parts.every(given.features) if part.name.startswith(tuple(given.part or [""]))]
     if not chosen:
         parser.error(f"no part's name begins with {' or '.join(given.part)}")
-    # So that the parts are ended, too.
+    # So that the running parts are stopped too.
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     print(f"tests/run: {len(chosen)} parts, PROPTEST_RNG_SEED={parts.SEED}", flush=True)
     summary = Summary()

@@ -1,4 +1,4 @@
-"""What there is to run, in the order in which it is begun: long parts that mostly wait come first."""
+"""The parts to run, in starting order: long parts that mostly wait come first."""
 
 import json
 import os
@@ -14,9 +14,9 @@ IS_LONG = os.environ.get("PARLOR_TEST_LONG", "0") != "0"
 SEED = os.environ.get("PROPTEST_RNG_SEED", str(secrets.randbits(32)) if IS_LONG else "7")
 # Each takes a minute or more.
 LONGEST_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing", "model", "chatter", "upgrade")
-# The servers that each adapter's tests ask.
+# The servers that each adapter's tests use.
 ADAPTERS = {"parlor-bus": ("rabbitmq", "kafka"), "parlor-store-postgres": ("postgres",), "parlor-cache": ("redis",)}
-# What asks no server, or asks it the same by way of a pooler, is not tried on the oldest ones again.
+# Tests that use no server, or only repeat the same queries through a pooler, are not rerun on the oldest servers.
 NOT_ON_OLDEST = ("embedded::", "memory::", "pooled::")
 INSTALLATIONS = ("whole", "friends", "companions", "chatter", "chatlings")
 
@@ -29,7 +29,7 @@ class Part:
     command: tuple[str, ...]
     folder: Path = ROOT
     environment: dict[str, str] = field(default_factory=dict)
-    # It begins once no part is left whose name begins with this.
+    # It starts once all parts whose names have this prefix have finished.
     after: str | None = None
 
 
@@ -60,7 +60,7 @@ def built(cargo: tuple[str, ...]) -> Iterator[Part]:
             package = artifact["package_id"].rpartition("#")[2].rpartition("@")[0] or folder.name
             kind = artifact["target"]["kind"][0]
             target = artifact["target"]["name"] if kind == "test" else kind
-            # The harness knows how long each test takes, and asks for this variable to say so on a stable compiler.
+            # The harness times each test, but on a stable compiler it needs this variable to report the times.
             environment = {"CARGO_MANIFEST_DIR": str(folder), "RUSTC_BOOTSTRAP": "1", "PROPTEST_RNG_SEED": SEED}
             timed = (artifact["executable"], "-Zunstable-options", "--report-time")
             yield Part(f"{package} {target}", timed, folder, environment)

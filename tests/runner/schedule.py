@@ -13,9 +13,9 @@ from typing import NamedTuple, Self
 from parts import Part
 
 PROCESSORS = os.cpu_count() or 1
-# Parts that wait now may all work at once later: tests have deadlines, and must get their turn in time.
+# Parts that are waiting now may all be busy at once later, and tests have deadlines to meet.
 AT_ONCE_MAX = min(2 * PROCESSORS, 12)
-# One more part is begun where this share of the processors' time has been idle for so long.
+# Another part starts when this share of processor time has been idle for WATCH_SECONDS.
 IDLE_MIN = 0.12
 WATCH_SECONDS = 1.5
 LOOK_SECONDS = 0.05
@@ -29,7 +29,7 @@ class Ended(NamedTuple):
 
 
 class Running:
-    """A part's process, in a group of its own with all that it starts."""
+    """A part's process, in its own process group with all its children."""
 
     def __init__(self, part: Part) -> None:
         self.name = part.name
@@ -60,7 +60,7 @@ class Running:
 
 
 class IdleWatch:
-    """How much of the processors' time nobody has used since it was made; none, where the system does not say."""
+    """The share of processor time that has been idle since this was created; zero if the system doesn't report it."""
 
     def __init__(self) -> None:
         self.began = time.monotonic()
@@ -82,7 +82,7 @@ def idle_seconds() -> float:
 
 
 class Schedule:
-    """Gives the parts as they end. What still runs when it is left is stopped."""
+    """Yields the parts as they finish. Any that are still running on exit are stopped."""
 
     def __init__(self, parts: list[Part], at_once_max: int | None) -> None:
         self.waiting = list(parts)

@@ -1,4 +1,5 @@
-"""Which tests took longest, why any failed and how many passed, by what cargo's test harness and Node.js's test runner print."""
+"""Which tests took longest, why any failed and how many passed, parsed from the output of cargo's test harness and
+Node.js's test runner."""
 
 import re
 from collections import Counter
@@ -6,7 +7,7 @@ from collections import Counter
 from schedule import Ended
 
 SLOWEST = 20
-# "test chaos::nothing_is_lost ... ok <12.345s>"; what a test's own processes printed may stand before its result.
+# "test chaos::nothing_is_lost ... ok <12.345s>"; output from a test's own processes may come before its result.
 RUST_TEST = re.compile(r"^test (\S+)(?: - should panic)? \.\.\. .*?(?:ok|FAILED) <([\d.]+)s>$", re.MULTILINE | re.DOTALL)
 RUST_RESULT = re.compile(r"^test result: \w+\. (\d+) passed; (\d+) failed; (\d+) ignored;", re.MULTILINE)
 # "✔ one signs in (123.45ms)"
@@ -38,7 +39,7 @@ class Summary:
 
     def add(self, part: Ended) -> None:
         self.times += [(float(seconds), f"{part.name}: {name}") for name, seconds in RUST_TEST.findall(part.output)]
-        # Those that fail are named twice.
+        # Failed tests are listed twice.
         in_node = dict(NODE_TEST.findall(part.output))
         self.times += [(float(ms) / 1000, f"{part.name}: {name}") for name, ms in in_node.items()]
         for counts in RUST_RESULT.findall(part.output):

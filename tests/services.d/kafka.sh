@@ -8,7 +8,7 @@ kafka_deadline_s=120
 kafka_stop_signal=TERM
 kafka_discard_signal=KILL
 
-# Another pom.xml, another folder: a changed version is fetched anew.
+# One folder per pom.xml, so that a changed version is fetched again.
 kafka_pom=$here/services.d/kafka/pom.xml
 kafka_jars=$cache/kafka-$(sha256sum "$kafka_pom" | cut -c 1-12)
 kafka_other=()
@@ -73,7 +73,7 @@ kafka_fetch() {
     partial=$(mktemp -d "$cache/kafka-partial.XXXXXX")
     cp "$kafka_pom" "$partial/pom.xml"
     (cd "$partial" && mvn -B -q "${kafka_other[@]}" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=jars)
-    # Whole or not at all; a concurrent run may have been first.
+    # Install atomically; a concurrent run may have finished first.
     mv -T "$partial/jars" "$kafka_jars" || true
     rm -rf "$partial"
 }
@@ -87,7 +87,7 @@ kafka_java_settings=(
     '-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS'
     -Dorg.slf4j.simpleLogger.showShortLogName=true
 )
-# Only the quick one of Java's two compilers.
+# Use only the faster of Java's two JIT compilers.
 if [[ $brief ]]; then kafka_java_settings+=(-XX:TieredStopAtLevel=1); fi
 
 kafka_launch() {
@@ -106,7 +106,7 @@ kafka_answers() {
 
 kafka_url() { echo "127.0.0.1:$(port "$1" server)"; }
 
-# The secured door, as Parlor takes it.
+# The secured listener, in the form that Parlor accepts.
 kafka_more() {
     printf 'export PARLOR_TEST_KAFKA_TLS_URL=%q\n' "kafka://parlor:$kafka_password@127.0.0.1:$(port "$1" secure)\
 ?security.protocol=SASL_SSL&sasl.mechanism=SCRAM-SHA-512&ssl.ca.location=$1/ca.pem"

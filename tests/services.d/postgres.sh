@@ -19,7 +19,7 @@ postgres_installed() { # Debian keeps the server outside PATH, one folder a vers
 
 postgres_missing() {
     if ! can_fetch "$postgres_current" && ! postgres_installed >/dev/null; then echo "$postgres_package"; fi
-    # Often between it and who asks.
+    # The pooler, which often sits between PostgreSQL and its clients.
     if [[ -z $(pgbouncer) ]]; then echo pgbouncer; fi
     if ! command -v openssl >/dev/null; then echo openssl; fi
 }
@@ -39,14 +39,14 @@ postgres_prepare() {
         echo "the user postgres cannot enter $1: set TMPDIR to a directory that every user may enter"
         return 1
     fi
-    # Kept with its data: another version can't read them.
+    # Stored with the data, which another version can't read.
     if can_fetch "$postgres_current"; then
         fetch "$postgres_current" postgresql=18
         echo "$programs/$postgres_current/bin" >"$1/programs"
     else
         postgres_installed >"$1/programs"
     fi
-    # --no-sync: only of initdb's own files; the server itself runs with fsync.
+    # --no-sync: applies only to initdb's own files; the server itself runs with fsync.
     (cd "$1/data" && "${become[@]}" "$(<"$1/programs")/initdb" --pgdata="$1/data" --no-sync \
         --username=parlor --auth=trust --encoding=UTF8 --locale=C.UTF-8)
     cat >>"$1/data/postgresql.conf" <<END
@@ -83,7 +83,7 @@ max_client_conn = 500
 log_connections = 0
 log_disconnections = 0
 END
-    # One door as hosted PostgreSQL has it.
+    # One port is set up like hosted PostgreSQL.
     certify "$1"
     give_to postgres "$1/server.key"
     cat >"$1/pgbouncer-tls.ini" <<END
@@ -113,7 +113,7 @@ postgres_answers() {
 postgres_url() { echo "postgres://parlor@127.0.0.1:$(port "$1" server)/postgres"; }
 
 # The pooler, whose databases are called sessions and transactions. And clients of the server's own version: older
-# ones don't dump it.
+# ones can't dump it.
 postgres_more() {
     local bin
     printf 'export PARLOR_TEST_PGBOUNCER_URL=%q\n' "postgres://parlor@127.0.0.1:$(port "$1" pgbouncer)"

@@ -11,7 +11,7 @@ rabbitmq_discard_signal=KILL
 
 rabbitmq_current=rabbitmq-4.2
 
-# Where the machine's own programs are. Debian's in PATH are wrappers for the machine's own node.
+# Where the machine's own programs are. Debian's programs in PATH are wrappers for the machine's own node.
 rabbitmq_installed() {
     local found=/usr/lib/rabbitmq/bin
     if [[ ! -x $found/rabbitmq-server ]]; then
@@ -23,14 +23,14 @@ rabbitmq_installed() {
 
 rabbitmq_missing() {
     if ! can_fetch "$rabbitmq_current" && ! rabbitmq_installed >/dev/null; then echo "$rabbitmq_package"; fi
-    # With these a shell publishes and reads, as the exercises of docs/teaching do.
+    # Tools to publish and consume from a shell, as the exercises in docs/teaching do.
     if ! command -v amqp-publish >/dev/null; then echo amqp-tools; fi
 }
 
 rabbitmq_prepare() {
     local home=$1/home
     mkdir -p "$home"
-    # Kept with its data: another version may not read them.
+    # Stored with the data, which another version may not be able to read.
     if can_fetch "$rabbitmq_current"; then
         fetch "$rabbitmq_current" rabbitmq-server=4.2
         echo "$programs/$rabbitmq_current/lib/rabbitmq/sbin" >"$1/programs"
@@ -88,8 +88,7 @@ rabbitmq_settings() { # DIR: sets `settings`, words for env(1)
         ERL_CRASH_DUMP_BYTES=0
         # epmd is ours to start and to stop.
         "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}$thrift"
-        # Its start script then becomes the server instead of minding it, and
-        # the pid that we know is the server's.
+        # The start script then execs the server instead of supervising it, so the pid we know is the server's.
         RUNNING_UNDER_SYSTEMD=true
     )
 }
@@ -101,7 +100,7 @@ rabbitmq_launch() {
         spawn "$1" epmd "${settings[@]}" epmd -address 127.0.0.1 -port "$(port "$1" epmd)"
         wait_until 10 listening "$(port "$1" epmd)" || return 1
     fi
-    # Its log goes on where that of an earlier start ended, perhaps amid an alarm.
+    # The log is appended to that of an earlier start, which may have ended during an alarm.
     echo "a new start: resource limit alarm cleared" >>"$1/server.log"
     spawn "$1" server "${settings[@]}" "$(<"$1/programs")/rabbitmq-server"
 }

@@ -17,7 +17,7 @@ redis_missing() {
 
 redis_prepare() {
     mkdir -p "$1/data"
-    # Kept with its data: another version may not read them.
+    # Stored with the data, which another version may not be able to read.
     if can_fetch "$redis_current"; then
         fetch "$redis_current" redis-server=8
         echo "$programs/$redis_current/bin" >"$1/programs"
