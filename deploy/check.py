@@ -1,7 +1,7 @@
-"""Checks everything in deploy/: that files parse, that what they name is there, that the binary takes the
-commands and settings they give it, that manifests fit Kubernetes' own schemas and the rules of this house.
+"""Checks everything in deploy/: that files parse, that what they refer to exists, that the binary accepts their
+commands and settings, and that manifests follow Kubernetes' schemas and this project's rules.
 
-Prints what is wrong, a line each, and fails where anything is. No network, no container engine.
+Prints one line per problem, and fails if there are any. Needs no network and no container engine.
 """
 
 import json
@@ -22,11 +22,11 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 DEPLOY = ROOT / "deploy"
 KUBERNETES = DEPLOY / "kubernetes"
 BINARY = pathlib.Path(os.environ.get("PARLOR_BINARY", ROOT / "target/debug/parlor"))
-# The oldest version that has what the manifests use (preStop.sleep) for everybody, and the newest known.
+# The oldest version in which what the manifests use (preStop.sleep) is on for everybody, and the newest known.
 VERSIONS = ("1.32", "1.37")
 # The port at which every role answers in a container.
 PORT = 8000
-# What the image's base brings (distroless cc): the binary may need no other library.
+# The libraries in the base image (distroless cc): the binary may need no other library.
 LIBRARIES = {"libc.so.6", "libm.so.6", "libgcc_s.so.1", "libdl.so.2", "libpthread.so.0", "librt.so.1",
              "libssl.so.3", "libcrypto.so.3", "libstdc++.so.6", "linux-vdso.so.1", "ld-linux-x86-64.so.2",
              "ld-linux-aarch64.so.1"}
@@ -53,7 +53,7 @@ def run(*args, env=None, **kw):
 
 
 def takes(where, args):
-    """The binary knows this command, its flags and their values."""
+    """Checks that the binary accepts this command, its flags and their values."""
     ended = run(BINARY, *args, "--help")
     check(ended.returncode == 0, where, f"parlor {' '.join(args)}: {ended.stderr.strip()[:200]}")
     worlds = [a.removeprefix("--world=") for a in args if a.startswith("--world=")]
@@ -69,22 +69,22 @@ def world_of(name):
 
 
 def cast(world):
-    """Who and which places there are."""
+    """The characters and places of a world."""
     file = world_of(world)
     return [c["name"] for c in file.get("characters", [])] + [p["slug"] for p in file.get("places", [])]
 
 
 def inboxes(world):
-    """The queues or topics in which something waits for somebody."""
+    """The queues or topics in which messages wait for a consumer."""
     file = world_of(world)
     routing = file.get("routing")
     if routing is None:
-        # Nothing waits for anybody where whole conversations are written at once.
+        # There are no queues when whole conversations are written at once.
         return set()
     if routing["inbox"] == "place":
         return {routing["queue"].replace("{place}", p["slug"]) for p in file["places"]}
     if not file.get("characters"):
-        # Bots have their own, which nobody knows before they come.
+        # Bots have their own queues, whose names aren't known until they join.
         return set()
     if routing["inbox"] == "shared":
         return {routing["queue"], routing["answers"]}
@@ -96,7 +96,7 @@ def port_of(world):
 
 
 def settings(where, variables):
-    """The binary knows these variables, and takes these values."""
+    """Checks that the binary knows these variables and accepts these values."""
     files = {}
     with tempfile.TemporaryDirectory() as dir:
         for name, value in variables.items():
@@ -191,7 +191,7 @@ def image():
 
 
 def assemble(root):
-    """The file system of the image, as far as the binary needs one. Gives back what starts the binary in
+    """Builds as much of the image's file system as the binary needs. Returns the command that starts the binary in
     it, the variables that the image sets, and the libraries that it needs."""
     text = (DEPLOY / "Dockerfile").read_text()
     instructions = re.sub(r"\\\n\s*", " ", text)
@@ -212,7 +212,7 @@ def assemble(root):
     put(loader, loader)
     for name, source in libraries.items():
         put(source, f"{variables['LD_LIBRARY_PATH']}/{name}" if name in brought else source)
-    # The base brings the certificates of authorities; without any no client starts.
+    # The base image provides the CA certificates; no client starts without them.
     put("/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/certs/ca-certificates.crt")
     data = pathlib.Path(root, "data")
     data.mkdir()
@@ -223,7 +223,7 @@ def assemble(root):
 
 
 def file_system(file):
-    """The binary runs in the image's file system: another account than root's, a root that can't be written."""
+    """Checks that the binary runs in the image's file system, as a non-root user and with a read-only root."""
     if os.getuid() != 0:
         print("deploy/check: not root, so the binary is not tried in a file system of its own")
         return
@@ -234,7 +234,7 @@ def file_system(file):
         for args in (["--version"], ["check", "friends"], ["play", "friends", "--seed=7"],
                      ["migrate"], ["doctor"], ["config"]):
             ended = run("unshare", "--mount", "bash", "-c", enter, root, entry, *args, cwd="/", env=variables)
-            # Nobody serves there, and the doctor says so.
+            # No gateway is running there, so the doctor is expected to report that.
             well = ended.returncode == 0 or args == ["doctor"] and "FAIL gateway" in ended.stdout
             check(well, file, f"in the image, parlor {' '.join(args)}: {(ended.stderr or ended.stdout).strip()[:300]}")
         check((pathlib.Path(root, "data/parlor.db")).is_file(), file, "what is kept is not in the volume")
@@ -247,12 +247,12 @@ def file_system(file):
 
 
 def default_of(value):
-    """`${NAME:-default}` as where NAME is not set."""
+    """Expands `${NAME:-default}` as if NAME were unset."""
     return re.sub(r"\$\{\w+:?-?([^}]*)\}", r"\1", str(value))
 
 
 def joined(under, over):
-    """A service that extends another, as Compose joins them."""
+    """Merges a service with the one it extends, as Compose does."""
     result = dict(under)
     for key, value in over.items():
         if key in ("environment", "labels", "healthcheck") and isinstance(value, dict):
@@ -265,7 +265,7 @@ def joined(under, over):
 
 
 def composed(file):
-    """A Compose file with what its services extend, paths as seen from its directory."""
+    """A Compose file with `extends` resolved and paths relative to its directory."""
     content = yaml.safe_load(file.read_text())
     for name, service in content["services"].items():
         source = service.pop("extends", None)
@@ -301,7 +301,7 @@ def compose():
         usual = [p for p in usual.get("COMPOSE_PROFILES", "").split(",") if p]
         profiles = {p for s in one["services"].values() for p in s.get("profiles", [])}
         check(set(usual) <= profiles, file, f"{settings_file} names {usual}, of which no service is")
-        # What starts without a choice, and what starts by each other one.
+        # Check the default profiles, then each of the others.
         for choice in [usual, *([p] for p in sorted(profiles) if [p] != usual)]:
             compose_file(file, {**one, "services": chosen(one, choice)}, file.parent, one)
         ours = {f"{n}:{PORT}" for n, s in one["services"].items() if is_ours(s) and n != "migrate"}
@@ -322,7 +322,7 @@ def is_ours(service):
 
 
 def names_of(services):
-    """Under what the services are found."""
+    """The host names by which the services can be reached."""
     names = set(services)
     for service in services.values():
         networks = service.get("networks", [])
@@ -395,13 +395,13 @@ def compose_file(file, content, base, all_of_it):
 
 
 def listens_at(command):
-    """The ports of a role: its own, and of a gateway those of its worlds."""
+    """A role's own port, plus those of its worlds if it is a gateway."""
     worlds = [word.removeprefix("--world=") for word in command if word.startswith("--world=")]
     return {PORT, *(port for port in map(port_of, worlds) if port and "gateway" in command)}
 
 
 def hosts(where, env, names):
-    """Whom a role's settings name is there, and everybody has the password of whom they sign in at."""
+    """Every host in a role's settings must exist, and the role must have the password for it."""
     for variable in ("PARLOR_BUS", "PARLOR_STORE", "PARLOR_CACHE", "PARLOR_AUTH_ADDR", "PARLOR_CHARACTERS_ADDR",
                      "PARLOR_CHAT_ADDR"):
         address = re.match(r"(?:\w+://)?([^@/]*@)?([\w.-]+)", env.get(variable, ""))
@@ -422,7 +422,7 @@ def is_made(file):
 
 
 def render(overlay, *more):
-    """All objects of an overlay, with secrets of its own; with more components after that of the platform."""
+    """All objects of an overlay, with its own secrets. Extra components are applied after the platform's."""
     with tempfile.TemporaryDirectory() as copy:
         tree = pathlib.Path(copy, "kubernetes")
         shutil.copytree(KUBERNETES, tree, ignore=shutil.ignore_patterns("secrets"))
@@ -439,7 +439,7 @@ def render(overlay, *more):
         return list(yaml.safe_load_all(ended.stdout))
 
 
-# What an installation is called by those who look after it.
+# The names that operators know an installation's objects by.
 NAMES = {
     "chatter": {"Service": {"gateway", "rabbitmq", "rabbitmq-headless", "postgres-headless"},
                 "Deployment": {"gateway", "relay", "directory", "bots", "markov"}},
@@ -470,7 +470,7 @@ def kubernetes():
 
 
 def lessons():
-    """What the lessons ask of a cluster is in the one that they start, and is replaced without a gap."""
+    """Checks that the cluster the lessons start has everything they use, and is updated without downtime."""
     by = {(o["kind"], o["metadata"]["name"]): o for o in render("minikube/chatter")}
     labels = {o["spec"]["template"]["metadata"]["labels"].get("app") for o in by.values() if "template" in o.get("spec", {})}
     for page in (ROOT / "docs/teaching").rglob("*.md"):
@@ -517,7 +517,7 @@ def cluster(overlay, world, objects):
 
 
 def connections(overlay, by):
-    """PostgreSQL has room for all processes, also while as many as there may be are replaced."""
+    """Checks that PostgreSQL has enough connections for all processes, even in a rolling update at full scale."""
     scaled = {o["spec"]["scaleTargetRef"]["name"]: o["spec"].get("maxReplicas") or o["spec"].get("maxReplicaCount")
               for (kind, _), o in by.items() if kind in ("HorizontalPodAutoscaler", "ScaledObject")}
     for (kind, name), o in by.items():
@@ -525,7 +525,7 @@ def connections(overlay, by):
               "is counted by nobody, or by two")
     most = [scaled.get(name) or o["spec"]["replicas"] for (kind, name), o in by.items()
             if kind == "Deployment" and o["metadata"]["labels"].get("parlor.role")]
-    # A quarter more of each comes before the old ones go, and the job that migrates.
+    # A rolling update starts a quarter more of each before the old ones stop. Add one for the migration job.
     processes = sum(n + math.ceil(n / 4) for n in most) + 1
     needed = processes * int(by["ConfigMap", "parlor"]["data"]["PARLOR_TUNING__STORE_CONNECTIONS"])
     args = by["StatefulSet", "postgres"]["spec"]["template"]["spec"]["containers"][0]["args"]
@@ -573,7 +573,7 @@ def workload(where, by, item, template):
         rights = box.get("securityContext", {})
         check(rights.get("allowPrivilegeEscalation") is False, at, "may gain rights")
         check(rights.get("capabilities", {}).get("drop") == ["ALL"], at, "keeps capabilities")
-        # RabbitMQ writes beside its own settings at its start.
+        # RabbitMQ writes to its configuration directory when it starts.
         check(rights.get("readOnlyRootFilesystem") or box["name"] == "rabbitmq", at, "may write its root")
         for mount in box.get("volumeMounts", []):
             check(mount["name"] in volumes or mount["name"] in claims, at, f"mounts {mount['name']}, which is not there")
@@ -587,7 +587,7 @@ def workload(where, by, item, template):
         no_password(at, env)
         for source in box.get("envFrom", []):
             if source.get("secretRef", {}).get("optional"):
-                # Whoever has such secrets makes it by hand.
+                # Users who have such secrets create this one by hand.
                 continue
             name = source["configMapRef"]["name"]
             if check(("ConfigMap", name) in by, at, f"there is no ConfigMap {name}"):
@@ -668,7 +668,7 @@ def links(where, by, kind, item):
 
 
 def keda(where, by, world, spec):
-    """As far as KEDA's own definition is used here."""
+    """Covers only the part of KEDA's definition that is used here."""
     known = {"scaleTargetRef", "minReplicaCount", "maxReplicaCount", "pollingInterval", "cooldownPeriod", "triggers"}
     check(spec.keys() <= known, where, f"nobody knows {spec.keys() - known}")
     scaled = by.get(("Deployment", spec["scaleTargetRef"]["name"]))
@@ -691,7 +691,7 @@ def keda(where, by, world, spec):
 
 
 def answers(where, by, address):
-    """There is such a service, in this namespace, at this port."""
+    """Checks that the service exists in this namespace, on this port."""
     name, namespace, port = address.groups()
     service = by.get(("Service", name))
     ports = [p["port"] for p in service["spec"]["ports"]] if service else []
@@ -736,7 +736,7 @@ def observability():
 
 
 def pages():
-    """What the pages in deploy/ and docs/ point to is there."""
+    """Checks that the targets of links in deploy/ and docs/ exist."""
     for page in [*DEPLOY.rglob("*.md"), *(ROOT / "docs").rglob("*.md")]:
         for link in re.findall(r"\]\(([^)#\s]+)(?:#[^)]*)?\)", page.read_text()):
             if "://" not in link and not link.startswith("mailto:"):

@@ -1,8 +1,8 @@
-"""Friends on three nodes of RabbitMQ with the settings of kubernetes/, two of which are killed while they talk:
-`deploy/rehearse cluster`. Besides what rehearse.py does.
+"""Runs Friends on three RabbitMQ nodes with the settings in kubernetes/, and kills two of them mid-conversation:
+`deploy/rehearse cluster`. Builds on rehearse.py.
 
-Not as in a cluster of Kubernetes: the nodes find each other by a list instead of its API, and who connects is
-led to any that lives by its name alone, not by a service.
+Unlike in Kubernetes, the nodes find each other from a list instead of the API, and clients reach a live node through
+its host name alone, not through a service.
 """
 
 import concurrent.futures
@@ -23,7 +23,7 @@ LINES = 10
 
 
 class Cluster(Installation):
-    """Friends, with three nodes where there is one."""
+    """Friends, with three broker nodes instead of one."""
 
     def hosts(self):
         own = [f"{address} {name}" for name, address in self.addresses.items() if name != "rabbitmq"]
@@ -80,7 +80,7 @@ class Cluster(Installation):
         else:
             self.await_cluster()
             if self.old:
-                # As default_queue_type does it for newer ones.
+                # The same effect that default_queue_type has on newer versions.
                 for args in (["delete_vhost", "/"], ["add_vhost", "/", "--default-queue-type", "quorum"],
                              ["set_permissions", "-p", "/", "parlor", ".*", ".*", ".*"]):
                     done = self.control(0, *args)
@@ -124,7 +124,7 @@ def main():
     with concurrent.futures.ThreadPoolExecutor(TALKS) as people:
         talks = []
         for n in (0, 1):
-            # A line a second: the kill is in the middle of them.
+            # One line per second, so that the kill lands mid-conversation.
             talks += [people.submit(talk_on, gateway) for _ in range(TALKS // 2)]
             time.sleep(3)
             installation.nodes[n].kill()

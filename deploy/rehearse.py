@@ -1,9 +1,9 @@
 """Runs an installation of compose/ in namespaces of its own instead of containers (see `rehearse`).
 
-What the Compose file says is taken as it is: commands, variables, secrets, the order by health, who depends on
-whom. The roles run in the file system of the image, not as root, and can't write it; the servers run with the
-settings that are mounted into their containers. Each service has an address of its own, under its own name.
-Not as in containers: the servers are those of this machine, and all share one file system.
+What the Compose file says is taken as it is: commands, variables, secrets, health checks and dependencies. The roles
+run in the file system of the image, not as root, and can't write it; the servers run with the settings that are
+mounted into their containers. Each service has an address of its own, under its own name. Unlike with containers,
+the servers are this machine's own, and all share one file system.
 """
 
 import json
@@ -51,10 +51,10 @@ class Broker:
     """RabbitMQ's programs: those that tests/services fetched, or the machine's own."""
 
     def __init__(self):
-        # What root fetches others may read, too (tests/services).
+        # What root fetches is readable by others too (tests/services).
         fetched = sorted(pathlib.Path("/var/cache/parlor-test-services").glob("rabbitmq-*/complete"))
         home = fetched[-1].parent if fetched else pathlib.Path("/usr")
-        # Debian's in PATH are wrappers for the machine's own node.
+        # Debian's programs in PATH are wrappers for the machine's own node.
         self.programs = home / "lib/rabbitmq" / ("sbin" if fetched else "bin")
         self.path = f"{home}/bin:{os.environ['PATH']}"
         server = next((home / "lib/rabbitmq").glob("**/plugins/rabbit-*"))
@@ -65,11 +65,11 @@ class Broker:
 
 
 class Installation:
-    """The services that start without a choice, each at an address of its own."""
+    """The services that start by default, each at its own address."""
 
     def __init__(self, name, scratch):
         self.name, self.scratch = name, scratch
-        # `whole` is what lies in the repository's root.
+        # `whole` is the Compose file in the repository's root.
         self.file = check.ROOT / "compose.yaml" if name == "whole" else check.DEPLOY / "compose" / name / "compose.yaml"
         content = check.composed(self.file)
         usual = self.file.parent / ".env"
@@ -89,7 +89,7 @@ class Installation:
         SECRETS.mkdir(parents=True, exist_ok=True)
         sh("mount", "-t", "tmpfs", "secrets", SECRETS)
         sh(check.DEPLOY / "compose/make-secrets", SECRETS)
-        # In a container each is mounted alone, and may be read.
+        # In a container each is mounted separately and is readable.
         SECRETS.chmod(0o755)
         hosts = self.scratch / "hosts"
         hosts.write_text("\n".join(["127.0.0.1 localhost", *self.hosts()]) + "\n")
@@ -104,7 +104,7 @@ class Installation:
         sh("mount", "--bind", SECRETS, self.root / "run/secrets")
 
     def hosts(self):
-        """Under what name each is found."""
+        """The hosts entries for the services."""
         return [f"{address} {name}" for name, address in self.addresses.items()]
 
     def environment(self, name):
@@ -214,7 +214,7 @@ class Installation:
             if target.startswith("/etc/rabbitmq/conf.d/"):
                 text = pathlib.Path(source).read_text()
                 if self.rabbit.version < (4, 0):
-                    # Debian's is older than the image's, and refuses what it does not know.
+                    # Debian's version is older than the image's, and rejects settings that it doesn't know.
                     text = re.sub(r"^default_queue_type .*\n", "", text, flags=re.M)
                 (home / "conf.d" / pathlib.Path(target).name).write_text(text)
             elif target == "/etc/rabbitmq/enabled_plugins":
@@ -247,7 +247,7 @@ class Installation:
                                  "SETTINGS": here["/etc/parlor/server.properties"]})
 
     def mounted(self, name):
-        """What of this checkout and of the secrets is seen in the container, and where."""
+        """Which parts of this checkout and of the secrets are mounted in the container, and where."""
         service = self.services[name]
         files = [v.split(":")[:2] for v in service.get("volumes", []) if v.startswith(".")]
         found = [(str(self.file.parent / source), target) for source, target in files]
@@ -260,19 +260,19 @@ class Installation:
         return f"http://{self.addresses[service]}:{port}"
 
     def ask_program(self, service, words):
-        """Runs the program as `docker compose exec` does it in that service."""
+        """Runs the program as `docker compose exec` would in that service."""
         env = {"PATH": os.environ["PATH"], **self.image, **self.environment(service)}
         command = ["chroot", "--userspec=65532:65532", self.root, self.entry, *words]
         return subprocess.run([str(c) for c in command], env=env, cwd="/", capture_output=True, text=True)
 
     def doctor(self, service, world, url, more):
-        """All lines are well, from where that service is."""
+        """Checks that the doctor finds nothing wrong when run in that service."""
         ended = self.ask_program(service, ["doctor", f"--world={world}", "--url", url, *more])
         if ended.returncode != 0:
             raise SystemExit(f"deploy/rehearse: the doctor of {self.name} finds:\n{ended.stdout}{ended.stderr}")
 
     def stop(self):
-        """As `docker compose stop` does it: the roles end in peace, and in time."""
+        """Stops as `docker compose stop` does: the roles must exit cleanly and in time."""
         ours = [n for n, s in self.services.items() if check.is_ours(s) and s.get("restart") != "no"]
         for name in ours:
             self.running[name].send_signal(signal.SIGTERM)
@@ -321,7 +321,7 @@ def companions(installation):
     own = ask(f"{gateway}/api/characters", {"name": "Mr. Lamp", "system_prompt": "A lamp with a secret."}, token)
     listed = ask(f"{installation.url('characters')}/characters", token=token)["items"]
     assert own["id"] in [character["id"] for character in listed], listed
-    # Through the gateway, and straight to who answers.
+    # Through the gateway, and directly to the role that answers.
     for host, character in [("gateway", own["id"]), ("chat-ws", "tony-stark")]:
         line = WebSocket(installation.addresses[host], check.PORT, f"/ws/{character}", token)
         assert line.frame()["type"] == "connection"

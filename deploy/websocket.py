@@ -8,7 +8,7 @@ import struct
 
 
 class WebSocket:
-    """A connection that is open."""
+    """An open connection."""
 
     def __init__(self, host, port, path, token):
         self.socket = socket.create_connection((host, port), timeout=30)

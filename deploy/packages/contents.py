@@ -1,4 +1,4 @@
-"""Files of a package, and tar archives of them that are the same whoever packs them, where and when."""
+"""Files of a package, and reproducible tar archives of them: the same whoever builds them, wherever and whenever."""
 
 import io
 import tarfile
@@ -11,7 +11,7 @@ ROOT = Path(__file__).resolve().parents[2]
 
 @dataclass(frozen=True)
 class File:
-    """A file, or a folder where there is no content."""
+    """A file, or a folder if it has no content."""
 
     path: str
     """Without a slash before it."""

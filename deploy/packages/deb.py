@@ -1,4 +1,4 @@
-"""The package for Debian, Ubuntu and what is made of them: the program as a service."""
+"""The package for Debian, Ubuntu and their derivatives: the program as a service."""
 
 import gzip
 import hashlib
@@ -11,7 +11,7 @@ from program import Program
 
 DEBIAN = Path(__file__).parent / "debian"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
-# Packages of the libraries that a binary may need that was not built for packages.
+# The packages for libraries that a binary may need if it wasn't built for packaging.
 PACKAGES = {
     "libcrypto.so.3": "libssl3t64 | libssl3",
     "libgcc_s.so.1": "libgcc-s1",

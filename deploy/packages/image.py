@@ -1,7 +1,7 @@
 """The image as an archive that `docker load` and `podman load` take, made without either.
 
-It keeps to what deploy/Dockerfile promises: account, port, data folder, health check, entry point. In it are the
-program, the C library of the machine that packs it, and the certificates of authorities.
+It keeps to what deploy/Dockerfile promises: account, port, data folder, health check, entry point. It contains the
+program, the C library of the machine that packs it, and the CA certificates.
 """
 
 import hashlib
@@ -19,9 +19,9 @@ from program import Program
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 ACCOUNT = 65532
-# Asked for only when a name is looked up, so that nothing names them; in newer C libraries they are empty.
+# Loaded only for name lookups, so no binary lists them. In newer C libraries they are empty.
 NAME_SERVICE = ("libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2")
-# Mozilla's list, without what the owner of this machine trusts besides; where there is none, all that it trusts.
+# Mozilla's list, without this machine's local additions. If that is missing, everything the machine trusts.
 AUTHORITIES = (("/usr/share/ca-certificates/mozilla", "*.crt"), ("/etc/pki/tls/certs", "ca-bundle.crt"))
 SECONDS = {"s": 1, "m": 60, "h": 3600}
 
@@ -60,7 +60,7 @@ def image(program: Program, version: str, time: int) -> tuple[str, bytes]:
         }
         for tag in tags
     ]
-    # Once as OCI has it, once (manifest.json) as older engines do, over the same blobs.
+    # Both the OCI layout and manifest.json for older engines, sharing the same blobs.
     legacy = {"Config": blob(config), "RepoTags": [f"parlor:{tag}" for tag in tags], "Layers": [blob(layer)]}
     return f"parlor-{version}-image-{architecture}.tar.gz", archive(
         [
@@ -114,7 +114,7 @@ def file_system(program: Program) -> list[File]:
 
 
 def libraries(program: Path) -> list[File]:
-    """What the loader would load on this machine, each at its place."""
+    """The libraries that the loader would load on this machine, each at its own path."""
     said = subprocess.run(["ldd", program], check=True, capture_output=True, text=True).stdout
     loaded = {Path(path) for path in re.findall(r"(/\S+) \(0x", said)}
     libc = next(path for path in loaded if path.name == "libc.so.6")

@@ -1,4 +1,4 @@
-"""The licences of all that is built into the program, each text once with the names of whose it is."""
+"""The licences of everything built into the program: each text once, with the packages it covers."""
 
 import json
 import re
@@ -20,7 +20,7 @@ SYSTEMS = {"linux": "unknown-linux-gnu", "macos": "apple-darwin"}
 PAGE = ("licences.md", "licences-fonts.txt")
 TEXT = re.compile(r"(un)?licen[cs]es?\b|copying|copyright|notice", re.IGNORECASE)
 CODE = (".c", ".h", ".html", ".json", ".pl", ".py", ".rs", ".sh", ".toml")
-# Libraries in C lie one or two folders deep in the crates that build them.
+# C libraries are one or two folders deep in the crates that build them.
 DEPTH = 3
 HEAD = """\
 Parlor is built with these libraries. Each licence is given once, after the names of those who are under it;

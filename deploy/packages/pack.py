@@ -1,4 +1,4 @@
-"""Packs a binary that is there in all the ways that it can be packed; see `build`."""
+"""Packs an existing binary in every format that applies; see `build`."""
 
 import argparse
 import gzip

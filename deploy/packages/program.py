@@ -6,7 +6,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-# What is part of every Linux with glibc.
+# Libraries that every Linux with glibc has.
 LIBC = {
     "libc.so.6",
     "libm.so.6",

@@ -22,7 +22,7 @@ WITHIN = 60
 
 @dataclass(frozen=True)
 class Login:
-    """Who runs something, and with what environment."""
+    """A user and environment to run commands with."""
 
     user: str = "root"
     group: str = "root"
@@ -34,7 +34,7 @@ ROOT = Login()
 
 
 class System:
-    """A file system with what a base has, to which others don't write, and what runs in it."""
+    """A private file system built on a base, and the commands that run in it."""
 
     def __init__(self, name: str, base: Path | None = None) -> None:
         self.name = name
@@ -49,7 +49,7 @@ class System:
             sh("mount", "-t", "proc", "proc", self.root / "proc")
 
     def command(self, words: tuple[str, ...], login: Login) -> list[str]:
-        """What runs these words there, with none of this machine's own variables."""
+        """The command line that runs these arguments there, without this machine's environment variables."""
         known = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"}
         variables = [f"{name}={value}" for name, value in (known | login.variables).items()]
         become = ["chroot", f"--userspec={login.user}:{login.group}", str(self.root)]
@@ -74,7 +74,7 @@ class System:
 
     @contextmanager
     def serving(self, *words: str, login: Login) -> Iterator[None]:
-        """Runs a server for the time of the block; it must show its page, talk, and end when it is asked to."""
+        """Runs a server for the duration of the block. It must serve its page, talk, and stop when asked."""
         log = self.scratch / "log"
         with open(log, "w") as output:
             server = subprocess.Popen(
@@ -100,7 +100,7 @@ def sh(*words: str | Path) -> None:
 
 
 def ask(path: str) -> str | None:
-    """What a browser gets there; nothing where there is no answer or an error."""
+    """What a browser would get from that address; empty on an error or no answer."""
     try:
         with urllib.request.urlopen(urllib.request.Request(URL + path, headers={"accept": "text/html, */*"})) as answer:
             return str(answer.read().decode())
@@ -168,7 +168,7 @@ def deb(package: Path, base: Path) -> None:
 
 @contextmanager
 def service(system: System) -> Iterator[None]:
-    """Starts what the unit says as it says it, as far as that goes without systemd."""
+    """Starts the unit's command with the unit's settings, as far as possible without systemd."""
     unit = (system.root / "usr/lib/systemd/system/parlor.service").read_text()
     said = dict(re.findall(r"^(\w+)=(.*)$", unit, re.MULTILINE))
     variables = dict([said["Environment"].split("=", 1)])
@@ -186,7 +186,7 @@ def service(system: System) -> Iterator[None]:
 
 
 def image(package: Path, _base: Path) -> None:
-    """Run as an engine would: the layers alone, as the account that the image names, with a root that can't be written."""
+    """Run as an engine would: the layers alone, as the account that the image names, with a read-only root."""
     system = System("image")
     with tarfile.open(package) as archive:
 

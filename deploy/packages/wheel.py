@@ -1,4 +1,4 @@
-"""The Python wheel, which brings the command and the package that runs experiments with it."""
+"""The Python wheel, which contains the command and the package that runs experiments with it."""
 
 import base64
 import hashlib
@@ -51,7 +51,7 @@ def platform(program: Program) -> str:
     major, minor = program.oldest
     if program.system == "macos":
         return f"macosx_{major}_{minor}_{program.machine}"
-    # Only what needs nothing but the C library may be called fit for many.
+    # Only a binary that needs nothing but the C library may be tagged manylinux.
     return f"linux_{program.machine}" if program.libraries else f"manylinux_{major}_{minor}_{program.machine}"
 
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Writes the dashboards beside this file: `make.py`; `make.py --check` fails where they differ.
+"""Writes the dashboards beside this file: `make.py`; `make.py --check` fails if they differ.
 
-A dashboard is rows of panels, a panel is a title, a unit, a sentence for who looks at it, and queries
-with the legend of each. Grafana's own JSON is too long to be written by hand. Panels of durations show
-exemplars: points that lead to the trace of one value.
+A dashboard is rows of panels, a panel is a title, a unit, a description, and queries with their legends. Grafana's
+own JSON is too long to be written by hand. Panels of durations show exemplars: points that lead to the trace of one
+value.
 """
 
 import json
