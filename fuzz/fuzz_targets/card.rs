@@ -1,5 +1,4 @@
-//! What is done with a hostile card: the fuzz target calls it, and `cargo test` does with a few
-//! thousand inputs.
+//! Exercises a hostile card. The fuzz target calls this, and so does `cargo test` with a few thousand inputs.
 
 use parlor_import::card::read_card;
 use parlor_model::card::{Card, Greetings, into_png, plain_picture};
@@ -12,7 +11,7 @@ use uuid::Uuid;
 /// A card of any form: read, spoken from, written, read again.
 pub(crate) fn card(bytes: &[u8]) {
     use_card(bytes);
-    // A damaged picture is refused for its sums; with the sums right, what is behind them is met.
+    // A damaged picture fails its checksums. Fixing them lets the input reach the code behind that check.
     if bytes.starts_with(b"\x89PNG") {
         let mut mended = bytes.to_vec();
         mend(&mut mended);
@@ -63,7 +62,7 @@ fn speak(card: &Arc<Card>) {
     }
 }
 
-/// Sets the sums of a picture right.
+/// Recomputes a picture's checksums.
 fn mend(bytes: &mut [u8]) {
     let mut at = 8;
     while let Some(head) = bytes.get(at..at + 4) {

@@ -1,5 +1,4 @@
-//! What is done with hostile bytes, in one place: the fuzz targets call it, and `cargo test` does
-//! with a few thousand inputs.
+//! Exercises hostile bytes. The fuzz targets call this, and so does `cargo test` with a few thousand inputs.
 
 use parlor_dialect::grammar::Grammar;
 use parlor_dialect::markov::Markov;
@@ -80,7 +79,7 @@ pub(crate) fn export(bytes: &[u8]) {
     }
 }
 
-/// What was read is written and read again: nothing gets lost.
+/// A round trip through writing and reading must lose nothing.
 fn again(mut collection: Collection) {
     collection.sort();
     let mut written = Vec::new();
