@@ -20,7 +20,7 @@ use uuid::Uuid;
 const ACCOUNT_SQL: &str = "SELECT 1 FROM accounts WHERE id = $1 FOR KEY SHARE";
 /// Also serves as the lock for changes to a world's catalogue.
 const ADVANCE_SQL: &str = "
-INSERT INTO catalogue_versions AS v (world, decode) VALUES ($1, 1)
+INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
 ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
 /// Other characters with the same name or address that are not kept apart from this owner's character.
 const OTHER_SQL: &str = "
