@@ -50,6 +50,7 @@ const DONE_SQL: &str = "UPDATE words_done SET xact = $1::text::xid8, seq = $2";
 pub(super) const UNINDEXED_SINCE_SQL: &str = "
 SELECT created_at FROM messages
 WHERE (xact, seq) > ((SELECT xact FROM words_done), (SELECT seq FROM words_done))
+    AND xact < pg_snapshot_xmax(pg_current_snapshot())
 ORDER BY xact, seq LIMIT 1";
 
 /// For each (world, word) pair: lines containing the word, and the world's total lines and words.
