@@ -14,6 +14,8 @@ IS_LONG = os.environ.get("PARLOR_TEST_LONG", "0") != "0"
 SEED = os.environ.get("PROPTEST_RNG_SEED", str(secrets.randbits(32)) if IS_LONG else "7")
 # Each takes a minute or more.
 LONGEST_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing", "model", "chatter", "upgrade")
+# They start servers and many processes of their own, in bursts that no look at idle time foresees.
+HEAVY_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing")
 # The servers that each adapter's tests use.
 ADAPTERS = {"parlor-bus": ("rabbitmq", "kafka"), "parlor-store-postgres": ("postgres",), "parlor-cache": ("redis",)}
 # Tests that use no server, or only repeat the same queries through a pooler, are not rerun on the oldest servers.
@@ -31,6 +33,7 @@ class Part:
     environment: dict[str, str] = field(default_factory=dict)
     # It starts once all parts whose names have this prefix have finished.
     after: str | None = None
+    is_heavy: bool = False
 
 
 def every(features: str) -> list[Part]:
@@ -76,7 +79,7 @@ def by_module(blackbox: Part) -> Iterator[Part]:
     for module, tests in modules.items():
         if tests:
             command = (*blackbox.command, "--test-threads=1", "--exact", *tests)
-            yield replace(blackbox, name=f"blackbox {module}", command=command)
+            yield replace(blackbox, name=f"blackbox {module}", command=command, is_heavy=module in HEAVY_MODULES)
 
 
 def on_oldest(package: str, tests: Part) -> Part:

@@ -33,6 +33,7 @@ class Running:
 
     def __init__(self, part: Part) -> None:
         self.name = part.name
+        self.is_heavy = part.is_heavy
         self.began = time.monotonic()
         self.output = tempfile.TemporaryFile()  # noqa: SIM115 - open until `ended` has read it
         self.process = subprocess.Popen(
@@ -111,6 +112,8 @@ class Schedule:
                     yield ended
 
     def may_begin(self, part: Part) -> bool:
+        if part.is_heavy and sum(running.is_heavy for running in self.running) >= PROCESSORS:
+            return False
         left = [other.name for other in self.waiting] + [other.name for other in self.running]
         return part.after is None or not any(name.startswith(part.after) for name in left)
 
