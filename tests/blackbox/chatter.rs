@@ -167,12 +167,13 @@ async fn bots_that_were_silent_for_too_long_come_again_rc21() {
     let mut server = scratch.up(&["--bots", "60"]).await;
     let api = server.api().await;
     let there = until_count(&api, 60).await;
-    while server.log().matches("come again").count() < 2 {
+    until("their lease has expired twice", || async {
         server.sleep_for(Duration::from_secs(3)).await;
-        let now = api.get("/api/directory?limit=1").await;
-        now.expect(200);
-        assert!(server.runs());
-    }
+        api.get("/api/directory?limit=1").await.expect(200);
+        server.log().matches("they will rejoin").count() >= 2
+    })
+    .await;
+    assert!(server.runs());
     until("somebody listens to each of them", || async {
         let inboxes = api.all("/api/bus/inboxes?limit=200", "cursor").await;
         let heard = inboxes.iter().filter(|inbox| inbox["consumers"] == 1);
@@ -230,9 +231,10 @@ async fn a_bot_role_says_what_it_can_not_be() {
         assert_eq!(refused.code, Some(2), "{}", refused.err);
         assert!(refused.err.contains(says), "{}", refused.err);
     }
-    let friends = scratch
-        .parlor(&["run", "bot", "--world", "friends", "--listen=127.0.0.1:0"])
-        .await;
+    // The broker is shared: without a prefix, `friends` would belong to the store of an earlier run.
+    let prefix = format!("--bus-prefix={}.", scratch.world.name);
+    let args = ["run", "bot", "--world=friends", "--listen=127.0.0.1:0"];
+    let friends = scratch.parlor(&[&args[..], &[&prefix]].concat()).await;
     assert!(friends.err.contains("[mechanics.bots]"), "{}", friends.err);
 }
 

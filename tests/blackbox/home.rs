@@ -79,7 +79,7 @@ async fn commands_find_the_server_and_take_what_the_terminal_shows() {
         run("restore one.backup --data-dir other")
             .await
             .well()
-            .contains("conversations of friends go on")
+            .contains("conversations of friends will resume")
     );
 }
 

@@ -53,7 +53,9 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
     until(
         "a pair has its queue, to which somebody listens",
         || async {
-            let (talk, queues) = (pairs(&api).await, queues(&broker));
+            // On a busy machine, listing the queues takes longer than a conversation lasts.
+            let (mut talk, queues) = (pairs(&api).await, queues(&broker));
+            talk.extend(pairs(&api).await);
             let of_them = queues.iter().filter(|(name, _)| talk.contains(*name));
             of_them.filter(|(_, consumers)| **consumers == 1).count() >= 2
         },

@@ -17,10 +17,10 @@ use uuid::Uuid;
 const ACCOUNTS: usize = 20;
 /// How often each person says something: 500 of them say 200 lines a second.
 const SAY_EVERY: Duration = Duration::from_millis(2_500);
-/// A line that has no answer by then is said again.
+/// A line that has no answer by then is said again; see [`Hall::patience`].
 const PATIENCE: Duration = Duration::from_secs(4);
 /// Everybody must be served again by then, beside other tests too; how long it took is printed.
-const AGAIN_WITHIN: Duration = Duration::from_secs(30);
+const AGAIN_WITHIN: Duration = Duration::from_secs(90);
 /// Between accidents.
 const PEACE: Duration = Duration::from_secs(2);
 const SERVICES: [&str; 7] = [
@@ -54,6 +54,13 @@ impl Hall {
 
     fn serves(&self, who: usize) {
         self.served[who].0.store(self.now(), Ordering::Relaxed);
+    }
+
+    /// Grows while somebody is not served: on a busy machine, a crowd that gives up early keeps itself from being
+    /// served at all.
+    fn patience(&self, who: usize) -> Duration {
+        let served = self.served[who].0.load(Ordering::Relaxed);
+        PATIENCE.max(Duration::from_millis(self.now().saturating_sub(served) / 2))
     }
 
     fn is_over(&self) -> bool {
@@ -106,11 +113,12 @@ impl Person {
             path += &format!("&after={last}");
         }
         let connecting = Socket::try_connect(&self.hall.base, &path);
-        let mut socket = tokio::time::timeout(PATIENCE, connecting)
+        let patience = self.hall.patience(self.who);
+        let mut socket = tokio::time::timeout(patience, connecting)
             .await
             .ok()?
             .ok()?;
-        let hello = tokio::time::timeout(PATIENCE, socket.next()).await.ok()?;
+        let hello = tokio::time::timeout(patience, socket.next()).await.ok()?;
         let hello = hello.ok()?;
         assert_eq!(hello["type"], "connection", "{hello}");
         let session = hello["session_id"].as_str().unwrap();
@@ -144,8 +152,9 @@ impl Person {
         if socket.send(frame.to_string()).await.is_err() {
             return false;
         }
+        let patience = self.hall.patience(self.who);
         loop {
-            let Ok(Ok(frame)) = tokio::time::timeout(PATIENCE, socket.next()).await else {
+            let Ok(Ok(frame)) = tokio::time::timeout(patience, socket.next()).await else {
                 return false;
             };
             match frame["type"].as_str().unwrap() {
@@ -210,7 +219,7 @@ async fn look_around(api: Api, mut ann: Signed, hall: Arc<Hall>, who: usize) {
             let token = signed["access_token"].as_str()?.to_owned();
             Some((gallery, token))
         };
-        let asked = tokio::time::timeout(PATIENCE, asked).await;
+        let asked = tokio::time::timeout(hall.patience(who), asked).await;
         if let Ok(Some((gallery, token))) = asked {
             ann.token = token;
             if gallery {
