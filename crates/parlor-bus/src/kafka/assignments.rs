@@ -204,9 +204,7 @@ impl Assignments {
 
     /// Every partition's current offset, even if already committed. Used for the final commit.
     pub(super) fn last_commits(&mut self) -> Vec<Commit> {
-        for assigned in self.by_number.values_mut() {
-            assigned.offsets.commit_again();
-        }
+        self.commit_again();
         self.take_commits(None)
     }
 
@@ -220,13 +218,10 @@ impl Assignments {
             .retain(|(number, ..)| !numbers.contains(number));
     }
 
-    /// Marks these partitions to be committed again, because their commit may have failed.
-    pub(super) fn commit_again<'a>(&mut self, partitions: impl Iterator<Item = (&'a str, i32)>) {
-        for (topic, partition) in partitions {
-            let number = self.numbers.get(&(Arc::from(topic), partition));
-            if let Some(assigned) = number.and_then(|number| self.by_number.get_mut(number)) {
-                assigned.offsets.commit_again();
-            }
+    /// Marks all partitions to be committed again, because their last commit may have failed.
+    pub(super) fn commit_again(&mut self) {
+        for assigned in self.by_number.values_mut() {
+            assigned.offsets.commit_again();
         }
     }
 }

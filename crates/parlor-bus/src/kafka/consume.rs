@@ -16,7 +16,7 @@ use parlor_ports::{PortError, PortResult};
 use rdkafka::ClientContext;
 use rdkafka::config::RDKafkaLogLevel;
 use rdkafka::consumer::{BaseConsumer, CommitMode, Consumer, ConsumerContext, Rebalance};
-use rdkafka::error::{KafkaError, KafkaResult, RDKafkaErrorCode};
+use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::message::Message;
 use rdkafka::{Offset, TopicPartitionList};
 use std::sync::Arc;
@@ -306,6 +306,7 @@ impl ConsumerContext for RebalanceListener {
             shared.progress.wait_for(&mut assignments, REVOKE_STEP);
         }
         let given_up = assignments.out_of(&revoked);
+        assignments.commit_again();
         let mut commits = assignments.take_commits(Some(&revoked));
         // Commit an ended subscription's final offsets now: later they would undo the next member's commits.
         let mut last = shared.last.lock();
@@ -342,6 +343,9 @@ impl ConsumerContext for RebalanceListener {
         let Rebalance::Assign(list) = rebalance else {
             return;
         };
+        // The broker refuses commits during a rebalance, and the library does not report that of asynchronous ones.
+        // Every rebalance ends with an assignment, if only an empty one.
+        self.0.assignments.lock().commit_again();
         let assigned = partitions(list);
         if assigned.is_empty() {
             return;
@@ -360,14 +364,5 @@ impl ConsumerContext for RebalanceListener {
             let metadata = last.as_ref().map_or("", |last| last.metadata());
             assignments.assign(partition, metadata);
         }
-    }
-
-    fn commit_callback(&self, result: KafkaResult<()>, offsets: &TopicPartitionList) {
-        let elements = offsets.elements();
-        let failed = elements
-            .iter()
-            .filter(|e| result.is_err() || e.error().is_err())
-            .map(|e| (e.topic(), e.partition()));
-        self.0.assignments.lock().commit_again(failed);
     }
 }

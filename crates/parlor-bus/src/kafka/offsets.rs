@@ -206,9 +206,9 @@ mod tests {
         let (floor, metadata) = first.take_commit().unwrap();
         assert_eq!(floor, 0);
         let mut second = Offsets::new(&metadata);
-        let records_ready: Vec<_> = (0..6).filter(|n| second.receive(*n, ())).collect();
-        assert_eq!(records_ready, [0, 3, 5]);
-        for n in records_ready {
+        let received: Vec<_> = (0..6).filter(|n| second.receive(*n, ())).collect();
+        assert_eq!(received, [0, 3, 5]);
+        for n in received {
             second.settle(n);
         }
         assert_eq!(second.take_commit(), Some((6, String::new())));
