@@ -215,7 +215,12 @@ export async function faultsOf(page, name) {
   );
   // The page's content security policy blocks injected scripts, but doesn't apply to the test's own evaluation.
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(`${axe}; true`);
-  const violations = await page.evaluate(async () => (await globalThis.axe.run(document, { resultTypes: ['violations'] })).violations);
+  const check = () => page.evaluate(async () => (await globalThis.axe.run(document, { resultTypes: ['violations'] })).violations);
+  let violations = await check();
+  // A live page changes during the check, which may then pair an old text colour with a new background. A real fault is found again.
+  for (let again = 0; again < 2 && violations.length && violations.every(({ id }) => id === 'color-contrast'); again++) {
+    violations = await check();
+  }
   await picture(page, name);
   return [
     ...(wide > 0 ? [`${name}: ${wide} px wider than the window`] : []),
