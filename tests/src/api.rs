@@ -28,7 +28,6 @@ pub struct Answer {
 
 impl Answer {
     /// A header's text; empty if it is missing.
-    #[must_use]
     pub fn header(&self, name: &str) -> &str {
         self.headers
             .get(name)
@@ -52,7 +51,6 @@ impl Api {
     ///
     /// # Panics
     /// The client can't be made.
-    #[must_use]
     pub fn new(base: impl Into<String>) -> Self {
         // Built together with the binary, reqwest has TLS and wants a provider for it. An error says
         // that one is set already.

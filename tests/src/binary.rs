@@ -29,7 +29,6 @@ fn program() -> PathBuf {
 }
 
 /// A command for the binary that ignores this machine's settings and runs in `dir`.
-#[must_use]
 pub fn command(dir: &Path) -> Command {
     let mut command = Command::new(program());
     command
@@ -57,7 +56,6 @@ impl Ended {
     ///
     /// # Panics
     /// Its exit code is not 0.
-    #[must_use]
     pub fn well(self) -> String {
         assert_eq!(self.code, Some(0), "{}\n{}", self.out, self.err);
         self.out
@@ -67,7 +65,6 @@ impl Ended {
     ///
     /// # Panics
     /// It failed, or a line is not JSON.
-    #[must_use]
     pub fn json_lines(self) -> Vec<serde_json::Value> {
         let line = |line: &str| {
             serde_json::from_str(line).unwrap_or_else(|e| panic!("not JSON ({e}): {line}"))

@@ -65,7 +65,6 @@ impl Mail {
     ///
     /// # Panics
     /// It is missing.
-    #[must_use]
     pub fn attribute(&self, name: &str) -> &str {
         let header = format!("cloudEvents:{name}");
         self.headers

@@ -67,13 +67,11 @@ impl Collector {
     }
 
     /// The spans received so far.
-    #[must_use]
     pub fn told(&self) -> Vec<Told> {
         self.told.lock().clone()
     }
 
     /// The spans of a conversation's trace.
-    #[must_use]
     pub fn trace(&self, conversation: &str) -> Vec<Told> {
         let trace = conversation.replace('-', "");
         let mut told = self.told();

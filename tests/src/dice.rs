@@ -10,7 +10,6 @@ pub struct Dice {
 
 impl Dice {
     /// Dice with the seed that `PARLOR_TEST_SEED` names, or a new one; prints it.
-    #[must_use]
     pub fn printed(what: &str) -> Self {
         let given = std::env::var("PARLOR_TEST_SEED")
             .ok()

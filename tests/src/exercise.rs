@@ -43,7 +43,6 @@ pub struct Step {
 ///
 /// # Panics
 /// A `text` block follows no command.
-#[must_use]
 pub fn steps(markdown: &str) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::new();
     for CodeBox {
@@ -73,7 +72,6 @@ pub fn steps(markdown: &str) -> Vec<Step> {
 
 /// Whether the output is as expected. `…` matches anything, `~20` a number of about that size (from a third to three
 /// times as much).
-#[must_use]
 pub fn agrees(told: &str, seen: &str) -> bool {
     let told: Vec<_> = told.trim_end().lines().collect();
     let seen: Vec<_> = seen.trim_end().lines().collect();
@@ -151,7 +149,6 @@ impl Reader {
     ///
     /// # Panics
     /// No directory can be created.
-    #[must_use]
     pub fn sit_down() -> Self {
         let home = tempfile::tempdir().expect("a test can have a directory");
         // The shells that lessons open read these.
@@ -181,13 +178,11 @@ impl Reader {
     }
 
     /// Whether they have this program.
-    #[must_use]
     pub fn has(&self, program: &str) -> bool {
         std::env::split_paths(&self.path).any(|folder| folder.join(program).is_file())
     }
 
     /// Their home.
-    #[must_use]
     pub fn home(&self) -> &Path {
         self.home.path()
     }

@@ -173,13 +173,11 @@ impl Ledger {
     }
 
     /// Whether everything has been said and nothing is on its way.
-    #[must_use]
     pub fn is_over(&self) -> bool {
         self.in_hand + self.parked == 0 && self.talks.values().all(|talk| talk.closed)
     }
 
     /// Messages of all kinds.
-    #[must_use]
     pub fn messages(&self) -> usize {
         self.talks
             .values()
@@ -187,7 +185,6 @@ impl Ledger {
             .sum()
     }
 
-    #[must_use]
     pub fn tally(&self) -> Tally {
         let mut tally = Tally {
             duplicates: usize::try_from(self.duplicate_ids).unwrap_or(usize::MAX),
@@ -213,7 +210,6 @@ impl Ledger {
 
 impl Tally {
     /// Whether every conversation ended as it should, every message stored exactly once.
-    #[must_use]
     pub fn is_flawless(&self) -> bool {
         self.open + self.duplicates + self.gaps + self.wrong_length == 0
     }

@@ -58,7 +58,6 @@ pub use wait::{SOON, until, within};
 pub use world::TestWorld;
 
 /// A unique string of letters and digits, usable in the names of worlds and databases.
-#[must_use]
 pub fn fresh_name() -> String {
     #[expect(
         clippy::disallowed_methods,

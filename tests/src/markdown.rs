@@ -14,7 +14,6 @@ pub struct CodeBox {
 }
 
 /// All boxes of a file, from top to bottom.
-#[must_use]
 pub fn boxes(markdown: &str) -> Vec<CodeBox> {
     let mut boxes: Vec<CodeBox> = Vec::new();
     let mut lines = markdown.lines().enumerate();

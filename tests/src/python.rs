@@ -9,7 +9,6 @@ use std::process::{Command, Stdio};
 ///
 /// # Panics
 /// There is no Python with `venv`, or a package can't be installed.
-#[must_use]
 pub fn python_with(packages: &[&str]) -> PathBuf {
     let test = std::env::current_exe().expect("a test knows where it is");
     let target = test.ancestors().nth(3).expect("it is deep in target/");

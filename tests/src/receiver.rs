@@ -66,7 +66,6 @@ impl Receiver {
     }
 
     /// The requests so far, oldest first.
-    #[must_use]
     pub fn received(&self) -> Vec<Received> {
         self.received.lock().clone()
     }

@@ -61,7 +61,6 @@ impl Scratch {
     }
 
     /// A place on the given servers, in roles, with a world whose characters gossip with this probability.
-    #[must_use]
     pub fn with_gossip_on(bus: String, database: Database, gossip: f64) -> Self {
         let dir = directory();
         let world = TestWorld::write(dir.path(), gossip);
@@ -175,7 +174,6 @@ impl Scratch {
     }
 
     /// The directory in which commands run.
-    #[must_use]
     pub fn dir(&self) -> PathBuf {
         self.dir.path().to_path_buf()
     }
@@ -184,7 +182,6 @@ impl Scratch {
     ///
     /// # Panics
     /// The embedded default has none.
-    #[must_use]
     pub fn amqp(&self) -> &str {
         self.amqp
             .as_deref()
@@ -192,7 +189,6 @@ impl Scratch {
     }
 
     /// The flags by which a command finds this place's bus and store.
-    #[must_use]
     pub fn flags(&self) -> Vec<String> {
         let mut flags = vec![format!(
             "--data-dir={}",
@@ -223,7 +219,6 @@ impl Scratch {
     }
 
     /// Starts a server with everything in it, without waiting for it.
-    #[must_use]
     pub fn launch(&self, args: &[&str]) -> Server {
         let mut command = command(self.dir.path());
         command.args(["up", &self.world.source, "--listen=127.0.0.1:0"]);
@@ -248,7 +243,6 @@ impl Scratch {
     }
 
     /// The roles of `up --split --no-start`.
-    #[must_use]
     pub fn roles(&self) -> [&'static str; 7] {
         [
             "gateway", "auth", "relay", "ross", "rachel", "joey", "chandler",

@@ -20,7 +20,6 @@ impl Server {
     ///
     /// # Panics
     /// It can't be started.
-    #[must_use]
     pub fn start(name: &str, mut command: Command) -> Self {
         let started = Instant::now();
         let mut child = command
@@ -75,7 +74,6 @@ impl Server {
     }
 
     /// The roles that `--split` started, as they are now.
-    #[must_use]
     pub fn roles(&self) -> BTreeMap<String, Role> {
         self.log.roles()
     }
@@ -93,7 +91,6 @@ impl Server {
     }
 
     /// [`Server::address`], if it is known at the moment.
-    #[must_use]
     pub fn address_now(&self) -> Option<String> {
         let gateway = self.log.roles().get("gateway").cloned();
         gateway.map_or_else(|| self.log.address(), |role| role.address)
@@ -105,13 +102,11 @@ impl Server {
     }
 
     /// Its process id.
-    #[must_use]
     pub fn pid(&self) -> u32 {
         self.child.id()
     }
 
     /// Everything that it printed.
-    #[must_use]
     pub fn log(&self) -> String {
         self.log.text()
     }
@@ -126,7 +121,6 @@ impl Server {
     }
 
     /// True when it has printed this so far.
-    #[must_use]
     pub fn printed(&self, part: &str) -> bool {
         self.log.has(part)
     }
@@ -211,7 +205,6 @@ impl Role {
     ///
     /// # Panics
     /// It does not run.
-    #[must_use]
     pub fn nice(&self) -> i32 {
         let pid = self.pid.expect("its process is known");
         let threads = std::fs::read_dir(format!("/proc/{pid}/task")).expect("it runs");
@@ -226,7 +219,6 @@ impl Role {
 }
 
 /// Whether a process with this id exists and is not a zombie.
-#[must_use]
 pub fn exists(pid: u32) -> bool {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat"));
     stat.is_ok_and(|stat| {

@@ -11,7 +11,6 @@ use std::process::{Command, Stdio};
 ///
 /// # Panics
 /// The environment names none.
-#[must_use]
 pub fn amqp_url() -> String {
     named("PARLOR_TEST_AMQP_URL")
 }
@@ -133,7 +132,6 @@ impl Instance {
     ///
     /// # Panics
     /// It was not asked for.
-    #[must_use]
     pub fn url(&self, server: &str) -> &str {
         &self.urls[server]
     }
@@ -152,7 +150,6 @@ impl Instance {
     ///
     /// # Panics
     /// It fails.
-    #[must_use]
     pub fn tool(&self, server: &str, args: &[&str]) -> String {
         let args: Vec<String> = args.iter().map(|arg| (*arg).to_owned()).collect();
         self.services(&["exec", server], &args)

@@ -72,7 +72,6 @@ impl Shell {
     ///
     /// # Panics
     /// The shell is not installed, or no terminal can be opened.
-    #[must_use]
     pub fn open(program: ShellProgram, home: &Path, path: &OsStr) -> Self {
         let (terminal, seat) = open().expect("the system has terminals");
         terminal

@@ -28,7 +28,6 @@ impl Terminal {
     ///
     /// # Panics
     /// No terminal can be opened, or the binary can't be started.
-    #[must_use]
     pub fn start(dir: &Path, size: (u16, u16), args: &[&str]) -> Self {
         let (pty, seat) = open().expect("the system has terminals");
         let (columns, rows) = size;
@@ -89,7 +88,6 @@ impl Terminal {
     }
 
     /// The text on the screen.
-    #[must_use]
     pub fn text(&self) -> String {
         self.screen.lock().screen().contents()
     }
@@ -129,7 +127,6 @@ impl Terminal {
     ///
     /// # Panics
     /// The terminal is gone.
-    #[must_use]
     pub fn is_clean(&self) -> bool {
         let modes = tcgetattr(self.pty())
             .expect("the terminal is there")

@@ -48,7 +48,6 @@ pub async fn until<F: Future<Output = bool>>(what: &str, mut probe: impl FnMut()
 ///
 /// # Panics
 /// `PARLOR_TEST_MINUTES` is not a number.
-#[must_use]
 pub(crate) fn limit() -> Sender<()> {
     let minutes = std::env::var("PARLOR_TEST_MINUTES").map_or(MINUTES_MAX, |text| {
         text.parse().expect("PARLOR_TEST_MINUTES is a number")

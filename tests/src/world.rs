@@ -23,7 +23,6 @@ impl TestWorld {
     ///
     /// # Panics
     /// The file can't be written.
-    #[must_use]
     pub fn write(dir: &Path, gossip: f64) -> Self {
         let name = format!("t-{}", fresh_name());
         let file: PathBuf = dir.join(format!("{name}.toml"));
@@ -37,7 +36,6 @@ impl TestWorld {
     }
 
     /// The bundled world, whose names on the bus are fixed.
-    #[must_use]
     pub fn friends() -> Self {
         Self {
             name: "friends".to_owned(),
@@ -51,7 +49,6 @@ impl TestWorld {
     ///
     /// # Panics
     /// The file can't be written.
-    #[must_use]
     pub fn for_people(dir: &Path) -> Self {
         let name = format!("t-{}", fresh_name());
         let file: PathBuf = dir.join(format!("{name}.toml"));
@@ -65,7 +62,6 @@ impl TestWorld {
     }
 
     /// A bundled world.
-    #[must_use]
     pub fn bundled(name: &str) -> Self {
         Self {
             name: name.to_owned(),
@@ -80,7 +76,6 @@ impl TestWorld {
     ///
     /// # Panics
     /// The file can't be written.
-    #[must_use]
     pub fn journeys(dir: &Path) -> Self {
         let name = format!("t-{}", fresh_name());
         let file: PathBuf = dir.join(format!("{name}.toml"));
@@ -97,7 +92,6 @@ impl TestWorld {
     ///
     /// # Panics
     /// The file can't be written.
-    #[must_use]
     pub fn of_bots(dir: &Path, routing: &str, mechanic: &str) -> Self {
         let name = format!("t-{}", fresh_name());
         let file: PathBuf = dir.join(format!("{name}.toml"));
@@ -112,19 +106,16 @@ impl TestWorld {
     }
 
     /// Display names.
-    #[must_use]
     pub fn cast(&self) -> [&'static str; 4] {
         CAST
     }
 
     /// A character's queue.
-    #[must_use]
     pub fn queue(&self, name: &str) -> String {
         format!("{}{name}", self.queue_prefix)
     }
 
     /// The queue of dead letters.
-    #[must_use]
     pub fn dead_letters(&self) -> String {
         format!("{}-dead-letters", self.name)
     }

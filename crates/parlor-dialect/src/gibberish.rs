@@ -53,7 +53,6 @@ pub struct Gibberish;
 
 impl Gibberish {
     /// One sentence of 3 to 12 words. The same prompt gives the same words.
-    #[must_use]
     pub fn line(prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.gibberish");
         let (end, length) = FORMS[roll.below(FORMS.len())];

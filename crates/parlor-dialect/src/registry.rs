@@ -18,7 +18,6 @@ use std::fmt;
 use std::sync::Arc;
 
 /// The kinds of dialect that a world file may name, each with the function that validates its rules.
-#[must_use]
 pub fn vocabulary() -> Vec<DialectEntry> {
     let entry = |kind, check| DialectEntry { kind, check };
     vec![
@@ -97,7 +96,6 @@ pub struct BuiltDialects {
 
 impl BuiltDialects {
     /// The dialect that a character names ([`parlor_model::Character::dialect`]).
-    #[must_use]
     pub fn get(&self, name: &str) -> Option<Arc<dyn Dialect>> {
         self.by_name.get(name).cloned()
     }

@@ -105,7 +105,6 @@ impl BondGraph {
     }
 
     /// Returns everyone's line count by name, and the edges, those with the most lines first.
-    #[must_use]
     pub fn finish(self, every: Option<BondPeriod>) -> (BTreeMap<Name, u32>, Vec<BondEdge>) {
         let mut edges = Vec::new();
         for (pair, mut lines) in self.pairs {

@@ -63,53 +63,44 @@ impl Engine {
         })
     }
 
-    #[must_use]
     pub fn world(&self) -> &Arc<World> {
         &self.world
     }
 
     /// The default pause between lines.
-    #[must_use]
     pub fn pace(&self) -> Duration {
         self.pace
     }
 
-    #[must_use]
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    #[must_use]
     pub fn travel(&self) -> Option<&Travel> {
         self.travel.as_ref()
     }
 
-    #[must_use]
     pub fn bots(&self) -> Option<&Bots> {
         self.bots.as_ref()
     }
 
     /// How feeds are written and read, in a world that has them.
-    #[must_use]
     pub fn feed(&self) -> Option<&Feed> {
         self.feed.as_ref()
     }
 
     /// The rules of rooms, in a world that has them.
-    #[must_use]
     pub fn rooms(&self) -> Option<&RoomRules> {
         self.rooms.as_ref()
     }
 
     /// True if somebody outside may hear a line of this conversation and remark on it.
-    #[must_use]
     pub fn may_be_overheard(&self, conversation: &Conversation) -> bool {
         let mut mechanics = self.mechanics.iter();
         mechanics.any(|mechanic| mechanic.may_overhear(&self.world, conversation))
     }
 
     /// Decides what an event leads to.
-    #[must_use]
     pub fn decide(&self, scene: &Scene) -> Decision {
         let lines = match self.first_line(scene) {
             Ok(line) => Vec::from_iter(line),
@@ -143,7 +134,6 @@ impl Engine {
     }
 
     /// Computes a plan's effects once its lines have words. `spoken` has one entry per line, in order.
-    #[must_use]
     pub fn settle(
         &self,
         scene: &Scene,
@@ -311,7 +301,6 @@ impl Engine {
     }
 
     /// The slugs of the public cast, for messages to people.
-    #[must_use]
     pub fn cast_slugs(&self) -> Vec<&Slug> {
         self.world.public_cast().map(|c| &c.slug).collect()
     }

@@ -63,7 +63,6 @@ pub fn put_in_order(lines: &mut [WitnessedLine]) {
 }
 
 /// Everyone in the audience of these lines, earliest first. The lines must be in order.
-#[must_use]
 pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
     let by_id: HashMap<_, _> = lines.iter().map(|line| (line.id, line)).collect();
     let (mut seen, mut found) = (HashSet::new(), Vec::new());

@@ -25,7 +25,6 @@ pub const MOOD_HALF_LIFE: TimeDelta = TimeDelta::minutes(10);
 pub const BOND_HALF_LIFE: TimeDelta = TimeDelta::days(14);
 
 /// The mood of `one` after the lines that they said or that were said to them. `None` if there are none.
-#[must_use]
 pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Option<f64> {
     let own = lines
         .into_iter()
@@ -35,7 +34,6 @@ pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Opti
 
 /// The bond of `one` with any of `others` (display names), from the lines between them that `one` knows. `None` if
 /// there are none.
-#[must_use]
 pub fn bond<'a>(
     one: &str,
     others: &[Name],
@@ -62,7 +60,6 @@ pub struct Bond {
 
 /// The bonds of `one` with everyone they exchanged lines with, among the lines that `one` knows. The most recent
 /// partner comes first.
-#[must_use]
 pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
     let mut between: BTreeMap<&str, Vec<&Message>> = BTreeMap::new();
     for line in lines {
@@ -101,7 +98,6 @@ const LEFT_OF_RESENTMENT: f64 = 0.4;
 /// A character's mood, given how people treated it in each line, oldest first. `None` if no line has a treatment.
 ///
 /// Kindness soothes but does not cheer up, because a kind person may be sad.
-#[must_use]
 pub fn treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64> {
     let lines = lines.into_iter().map(|line| (LEFT_OF_MOOD, line));
     after(lines, |mood| (mood + WARMTH).min(0.0))
@@ -109,13 +105,11 @@ pub fn treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64
 
 /// A character's bond with a person, given how they treated it in each line, oldest first. `None` if no line has a
 /// treatment.
-#[must_use]
 pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64> {
     after(lines.into_iter().map(|line| (LEFT_OF_BOND, line)), warmed)
 }
 
 /// The bond after one more line with this treatment, said `gap` after the previous one.
-#[must_use]
 pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
     let faded = bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE);
     next(faded, line, warmed)

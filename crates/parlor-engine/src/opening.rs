@@ -84,7 +84,6 @@ impl Engine {
 
     /// Opens a conversation that was first opened elsewhere, with the same conversation and the same envelope to its
     /// first speaker. `None` if that speaker is not in the cast.
-    #[must_use]
     pub fn reopen(&self, conversation: Conversation, text: Option<String>) -> Option<Effects> {
         let from = self.world().named(conversation.participants.first()?)?;
         Some(self.opening(conversation, from, text))

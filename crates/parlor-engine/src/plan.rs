@@ -72,7 +72,6 @@ impl PlannedLine {
         }
     }
     /// The count of exchanges once the line is said; an aside doesn't count.
-    #[must_use]
     pub fn exchange(&self) -> u32 {
         match self.kind {
             MessageKind::Aside => self.conversation.exchanges,
@@ -81,7 +80,6 @@ impl PlannedLine {
     }
 
     /// True when the line is the last one under this limit.
-    #[must_use]
     pub fn is_last(&self, exchanges_max: Option<u32>) -> bool {
         self.kind != MessageKind::Aside && exchanges_max.is_some_and(|max| self.exchange() >= max)
     }

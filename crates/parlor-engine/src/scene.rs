@@ -36,7 +36,6 @@ pub struct Scene {
 
 impl Scene {
     /// The part of the scene that a dialect may see. The addressees are left empty.
-    #[must_use]
     pub fn prompt(&self, world: &World, purpose: Purpose, dice: Dice) -> Prompt {
         let recollection = |message: &Message| Recollection {
             line: self.line(message),
@@ -65,7 +64,6 @@ impl Scene {
     }
 
     /// The bond of `me` with any of `others` (display names), based on the remembered and recalled lines.
-    #[must_use]
     pub fn bond_with(&self, others: &[Name]) -> Option<f64> {
         if !self.shows_feelings {
             return None;

@@ -11,7 +11,6 @@ const SCORED_BYTES_MAX: usize = 2_000;
 
 /// -1.0 (all words negative) to 1.0, to four decimals as the paper's tool gives it. 0 for words
 /// that VADER's lexicon (English) doesn't know.
-#[must_use]
 pub fn score(text: &str) -> f64 {
     static ANALYZER: OnceLock<SentimentIntensityAnalyzer<'static>> = OnceLock::new();
     let analyzer = ANALYZER.get_or_init(SentimentIntensityAnalyzer::new);

@@ -42,37 +42,31 @@ impl Cascade {
     }
 
     /// Whether somebody wrote the post or passed it on.
-    #[must_use]
     pub fn has(&self, account: u32) -> bool {
         self.indices.contains_key(&account)
     }
 
     /// The sharers, starting with the author, each after the one they got the post from.
-    #[must_use]
     pub fn sharers(&self) -> &[Sharer] {
         &self.sharers
     }
 
     /// The number of sharers at each depth, starting with the author (0).
-    #[must_use]
     pub fn levels(&self) -> &[u32] {
         &self.levels
     }
 
     /// The number of accounts: the author and everyone who passed it on.
-    #[must_use]
     pub fn scale(&self) -> u32 {
         u32::try_from(self.sharers.len()).unwrap_or(u32::MAX)
     }
 
     /// The longest repost chain from the author.
-    #[must_use]
     pub fn depth(&self) -> u32 {
         u32::try_from(self.levels.len().saturating_sub(1)).unwrap_or(u32::MAX)
     }
 
     /// The largest number of sharers at one depth.
-    #[must_use]
     pub fn breadth(&self) -> u32 {
         self.levels.iter().copied().max().unwrap_or(0)
     }
@@ -83,7 +77,6 @@ impl Cascade {
     ///
     /// Each edge lies on the paths between the nodes below it and all others, so the sum of all distances is the sum
     /// over the edges of below · (all - below).
-    #[must_use]
     pub fn virality(&self) -> f64 {
         let all = self.sharers.len();
         if all < 2 {

@@ -11,7 +11,6 @@ use parlor_model::world::check::{FileProblems, LocatedFile, schema_of};
 use serde_json::Value;
 
 /// The JSON Schema (draft 2020-12) of an experiment's file.
-#[must_use]
 pub fn schema() -> Value {
     let mut schema = schema_of::<ExperimentFile>();
     if let Value::Object(defaults) = feed_defaults() {

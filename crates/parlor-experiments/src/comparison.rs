@@ -32,7 +32,6 @@ impl Measure {
     }
 
     /// Whether it is one of the few measures shown in a short summary of the results.
-    #[must_use]
     pub fn is_headline(&self) -> bool {
         ["reached", "scale", "opinion", "opinion_sd", "mean"].contains(&self.name.as_str())
             || self.name.starts_with("share:")
@@ -121,7 +120,6 @@ impl Comparison {
     }
 
     /// One measure under one condition.
-    #[must_use]
     pub fn mean(&self, condition: usize, about: &str, name: &str) -> Option<MeanEstimate> {
         let measures = self.values.get(&condition)?;
         let values = measures.get(&Measure::new(about, name))?;
@@ -130,7 +128,6 @@ impl Comparison {
 
     /// Compares each condition with the first, and with those that differ from it only by having one setting at its
     /// first value. Repetitions in which either lacks the measure are skipped.
-    #[must_use]
     pub fn differences(&self, study: &Study) -> Vec<PairedDifference<'_>> {
         let mut differences = Vec::new();
         for (condition, measures) in &self.values {

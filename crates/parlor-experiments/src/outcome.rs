@@ -172,7 +172,6 @@ pub enum CrowdEventKind {
 
 impl CrowdEventKind {
     /// The name used in the results.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Post => "post",

@@ -35,7 +35,6 @@ impl Study {
     }
 
     /// A label for a condition, like `feed.by = time, follows.degree = 4`; empty if nothing is swept.
-    #[must_use]
     pub fn label_of(&self, condition: usize) -> String {
         let settings = self.swept.iter().zip(&self.conditions[condition].values);
         let settings = settings.map(|(path, value)| format!("{path} = {}", text_of(value)));
@@ -236,7 +235,6 @@ pub enum InterventionAction {
 }
 
 impl Experiment {
-    #[must_use]
     pub fn name_of(&self, account: u32) -> String {
         if let Some(profile) = self.profile(account) {
             return profile.name.clone();
@@ -247,7 +245,6 @@ impl Experiment {
             .unwrap_or_else(|| format!("a{}", u64::from(account) + 1))
     }
 
-    #[must_use]
     pub fn account_named(&self, name: &str) -> Option<u32> {
         let index = match (&self.roster, &self.follows.edges) {
             (Some(roster), _) => return roster.profiles.find(name),
@@ -273,7 +270,6 @@ impl Experiment {
     }
 
     /// Whether the experiment needs a language model.
-    #[must_use]
     pub fn asks_model(&self) -> bool {
         let people = self
             .participants

@@ -16,7 +16,6 @@ pub enum AccountKind {
 
 impl AccountKind {
     /// The name used in the results.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Rules => "rules",
@@ -39,7 +38,6 @@ pub struct AccountSample {
 
 impl AccountSample {
     /// Whether the sample is empty regardless of the crowd.
-    #[must_use]
     pub fn is_nobody(&self) -> bool {
         self.named.is_empty() && self.count.is_none() && self.share <= 0.0
     }
@@ -127,7 +125,6 @@ pub enum AnswerForm {
 
 impl AnswerForm {
     /// Converts an answer to a number: the point on the scale, or the option's position, from 1.
-    #[must_use]
     pub fn value_of(&self, answer: &str) -> Option<f64> {
         match self {
             Self::Free => None,
@@ -214,7 +211,6 @@ pub enum ReaderDeed {
 
 impl ReaderDeed {
     /// The actions that a reader can choose from.
-    #[must_use]
     pub fn offered(may_follow: bool) -> &'static [Self] {
         let all = &[
             Self::Like,
@@ -227,7 +223,6 @@ impl ReaderDeed {
     }
 
     /// The name used in prompts and results.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Like => "like",

@@ -4,7 +4,6 @@
 const HOURS_MAX: f64 = 8_760.0;
 
 /// Parses a duration into milliseconds; `None` if it is invalid.
-#[must_use]
 pub fn millis(text: &str) -> Option<u64> {
     let text = text.trim();
     let split = text

@@ -55,7 +55,6 @@ impl MeanEstimate {
     }
 
     /// The two-sided p-value of a t-test against a true mean of 0; `None` if the values don't vary.
-    #[must_use]
     pub fn p(&self) -> Option<f64> {
         let sd = self.sd.filter(|sd| *sd > 0.0)?;
         let t = self.mean.abs() / sd * f64::from(self.n).sqrt();
@@ -68,7 +67,6 @@ impl MeanEstimate {
     }
 
     /// Formats as `12.3 [10.1, 14.5]`, with more decimals for smaller values.
-    #[must_use]
     pub fn in_words(&self) -> String {
         let (mean, (low, high)) = (self.mean, self.ends());
         let size = low.abs().max(high.abs());

@@ -42,7 +42,6 @@ pub struct Gateway {
 
 impl Gateway {
     /// Builds a gateway on these ports. Does no I/O.
-    #[must_use]
     pub fn new(options: GatewayOptions) -> Self {
         let app = AppState::new(options);
         let options = app.options.clone();
@@ -159,7 +158,6 @@ pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
 }
 
 /// The OpenAPI document of a gateway that shows these worlds.
-#[must_use]
 pub fn document(worlds: &[Arc<World>]) -> OpenApi {
     let mut document = api().into_openapi();
     document.merge(chat::characters::router().into_openapi());

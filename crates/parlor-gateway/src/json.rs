@@ -26,7 +26,6 @@ pub struct List<T> {
 
 impl<T> List<T> {
     /// A complete list, with no next page.
-    #[must_use]
     pub fn whole(items: Vec<T>) -> Self {
         Self {
             items,
@@ -34,7 +33,6 @@ impl<T> List<T> {
         }
     }
 
-    #[must_use]
     pub fn of<U: Into<T>>(page: Page<U>) -> Self {
         Self::mapped(page, Into::into)
     }
@@ -361,7 +359,6 @@ pub struct Started {
 }
 
 impl Started {
-    #[must_use]
     pub fn of(started: parlor_ports::director::StartResult) -> Self {
         Self {
             status: "started",

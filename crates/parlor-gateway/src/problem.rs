@@ -64,7 +64,6 @@ impl ToSchema for Problem {}
 
 impl Problem {
     /// A problem with this `code`; `detail` says what is wrong and how to fix it.
-    #[must_use]
     pub fn new(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Self {
         let details = Details {
             kind: format!("urn:parlor:problem:{code}"),
@@ -81,37 +80,31 @@ impl Problem {
     }
 
     /// The request can't be parsed.
-    #[must_use]
     pub fn malformed(code: &'static str, detail: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, detail)
     }
 
     /// The request is well formed but can't be carried out.
-    #[must_use]
     pub fn refused(code: &'static str, detail: impl Into<String>) -> Self {
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, code, detail)
     }
 
     /// There is nothing of that name.
-    #[must_use]
     pub fn not_found(code: &'static str, detail: impl Into<String>) -> Self {
         Self::new(StatusCode::NOT_FOUND, code, detail)
     }
 
     /// The caller may not do this.
-    #[must_use]
     pub fn forbidden(code: &'static str, detail: impl Into<String>) -> Self {
         Self::new(StatusCode::FORBIDDEN, code, detail)
     }
 
     /// The request clashes with the current state of things.
-    #[must_use]
     pub fn conflict(code: &'static str, detail: impl Into<String>) -> Self {
         Self::new(StatusCode::CONFLICT, code, detail)
     }
 
     /// A service behind the gateway is unavailable; the caller should retry soon.
-    #[must_use]
     pub fn unavailable(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "unavailable", detail)
             .with_header(header::RETRY_AFTER, HeaderValue::from_static("1"))
@@ -123,7 +116,6 @@ impl Problem {
     }
 
     /// A plain HTTP request was made to a WebSocket route.
-    #[must_use]
     pub fn websocket_required() -> Self {
         Self::new(
             StatusCode::UPGRADE_REQUIRED,
@@ -134,7 +126,6 @@ impl Problem {
     }
 
     /// An internal error. The cause goes to the log, not to the caller.
-    #[must_use]
     pub fn internal() -> Self {
         Self::new(
             StatusCode::INTERNAL_SERVER_ERROR,
@@ -156,22 +147,18 @@ impl Problem {
     }
 
     /// A human-readable explanation of what is wrong and how to fix it.
-    #[must_use]
     pub fn detail(&self) -> &str {
         &self.details.detail
     }
 
-    #[must_use]
     pub fn fact(&self, name: &str) -> Option<&Value> {
         self.details.facts.get(name)
     }
 
-    #[must_use]
     pub fn code(&self) -> &'static str {
         self.details.code
     }
 
-    #[must_use]
     pub fn status(&self) -> StatusCode {
         StatusCode::from_u16(self.details.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
     }

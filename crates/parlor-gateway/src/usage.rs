@@ -115,7 +115,6 @@ pub struct UsageFilter<'a> {
 }
 
 /// The limits of a world file.
-#[must_use]
 pub fn limits_of(world: &World) -> DailyLimits {
     DailyLimits {
         calls_max: world.llm.calls_per_day_max,
@@ -124,7 +123,6 @@ pub fn limits_of(world: &World) -> DailyLimits {
 }
 
 /// The first day of a period of `days` days that ends today.
-#[must_use]
 pub fn first_day(today: NaiveDate, days: u32) -> NaiveDate {
     let back = TimeDelta::days(i64::from(days.saturating_sub(1)));
     today.checked_sub_signed(back).unwrap_or_default()

@@ -46,31 +46,26 @@ impl Username {
     }
 
     /// The username as the person typed it.
-    #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
     /// The lower-case form, used to compare usernames.
-    #[must_use]
     pub fn folded(&self) -> String {
         self.0.to_ascii_lowercase()
     }
 
     /// A guest's username, which nobody can choose for themselves.
-    #[must_use]
     pub fn of_guest(id: AccountId) -> Self {
         Self(format!("{GUEST_PREFIX}{}", id.0.simple()))
     }
 
-    #[must_use]
     pub fn is_guest(&self) -> bool {
         is_guest(&self.0)
     }
 }
 
 /// True for a guest's username. Lets other people's lines skip a store lookup.
-#[must_use]
 pub fn is_guest(username: &str) -> bool {
     username
         .split_at_checked(GUEST_PREFIX.len())
@@ -101,7 +96,6 @@ pub enum AccountRole {
 
 impl AccountRole {
     /// `user` or `admin`.
-    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::User => "user",
@@ -140,7 +134,6 @@ pub struct Account {
 impl Account {
     /// The name this person chose, which characters and their dialects may use. `None` if they chose none: the name
     /// is then the username, which is private, or an e-mail address.
-    #[must_use]
     pub fn called(&self) -> Option<String> {
         let seen = self
             .name
@@ -155,7 +148,6 @@ impl Account {
 }
 
 /// True if `text` looks like an e-mail address.
-#[must_use]
 pub fn is_address(text: &str) -> bool {
     let parts = text.trim().split_once('@');
     parts.is_some_and(|(person, host)| {
@@ -168,7 +160,6 @@ pub const NAME_RULE: &str = "a name has 1 to 100 characters in one line, and non
                              text direction";
 
 /// True for a valid person's name: visible, without hidden characters, on one line and not too long.
-#[must_use]
 pub fn is_person_name(name: &str) -> bool {
     is_seen(name)
         && name.chars().count() <= PERSON_NAME_CHARS_MAX

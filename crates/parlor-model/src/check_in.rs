@@ -26,14 +26,12 @@ pub struct CheckIn {
 }
 
 /// True for the IANA name of a time zone.
-#[must_use]
 pub fn is_zone(name: &str) -> bool {
     name.parse::<Tz>().is_ok()
 }
 
 impl CheckIn {
     /// When the next check-in after `now` is due. They are spread over the week, at most one per day.
-    #[must_use]
     pub fn next_after(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         let zone = self.zone.parse().unwrap_or(Tz::UTC);
         let day_of = |time: &DateTime<Utc>| time.with_timezone(&zone).date_naive();

@@ -36,7 +36,6 @@ pub struct ManualClock {
 }
 
 impl ManualClock {
-    #[must_use]
     pub fn new(start: DateTime<Utc>) -> Self {
         Self {
             micros: AtomicI64::new(start.timestamp_micros()),

@@ -102,7 +102,6 @@ pub struct UnknownName(String);
 macro_rules! names {
     ($kind:ty: $($variant:ident = $name:literal),+) => {
         impl $kind {
-            #[must_use]
             pub fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$variant => $name),+
@@ -179,7 +178,6 @@ pub struct Tie {
 
 impl Tie {
     /// Ties as stores keep them: three bytes a pair.
-    #[must_use]
     pub fn to_bytes(ties: &[Self]) -> Vec<u8> {
         ties.iter()
             .flat_map(|tie| [tie.a, tie.b, tie.affinity.cast_unsigned()])
@@ -187,7 +185,6 @@ impl Tie {
     }
 
     /// Reads what [`Self::to_bytes`] wrote.
-    #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Vec<Self> {
         let tie = |&[a, b, affinity]: &[u8; 3]| Self {
             a,
@@ -214,19 +211,16 @@ pub struct PastTalk {
 
 impl PastTalk {
     /// A hash (FNV-1a) that identifies a topic.
-    #[must_use]
     pub fn topic_number(topic: &str) -> u32 {
         crate::text::fnv1a(topic)
     }
 
     /// The day of `at`, in days since the start of 1970.
-    #[must_use]
     pub fn day_of(at: DateTime<Utc>) -> u16 {
         u16::try_from(at.timestamp() / 86_400).unwrap_or(0)
     }
 
     /// Encodes talks for the store: topic, day, number of participants, then the participants.
-    #[must_use]
     pub fn to_bytes(talks: &[Self]) -> Vec<u8> {
         let mut bytes = Vec::new();
         for talk in talks {
@@ -240,7 +234,6 @@ impl PastTalk {
     }
 
     /// Decodes the output of [`PastTalk::to_bytes`], ignoring an incomplete last record.
-    #[must_use]
     pub fn from_bytes(mut bytes: &[u8]) -> Vec<Self> {
         let mut talks = Vec::new();
         while let Some(([a, b, c, d, e, f, count], rest)) = bytes.split_first_chunk::<7>() {
@@ -274,7 +267,6 @@ pub struct Household {
 
 impl Household {
     /// The affinity of two companions: -1.0 to 1.0, 0 for strangers.
-    #[must_use]
     pub fn affinity(&self, one: u8, other: u8) -> f64 {
         let (a, b) = (one.min(other), one.max(other));
         let tie = self.ties.iter().find(|tie| (tie.a, tie.b) == (a, b));
@@ -282,7 +274,6 @@ impl Household {
     }
 
     /// True if the two talked about `topic` on a recent day before the day of `now`.
-    #[must_use]
     pub fn talked_about(&self, topic: &str, one: u8, other: u8, now: DateTime<Utc>) -> bool {
         let (topic, today) = (PastTalk::topic_number(topic), PastTalk::day_of(now));
         let days = today.saturating_sub(REMEMBERED_DAYS)..today;
@@ -295,7 +286,6 @@ impl Household {
     }
 
     /// The remembered conversations after adding `talk`.
-    #[must_use]
     pub fn remember(&self, talk: PastTalk) -> Vec<PastTalk> {
         let old = (self.talks.len() + 1).saturating_sub(PAST_TALKS_MAX);
         let kept = self.talks.iter().skip(old).cloned();

@@ -55,23 +55,19 @@ pub struct Conversation {
 
 impl Conversation {
     /// Lines said here (asides don't count): the order of the latest line.
-    #[must_use]
     pub fn lines(&self) -> u32 {
         self.exchanges.saturating_sub(self.carried)
     }
 
-    #[must_use]
     pub fn is_active(&self) -> bool {
         self.status == ConversationStatus::Active
     }
 
-    #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.participants.iter().any(|p| p == name)
     }
 
     /// Everybody but `name`.
-    #[must_use]
     pub fn others(&self, name: &str) -> Vec<Name> {
         self.participants
             .iter()
@@ -132,7 +128,6 @@ pub struct Message {
 
 impl Message {
     /// This message with the given `order`; cloned only if its order differs.
-    #[must_use]
     pub fn numbered(self: &Arc<Self>, order: u32) -> Arc<Self> {
         let mut message = Arc::clone(self);
         if message.order != order {

@@ -17,7 +17,6 @@ pub struct Dice {
 
 impl Dice {
     /// Dice for `event` in a world whose seed is `seed`.
-    #[must_use]
     pub fn new(seed: u64, event: Uuid) -> Self {
         Self { seed, event }
     }
@@ -29,14 +28,12 @@ impl Dice {
         Self::new(self.seed, id)
     }
 
-    #[must_use]
     pub fn event(&self) -> Uuid {
         self.event
     }
 
     /// The stream of rolls called `label`: PCG XSL RR 128/64 (MCG), seeded with the SipHash-1-3 (128 bits, keyed
     /// with the seed) of event and label.
-    #[must_use]
     #[inline]
     pub fn roll(&self, label: &str) -> Roll {
         let mut start = SipHasher13::new_with_keys(self.seed, 0);
@@ -48,7 +45,6 @@ impl Dice {
     }
 
     /// True with `probability` (0..=1). A certain outcome skips the roll.
-    #[must_use]
     pub fn chance(&self, label: &str, probability: f64) -> bool {
         if probability <= 0.0 || probability >= 1.0 {
             return probability >= 1.0;

@@ -88,7 +88,6 @@ pub struct Effects {
 }
 
 impl Effects {
-    #[must_use]
     pub fn none(event: EventId) -> Self {
         Self {
             event,
@@ -103,13 +102,11 @@ impl Effects {
     }
 
     /// True when somebody arrives or leaves.
-    #[must_use]
     pub fn is_journey(&self) -> bool {
         matches!(self.guard, Guard::Travel { .. })
     }
 
     /// True when there is nothing to write.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.opened.is_empty()
             && self.messages.is_empty()

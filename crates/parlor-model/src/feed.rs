@@ -31,7 +31,6 @@ pub enum PostKind {
 
 impl PostKind {
     /// Its name, as in JSON.
-    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Post => "post",
@@ -57,7 +56,6 @@ pub struct NewPost {
 
 impl NewPost {
     /// The effects that store this post. `on_feed` is the feed's post count, or `None` if there is no feed yet.
-    #[must_use]
     pub fn effects(&self, on_feed: Option<u32>) -> Vec<Effects> {
         let event = EventId(self.message.id.0);
         let mut effects = Vec::with_capacity(2);
@@ -108,7 +106,6 @@ pub struct Post {
 
 impl Post {
     /// The id of the original if this is a repost, otherwise this post's id.
-    #[must_use]
     pub fn original(&self) -> MessageId {
         match (self.kind, self.about) {
             (PostKind::Repost, Some(original)) => original,
@@ -118,7 +115,6 @@ impl Post {
 }
 
 /// The feed for this name in a world. It belongs to the name, so a returning author continues it.
-#[must_use]
 pub fn feed_of(world: &Slug, name: &Slug) -> ConversationId {
     ConversationId::derive(Uuid::nil(), &format!("feed {world}/{name}"))
 }

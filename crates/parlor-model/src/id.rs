@@ -17,7 +17,6 @@ macro_rules! uuid_id {
         impl $name {
             /// The id of the thing called `part` that `cause` produces: UUIDv5 (RFC 9562) with the cause as
             /// namespace. The same cause and part always give the same id.
-            #[must_use]
             pub fn derive(cause: Uuid, part: &str) -> Self {
                 Self(derived(cause, part))
             }
@@ -86,7 +85,6 @@ impl ConversationId {
     }
 
     /// True if the conversation uses no language model.
-    #[must_use]
     pub fn is_scripted(self) -> bool {
         self.0.as_bytes()[6..9] == SCRIPTED_MARK
     }

@@ -47,12 +47,10 @@ impl FaultKind {
     ];
 
     /// Its name in files, commands and routes.
-    #[must_use]
     pub fn name(self) -> &'static str {
         self.words().0
     }
 
-    #[must_use]
     pub fn about(self) -> &'static str {
         self.words().1
     }

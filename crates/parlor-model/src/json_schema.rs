@@ -86,7 +86,6 @@ impl<'s> Validator<'s> {
     }
 
     /// Every way in which `value` violates the schema.
-    #[must_use]
     pub fn violations<'a>(&'a self, value: &'a Value) -> Vec<Violation<'a>> {
         self.against(self.root, value, &ValuePath::Root)
     }

@@ -24,14 +24,12 @@ pub struct LatencyBreakdown {
 
 impl LatencyBreakdown {
     /// The time from when a role received the event until the text was ready.
-    #[must_use]
     pub fn in_hand(&self) -> Duration {
         let decided = self.loaded.saturating_add(self.decided);
         Duration::from_micros(decided.saturating_add(self.spoke))
     }
 
     /// Packs all four into one number for the store: exact up to 2 ms, then with an error below 0.1%.
-    #[must_use]
     pub fn pack(&self) -> i64 {
         let all = [self.waited, self.loaded, self.decided, self.spoke];
         let bits = all
@@ -41,7 +39,6 @@ impl LatencyBreakdown {
     }
 
     /// Unpacks the legs from a packed number. Every number is valid.
-    #[must_use]
     pub fn unpack(packed: i64) -> Self {
         let bits = u64::from_le_bytes(packed.to_le_bytes());
         let leg = |index: u32| grow(bits >> (LEG_BITS * index));

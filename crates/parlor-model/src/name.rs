@@ -16,7 +16,6 @@ pub type Name = CompactString;
 
 /// True for a character that is invisible or reverses the reading direction, which can make a name look like another
 /// or look empty. Joiners and variation selectors do not count.
-#[must_use]
 pub fn is_hidden(c: char) -> bool {
     matches!(c,
         '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}' | '\u{180e}'
@@ -31,7 +30,6 @@ fn is_joiner(c: char) -> bool {
 }
 
 /// True if `text` has at least one visible character.
-#[must_use]
 pub fn is_seen(text: &str) -> bool {
     let is_seen = |c: char| !(c.is_whitespace() || c.is_control() || is_hidden(c) || is_joiner(c));
     text.chars().any(is_seen)
@@ -67,7 +65,6 @@ impl Slug {
         }
     }
 
-    #[must_use]
     pub fn is_valid(text: &str) -> bool {
         let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         (1..=SLUG_BYTES_MAX).contains(&text.len())
@@ -82,7 +79,6 @@ impl Slug {
     /// (`Иван` → `ivan`). `None` if there is nothing to transliterate (`!!`).
     ///
     /// Addresses and conversations depend on the result, so it must not change; newcomers use [`Slug::candidates`].
-    #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
         Self::joined(name)
             .or_else(|| Self::spelt(name))
@@ -134,7 +130,6 @@ impl Slug {
         Self::new(slug.trim_end_matches('-')).ok()
     }
 
-    #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -18,7 +18,6 @@ const COMMAS: [char; 4] = [',', '，', '،', '、'];
 const GREETING_WORDS_MAX: usize = 2;
 
 /// Returns `text` as it should be said to `to`: a nameless person is not addressed by the placeholder.
-#[must_use]
 pub fn said_to(to: &[Name], text: String) -> String {
     if to == [NAMELESS] {
         unaddressed(&text)

@@ -20,12 +20,10 @@ impl Pace {
     pub const NONE: Self = Self(Duration::ZERO);
 
     /// A pause of `duration`.
-    #[must_use]
     pub fn new(duration: Duration) -> Self {
         Self(duration.min(PACE_MAX))
     }
 
-    #[must_use]
     pub fn duration(self) -> Duration {
         self.0
     }

@@ -42,7 +42,6 @@ struct PastLine<'a> {
 
 impl<'a> PastTalks<'a> {
     /// Indexes `lines`. Duplicate texts count once, and fallback lines are ignored.
-    #[must_use]
     pub fn new(lines: impl IntoIterator<Item = &'a SessionLine>) -> Self {
         let mut texts = HashSet::new();
         let lines = lines.into_iter();
@@ -56,7 +55,6 @@ impl<'a> PastTalks<'a> {
     }
 
     /// The lines relevant to `said`, best first. The participants' `names` do not trigger recall.
-    #[must_use]
     pub fn recall(&self, said: &str, names: &[&str]) -> Vec<&'a SessionLine> {
         let names: HashSet<_> = names.iter().flat_map(|name| words::query(name)).collect();
         let rare_max = (self.lines.len() / RARE_SHARE).max(FEW_LINES);
@@ -81,7 +79,6 @@ impl<'a> PastTalks<'a> {
     }
 
     /// The person's lines that reveal most about them, best first.
-    #[must_use]
     pub fn disclosures(&self) -> Vec<&'a SessionLine> {
         self.best(DISCLOSURES_MAX, |past| {
             if past.line.role != SpeakerRole::User || past.is_question() || past.stems.is_empty() {

@@ -61,7 +61,6 @@ pub struct Reminder {
 impl Reminder {
     /// The informative words of `said`: no fillers, and no names of those present, since nearly every line contains
     /// them.
-    #[must_use]
     pub fn words_of(said: &str, present: &[&str]) -> Vec<String> {
         let names: HashSet<_> = present.iter().flat_map(|name| words::query(name)).collect();
         let informative = words::query(said)
@@ -71,7 +70,6 @@ impl Reminder {
     }
 
     /// The index marks to search for: every line that qualifies has one of them.
-    #[must_use]
     pub fn marks(&self) -> Vec<String> {
         let world = self.world.as_str();
         if self.with.len() > COMPANY_MAX {
@@ -85,7 +83,6 @@ impl Reminder {
 
     /// The best of `found`, best first. Skips known lines, lines whose audience (`heard`) does not include the
     /// viewer, and duplicate texts.
-    #[must_use]
     pub fn best(&self, scale: &Scale, found: Vec<(Message, Vec<Name>)>) -> Vec<Message> {
         let mut seen: HashSet<MessageId> = self.known.iter().copied().collect();
         let mut ranked: Vec<(f64, Message)> = found
@@ -132,7 +129,6 @@ pub struct QueryWord {
 }
 
 /// The words worth querying, rarest first: those that occur in some lines but not in most.
-#[must_use]
 pub fn distinctive_words(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
     counted.retain(|asked| {
         (1..=COMMON_LINES).contains(&asked.lines)
@@ -153,7 +149,6 @@ pub struct Scale {
 
 impl Scale {
     /// A scale for the words `asked` at time `at`.
-    #[must_use]
     pub fn new(asked: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
         let lines = volume.lines.max(1) as f64;
         let weight = |asked: &QueryWord| {
@@ -171,7 +166,6 @@ impl Scale {
     }
 
     /// From 0 (contains none of the words) to 4 (consists of them, is furious and was just said).
-    #[must_use]
     pub fn score(&self, message: &Message) -> f64 {
         let age = (self.at - message.created_at).max(TimeDelta::zero());
         self.relevance(&message.text)
@@ -193,7 +187,6 @@ impl Scale {
 }
 
 /// 1 at age zero, halving with every half-life.
-#[must_use]
 pub fn nearness(age: TimeDelta, half_life: TimeDelta) -> f64 {
     let (age, half_life) = (age.as_seconds_f64(), half_life.as_seconds_f64());
     (-(age / half_life)).exp2().clamp(0.0, 1.0)

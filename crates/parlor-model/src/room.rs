@@ -193,18 +193,15 @@ pub struct NamedRoomLine {
 
 impl RoomMember {
     /// True for a member who may come to the table.
-    #[must_use]
     pub fn has_seat(&self) -> bool {
         matches!(self.standing, MemberStanding::Seated | MemberStanding::Away)
     }
 
     /// True while they hear what is said at the table.
-    #[must_use]
     pub fn is_present(&self) -> bool {
         self.standing == MemberStanding::Seated && !(self.is_person() && self.hosts.is_empty())
     }
 
-    #[must_use]
     pub fn is_person(&self) -> bool {
         self.account.is_some()
     }
@@ -212,7 +209,6 @@ impl RoomMember {
 
 impl Room {
     /// The member in this seat; `None` once a person's account is deleted.
-    #[must_use]
     pub fn member(&self, seat: SeatNumber) -> Option<&RoomMember> {
         self.members.iter().find(|member| member.seat == seat)
     }
@@ -222,21 +218,18 @@ impl Room {
     }
 
     /// This person, whether or not they still have a seat.
-    #[must_use]
     pub fn person(&self, account: Uuid) -> Option<&RoomMember> {
         let mut members = self.members.iter();
         members.find(|member| member.account == Some(account))
     }
 
     /// The seat of a person who has one.
-    #[must_use]
     pub fn seat_of(&self, account: Uuid) -> Option<SeatNumber> {
         let member = self.person(account).filter(|member| member.has_seat());
         member.map(|member| member.seat)
     }
 
     /// This character, whether or not they have a seat.
-    #[must_use]
     pub fn character(&self, character: &RoomCharacter) -> Option<&RoomMember> {
         let mut members = self.members.iter();
         members.find(|member| member.character.as_ref() == Some(character))
@@ -252,21 +245,18 @@ impl Room {
         self.members.iter().filter(|member| member.is_present())
     }
 
-    #[must_use]
     pub fn name_of(&self, seat: SeatNumber) -> Name {
         let member = self.member(seat);
         member.map_or_else(|| "Somebody".into(), |member| member.name.clone())
     }
 
     /// The names for those of `seats` that still have a member.
-    #[must_use]
     pub fn names_of(&self, seats: &[SeatNumber]) -> Vec<Name> {
         let members = seats.iter().filter_map(|seat| self.member(*seat));
         members.map(|member| member.name.clone()).collect()
     }
 
     /// Resolves a line's seats to names.
-    #[must_use]
     pub fn named(&self, line: RoomLine) -> NamedRoomLine {
         NamedRoomLine {
             from: self.name_of(line.seat),

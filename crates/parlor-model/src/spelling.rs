@@ -1,7 +1,6 @@
 //! What to say of a name that nobody knows: "did you mean ..?"
 
 /// What to write instead of `word`: the nearest candidate, or all of them when they are few.
-#[must_use]
 pub fn suggest<'c>(
     word: &str,
     kind: &str,

@@ -7,7 +7,6 @@ const SILENCE: &str = "…";
 
 /// Cleans `text` into one line: control characters and runs of whitespace become one space, at most
 /// [`LINE_CHARS_MAX`] characters are kept, and an empty result becomes an ellipsis.
-#[must_use]
 pub fn tidy(text: String) -> String {
     if is_tidy(&text) {
         return text;
@@ -50,13 +49,11 @@ fn is_tidy(text: &str) -> bool {
 
 /// Line and paragraph separators, the byte order mark and text direction controls, which could disguise a line in a
 /// terminal.
-#[must_use]
 pub fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
 /// Truncates `text` to `chars_max` characters, between words if possible, and marks the cut with an ellipsis.
-#[must_use]
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let Some((cut, _)) = text.char_indices().nth(chars_max) else {
         return text.to_owned();
@@ -73,7 +70,6 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
 }
 
 /// Normalises a text for searching: lower case, without accents.
-#[must_use]
 pub fn searchable(text: &str) -> String {
     use unicode_normalization::UnicodeNormalization;
     if text.is_ascii() {
@@ -96,7 +92,6 @@ pub(crate) fn fnv1a(text: &str) -> u32 {
 }
 
 /// A count for people: `1,234,567`.
-#[must_use]
 pub fn grouped(number: impl std::fmt::Display) -> String {
     let digits = number.to_string();
     let mut grouped = String::with_capacity(digits.len() * 4 / 3);
@@ -111,7 +106,6 @@ pub fn grouped(number: impl std::fmt::Display) -> String {
 
 /// Replaces control characters other than line breaks and tabs. No store, terminal or queue has a use for them, and
 /// PostgreSQL can't store NUL.
-#[must_use]
 pub fn printable(text: String) -> String {
     let is_odd = |c: char| c.is_control() && c != '\n' && c != '\t';
     let is_plain = text.bytes().all(|byte| (b' '..=b'~').contains(&byte));

@@ -17,7 +17,6 @@ const TRACEPARENT: [u8; 55] = *b"00-00000000000000000000000000000000-00000000000
 
 impl SpanContext {
     /// The span in `trace` in which `event` was created.
-    #[must_use]
     pub fn made(trace: Uuid, event: EventId) -> Self {
         Self {
             trace,
@@ -26,7 +25,6 @@ impl SpanContext {
     }
 
     /// Parses a W3C `traceparent`; `None` if it is invalid.
-    #[must_use]
     pub fn parse(traceparent: &str) -> Option<Self> {
         let text = traceparent.as_bytes();
         let is_dash = |at: usize| text.get(at) == Some(&b'-');
@@ -59,7 +57,6 @@ impl fmt::Display for SpanContext {
 }
 
 /// The id of the span in which an event was made: the first half of its own id.
-#[must_use]
 pub fn made_id(event: EventId) -> u64 {
     event.0.as_u64_pair().0.max(1)
 }

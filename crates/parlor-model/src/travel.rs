@@ -16,7 +16,6 @@ pub struct NameAndSlug {
 }
 
 impl NameAndSlug {
-    #[must_use]
     pub fn new(slug: Slug, name: impl Into<String>) -> Self {
         Self {
             slug,
@@ -40,7 +39,6 @@ pub enum MovedBy {
 
 impl MovedBy {
     /// Its serialized name.
-    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Start => "start",
@@ -120,14 +118,12 @@ pub struct Move {
 
 impl Move {
     /// True if the group continues from this move's destination.
-    #[must_use]
     pub fn leads_on(&self) -> bool {
         self.by != MovedBy::Hand && self.left != Some(0)
     }
 
     /// The id of the single move with which a group continues after the move `arrival`. Because each id can exist
     /// only once, the number of groups stays constant, whoever sends them on.
-    #[must_use]
     pub fn onward_id(arrival: EventId) -> EventId {
         EventId::derive(arrival.0, "onward")
     }

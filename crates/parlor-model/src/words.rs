@@ -32,7 +32,6 @@ pub struct Word {
 
 /// The words of a text in order, at most [`WORDS_MAX`]. In scripts without spaces: each character, and each adjacent
 /// pair.
-#[must_use]
 pub fn words(text: &str) -> Vec<Word> {
     let cutter = WordCutter {
         singles: true,
@@ -43,7 +42,6 @@ pub fn words(text: &str) -> Vec<Word> {
 
 /// The distinct search terms of a query, in order. In scripts without spaces: adjacent pairs, or a single character
 /// if it stands alone.
-#[must_use]
 pub fn query(text: &str) -> Vec<String> {
     let mut seen = HashSet::new();
     let words = WordCutter::default().cut(text).into_iter();
@@ -53,7 +51,6 @@ pub fn query(text: &str) -> Vec<String> {
 
 /// True for the commonest English words, which say nothing about a line's subject. Those of other languages are
 /// recognised by their frequency.
-#[must_use]
 pub fn is_filler(word: &str) -> bool {
     FILLERS.binary_search(&word).is_ok()
 }

@@ -14,7 +14,6 @@ use std::str::FromStr;
 pub struct Month(NaiveDate);
 
 impl Month {
-    #[must_use]
     pub fn of(time: DateTime<Utc>) -> Self {
         let day = time.date_naive();
         Self(
@@ -24,13 +23,11 @@ impl Month {
     }
 
     /// Its first moment.
-    #[must_use]
     pub fn begins(self) -> DateTime<Utc> {
         self.0.and_time(chrono::NaiveTime::MIN).and_utc()
     }
 
     /// The first moment after it.
-    #[must_use]
     pub fn ends(self) -> DateTime<Utc> {
         let next = self
             .0

@@ -371,7 +371,6 @@ pub struct BotError {
 
 impl BotError {
     /// An error that retrying will not fix.
-    #[must_use]
     pub fn refused(code: &'static str, detail: impl Into<String>) -> Self {
         Self {
             code,

@@ -274,7 +274,6 @@ pub trait Bus: Send + Sync {
 }
 
 /// The id of a dead letter: its envelope's id or, for a foreign message, the UUIDv5 of its body.
-#[must_use]
 pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventId {
     match content {
         Ok(envelope) => envelope.id,
@@ -286,7 +285,6 @@ pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventI
 }
 
 /// The inboxes of a topology, plus its dead-letter queue.
-#[must_use]
 pub fn queues_of(topology: &Topology) -> Vec<String> {
     let inboxes = topology.inboxes.iter().map(|binding| binding.inbox.clone());
     inboxes.chain([topology.dead_letters.clone()]).collect()

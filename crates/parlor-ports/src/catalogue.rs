@@ -256,7 +256,6 @@ pub struct PutContext {
 
 impl PutContext {
     /// Decides the result of storing a character. Shared by all stores.
-    #[must_use]
     pub fn decide(
         self,
         entry: &CatalogueEntry,

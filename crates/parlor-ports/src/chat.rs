@@ -23,7 +23,6 @@ pub struct Visitor {
 
 impl Visitor {
     /// True if they were a guest when they joined; they may have signed up since.
-    #[must_use]
     pub fn is_guest(&self) -> bool {
         parlor_model::account::is_guest(&self.username)
     }

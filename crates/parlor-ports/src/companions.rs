@@ -283,14 +283,12 @@ pub trait Companions: Send + Sync {
 }
 
 /// A companion's id: derived, so that the same people have the same companions everywhere.
-#[must_use]
 pub fn companion_id(world: &Slug, owner: AccountId, number: u8) -> Uuid {
     Uuid::new_v5(&owner.0, format!("companion {world} {number}").as_bytes())
 }
 
 impl Attempt {
     /// What is kept of it once it is paid for, which leaves these coins.
-    #[must_use]
     pub fn made(&self, coins: u64) -> RecoveryRecord {
         RecoveryRecord {
             companion: self.companion,
@@ -303,14 +301,12 @@ impl Attempt {
     }
 
     /// The key of its payment.
-    #[must_use]
     pub fn payment_key(&self) -> String {
         let id = Uuid::new_v5(&self.owner.0, self.key.as_bytes());
         format!("recover {id}")
     }
 
     /// The id of the notice that announces its success.
-    #[must_use]
     pub fn notice_id(&self) -> Uuid {
         Uuid::new_v5(
             &self.companion,

@@ -75,7 +75,6 @@ pub enum CompletionError {
 
 impl CompletionError {
     /// When it may be worth retrying; `None` if waiting will not help.
-    #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
         const SOON: Duration = Duration::from_secs(1);
         match self {

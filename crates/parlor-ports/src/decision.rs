@@ -27,7 +27,6 @@ pub struct DecisionRequest {
 
 impl DecisionRequest {
     /// A question without checks.
-    #[must_use]
     pub fn new(name: &str, setting: &str, text: &str, schema: Value) -> Self {
         Self {
             setting: setting.to_owned(),

@@ -20,7 +20,6 @@ pub struct Utterance {
 
 impl Utterance {
     /// An utterance by the requested dialect.
-    #[must_use]
     pub fn new(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),

@@ -50,7 +50,6 @@ pub struct BotRecord {
 
 impl BotRecord {
     /// True if an external program speaks for it.
-    #[must_use]
     pub fn is_foreign(&self) -> bool {
         self.key_digest.is_some()
     }

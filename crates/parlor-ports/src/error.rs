@@ -19,7 +19,6 @@ pub struct PortError {
 impl PortError {
     /// The other side is unavailable, busy or restarting, so the same call may succeed later. The call had no
     /// effect, or repeating it is harmless.
-    #[must_use]
     pub fn retryable(context: &str, cause: impl fmt::Display) -> Self {
         Self {
             retryable: true,
@@ -30,7 +29,6 @@ impl PortError {
     }
 
     /// The same call can never succeed.
-    #[must_use]
     pub fn terminal(context: &str, cause: impl fmt::Display) -> Self {
         Self {
             retryable: false,
@@ -48,7 +46,6 @@ impl PortError {
     }
 
     /// How long the other side asks the caller to wait before retrying; `None` if it doesn't say.
-    #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
         self.retry_after
     }
@@ -61,12 +58,10 @@ impl PortError {
     }
 
     /// The status shown to a person who is waiting for an answer.
-    #[must_use]
     pub fn state(&self) -> AnswerState {
         self.state.unwrap_or(AnswerState::Unavailable)
     }
 
-    #[must_use]
     pub fn is_retryable(&self) -> bool {
         self.retryable
     }

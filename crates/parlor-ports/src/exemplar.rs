@@ -33,7 +33,6 @@ pub fn here<T>(measure: impl FnOnce() -> T) -> T {
 }
 
 /// The trace of the value that is being recorded on this thread.
-#[must_use]
 pub fn trace() -> Option<Uuid> {
     TRACE.get()
 }

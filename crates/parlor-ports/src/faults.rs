@@ -25,7 +25,6 @@ pub struct FaultSwitches {
 
 impl FaultSwitches {
     /// All off.
-    #[must_use]
     pub fn new(clock: Arc<dyn Clock>) -> Self {
         Self {
             clock,
@@ -52,7 +51,6 @@ impl FaultSwitches {
     }
 
     /// The faults that are active or still to come.
-    #[must_use]
     pub fn periods(&self) -> Vec<FaultPeriod> {
         let (now, mut periods) = (self.clock.now(), self.periods.lock());
         periods.retain(|period| period.until > now);
@@ -60,13 +58,11 @@ impl FaultSwitches {
     }
 
     /// The fault of this kind, while it is on.
-    #[must_use]
     pub fn on(&self, kind: FaultKind) -> Option<InjectedFault> {
         self.with_current(kind, |period| Some(period.fault))
     }
 
     /// The fault of this kind, if it hits the next message. No dice: a share of 0.25 hits every fourth one.
-    #[must_use]
     pub fn hits(&self, kind: FaultKind) -> Option<InjectedFault> {
         self.with_current(kind, |period| {
             period.owed += period.fault.share.unwrap_or(1.0);

@@ -7,7 +7,6 @@ use chrono::{DateTime, Utc};
 use sha2::{Digest, Sha256};
 
 /// The digest that a store keeps of a code, ignoring case and surrounding whitespace.
-#[must_use]
 pub fn digest(code: &str) -> KeyDigest {
     KeyDigest(Sha256::digest(code.trim().to_ascii_lowercase()).into())
 }

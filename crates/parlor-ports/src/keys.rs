@@ -35,7 +35,6 @@ pub struct ApiKey(String);
 
 impl ApiKey {
     /// Builds a key from these bytes, which must come from the system's source of randomness.
-    #[must_use]
     pub fn of_random(bytes: [u8; KEY_BYTES]) -> Self {
         let mut text = KEY_SIGN.to_owned();
         for (at, byte) in bytes.iter().enumerate() {
@@ -48,7 +47,6 @@ impl ApiKey {
     }
 
     /// Parses a key; `None` if the text is malformed.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let is_digit = |c: u8| c.is_ascii_digit() || (b'a'..=b'f').contains(&c);
         let (prefix, secret) = text.strip_prefix(KEY_SIGN)?.split_once('-')?;
@@ -59,19 +57,16 @@ impl ApiKey {
     }
 
     /// The prefix by which it is listed and revoked.
-    #[must_use]
     pub fn prefix(&self) -> &str {
         &self.0[..PREFIX_CHARS]
     }
 
     /// The digest that a store keeps.
-    #[must_use]
     pub fn digest(&self) -> KeyDigest {
         KeyDigest(Sha256::digest(self.0.as_bytes()).into())
     }
 
     /// The full key, to be shown once.
-    #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
     }
@@ -89,7 +84,6 @@ pub struct KeyDigest(pub [u8; 32]);
 
 impl KeyDigest {
     /// Compares two digests in constant time.
-    #[must_use]
     pub fn matches(&self, other: &Self) -> bool {
         let differing = self.0.iter().zip(other.0);
         let differing = differing.fold(0, |sum, (a, b)| black_box(sum | (a ^ b)));
@@ -122,19 +116,16 @@ pub struct KeyRecord {
 
 impl KeyRecord {
     /// True if it is neither revoked nor expired at `now`.
-    #[must_use]
     pub fn is_good(&self, now: DateTime<Utc>) -> bool {
         self.revoked_at.is_none() && self.expires_at.is_none_or(|at| now < at)
     }
 
     /// True when it is for this world.
-    #[must_use]
     pub fn is_for(&self, world: &Slug) -> bool {
         self.worlds.is_empty() || self.worlds.contains(world)
     }
 
     /// True if its use at `now` should be recorded.
-    #[must_use]
     pub fn use_is_news(&self, now: DateTime<Utc>) -> bool {
         self.last_used_at
             .is_none_or(|at| now - at >= USE_KEPT_EVERY)

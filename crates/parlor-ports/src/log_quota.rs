@@ -31,7 +31,6 @@ pub enum Permit {
 
 impl LogQuota {
     /// A full quota.
-    #[must_use]
     pub const fn new() -> Self {
         Self(Mutex::new(None))
     }

@@ -52,7 +52,6 @@ pub struct PersonMemory {
 
 impl PersonMemory {
     /// The notes, followed by `summary`.
-    #[must_use]
     pub fn with_notes(&self, summary: &str) -> String {
         format!("{}\n{summary}", self.notes).trim().to_owned()
     }

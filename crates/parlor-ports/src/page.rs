@@ -55,7 +55,6 @@ impl FromStr for Cursor {
 
 impl<T> Page<T> {
     /// The only page of a list with nothing in it.
-    #[must_use]
     pub fn empty() -> Self {
         Self {
             items: Vec::new(),
@@ -65,7 +64,6 @@ impl<T> Page<T> {
 
     /// A page from what was read, each item with its place: up to one more than `limit`, which shows that the list
     /// goes on.
-    #[must_use]
     pub fn of_items(mut items: Vec<(Cursor, T)>, limit: u32) -> Self {
         let more = items.len() > limit as usize;
         items.truncate(limit as usize);
@@ -77,7 +75,6 @@ impl<T> Page<T> {
 
     /// Builds a page of a list ordered by time, newest first, from up to `limit` + 1 items read from the cursor
     /// `from`. The cursor is a time (microseconds) and the number of items with that time already shown.
-    #[must_use]
     pub fn of_times(
         mut items: Vec<T>,
         limit: u32,

@@ -40,7 +40,6 @@ pub struct PersonLimits {
 
 impl PersonLimits {
     /// True if `spent` has reached a limit, so that no further call may begin.
-    #[must_use]
     pub fn are_reached(self, spent: Spending) -> bool {
         let tokens = spent.tokens_in + spent.tokens_out;
         self.tokens_max.is_some_and(|max| tokens >= max)

@@ -45,7 +45,6 @@ pub struct RoleReport {
 
 impl RoleReport {
     /// True if this role receives arrivals at this place.
-    #[must_use]
     pub fn serves(&self, world: &Slug, place: &Slug) -> bool {
         matches!(self.role.as_str(), "place" | "all")
             && self.worlds.contains(world)
@@ -53,7 +52,6 @@ impl RoleReport {
     }
 
     /// True when this role speaks for this character.
-    #[must_use]
     pub fn acts_for(&self, world: &Slug, character: &Slug) -> bool {
         matches!(self.role.as_str(), "character" | "bot" | "all")
             && self.worlds.contains(world)
@@ -90,7 +88,6 @@ pub enum DesiredState {
 
 impl DesiredState {
     /// From the flag that stores keep.
-    #[must_use]
     pub fn stopped_if(stopped: bool) -> Self {
         if stopped {
             Self::Stopped
@@ -128,7 +125,6 @@ pub struct RoleRecord {
 
 impl RoleRecord {
     /// Its status at `now`. The machines' clocks must agree to within a second or two.
-    #[must_use]
     pub fn status(&self, now: DateTime<Utc>) -> RoleStatus {
         let silent = self.seen_at.map_or(TimeDelta::MAX, |at| now - at);
         if !self.ended && silent <= LATE_AFTER {
@@ -143,7 +139,6 @@ impl RoleRecord {
     }
 
     /// True if it has a live supervisor that can stop and start it.
-    #[must_use]
     pub fn is_supervised(&self, now: DateTime<Utc>) -> bool {
         self.supervised_at.is_some_and(|at| now - at <= GONE_AFTER)
     }

@@ -45,7 +45,6 @@ pub type Hits = Vec<(i64, Message)>;
 
 /// A page of up to `limit` of the newest `hits`. `floor` is the lowest position that was searched, or 0 if the
 /// search reached the end.
-#[must_use]
 pub fn newest_page(mut hits: Hits, floor: i64, limit: u32) -> Page<Message> {
     let shown = usize::try_from(limit).unwrap_or(usize::MAX);
     let next = if hits.len() > shown {
@@ -62,7 +61,6 @@ pub fn newest_page(mut hits: Hits, floor: i64, limit: u32) -> Page<Message> {
 
 /// A page of the best `hits`, which must be the same for every page: those before position `end`. The cursor holds
 /// the number of lines shown and `end`, so that new lines do not shift the pages.
-#[must_use]
 pub fn best_page(
     hits: Hits,
     (asked, volume): (&[QueryWord], Volume),
@@ -125,7 +123,6 @@ pub const LATELY: u32 = 2_000;
 
 /// The recall query for a scene's viewer, if any. It is based on the message that the event is about or, for an
 /// opening, on the topic.
-#[must_use]
 pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder> {
     if request.recall == 0 {
         return None;

@@ -67,7 +67,6 @@ struct MessageWindow {
 impl RecentMessages {
     /// Serves a request from the cache, if its message is the newest that this process wrote in the conversation and
     /// the cache reaches back far enough.
-    #[must_use]
     pub fn recall(&self, request: &SceneRequest) -> Option<CachedScene> {
         let kept = self.0.lock();
         let tail = kept.by_id.get(&request.conversation)?;

@@ -28,7 +28,6 @@ pub struct RoomLineFilter {
 
 impl RoomLineFilter {
     /// The first lines of a room.
-    #[must_use]
     pub fn first(room: ConversationId, limit: u32) -> Self {
         Self {
             room,
@@ -42,7 +41,6 @@ impl RoomLineFilter {
     }
 
     /// The latest lines that somebody heard.
-    #[must_use]
     pub fn latest_of(room: ConversationId, seat: SeatNumber, limit: u32) -> Self {
         Self {
             heard_by: Some(seat),

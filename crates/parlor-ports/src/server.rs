@@ -19,7 +19,6 @@ pub struct ServerWarning {
 impl ServerReport {
     /// A report for this server name and version, with a warning if it is older than `oldest`, the oldest version
     /// that Parlor is tested with.
-    #[must_use]
     pub fn of(name: &str, version: &str, oldest: &str) -> Self {
         let mut report = Self {
             version: format!("{name} {version}"),

@@ -19,7 +19,6 @@ pub struct SessionState {
 
 impl SessionState {
     /// True where the person has stopped what this event asks for. No clocks are compared.
-    #[must_use]
     pub fn has_stopped(&self, asked: &SessionEvent) -> bool {
         match asked.task {
             None => self.stopped_after >= asked.order,

@@ -48,7 +48,6 @@ pub enum AppendResult {
 }
 
 impl AppendResult {
-    #[must_use]
     pub fn line(&self) -> Option<&SessionLine> {
         match self {
             Self::Added(line, _) | Self::Known(line) => Some(line),
@@ -155,7 +154,6 @@ pub trait Sessions: Send + Sync {
 
 impl NewLine {
     /// The session line that this becomes at `order`.
-    #[must_use]
     pub fn line(&self, order: u32) -> SessionLine {
         SessionLine {
             id: self.id,
@@ -169,7 +167,6 @@ impl NewLine {
     }
 
     /// The outbox row that announces the line, with this order.
-    #[must_use]
     pub fn event_row(&self, order: u32) -> Option<OutboxRow> {
         let mut row = self.event.clone()?;
         let envelope = Arc::make_mut(&mut row.envelope);
@@ -181,7 +178,6 @@ impl NewLine {
 }
 
 /// A page of [`Sessions::sessions`] from up to `limit` sessions, each with its place. A full page may go on.
-#[must_use]
 pub fn sessions_page(found: Vec<(Session, i64)>, limit: u32) -> Page<Session> {
     let last = found.last().filter(|_| found.len() == limit as usize);
     Page {

@@ -87,7 +87,6 @@ pub struct AbandonedFilter {
 
 impl AbandonedFilter {
     /// Selects claimed rows that should have been sent more than `age` before `now`.
-    #[must_use]
     pub fn older_than(age: Duration, now: DateTime<Utc>) -> Self {
         let before = TimeDelta::from_std(age)
             .ok()
@@ -228,7 +227,6 @@ pub enum Happening {
 
 impl Happening {
     /// The conversation it belongs to, if any.
-    #[must_use]
     pub fn conversation(&self) -> Option<ConversationId> {
         match self {
             Self::Message(message) => Some(message.conversation_id),

@@ -92,7 +92,6 @@ pub struct Span {
 
 impl Span {
     /// A successful span without attributes.
-    #[must_use]
     pub fn new(place: SpanContext, id: u64, kind: SpanKind, name: impl Into<String>) -> Self {
         Self {
             trace: place.trace,
@@ -165,19 +164,16 @@ pub fn install(tracer: Arc<dyn Tracer>) -> bool {
 }
 
 /// The tracer, if tracing is enabled.
-#[must_use]
 pub fn tracer() -> Option<&'static dyn Tracer> {
     TRACER.get().map(|tracer| &**tracer)
 }
 
 /// The id of the span in which an event was handled and had its effect.
-#[must_use]
 pub fn handled_id(event: EventId) -> u64 {
     event.0.as_u64_pair().1.max(1)
 }
 
 /// The id of the `n`-th child of a span, or of another span told apart from it by `n`.
-#[must_use]
 pub fn within_id(span: u64, n: u64) -> u64 {
     // The finaliser of splitmix64 (Steele, Lea and Flood 2014).
     let mut z = span.wrapping_add(n.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
@@ -205,7 +201,6 @@ tokio::task_local! {
 
 impl ActiveSpan {
     /// A span in a known trace.
-    #[must_use]
     pub fn at(place: SpanContext) -> Self {
         Self(Arc::new(SpanState {
             span: place.span,
@@ -216,7 +211,6 @@ impl ActiveSpan {
 
     /// A span whose trace is not decided yet: it joins the conversation it starts, or else becomes a trace of its
     /// own.
-    #[must_use]
     pub fn open(fresh: Uuid) -> Self {
         Self(Arc::new(SpanState {
             span: handled_id(EventId(fresh)),
@@ -226,7 +220,6 @@ impl ActiveSpan {
     }
 
     /// This span's trace id and span id.
-    #[must_use]
     pub fn place(&self) -> SpanContext {
         SpanContext {
             trace: *self.0.trace.get_or_init(|| self.0.fresh),
@@ -235,13 +228,11 @@ impl ActiveSpan {
     }
 
     /// Assigns the span to `trace`. Returns false if it already belongs to another trace.
-    #[must_use]
     pub fn join(&self, trace: Uuid) -> bool {
         *self.0.trace.get_or_init(|| trace) == trace
     }
 
     /// The current task's active span.
-    #[must_use]
     pub fn now() -> Option<Self> {
         HERE.try_with(Clone::clone).ok()
     }

@@ -81,7 +81,6 @@ pub struct Occupancy {
 
 /// Groups a world's characters into crowds, ordered by place. Keeps the first `named` people (at least one) of each
 /// place. A helper for stores.
-#[must_use]
 pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<Occupancy> {
     let named = usize::try_from(named.max(1)).unwrap_or(usize::MAX);
     let mut crowds: BTreeMap<Slug, Occupancy> = BTreeMap::new();
@@ -159,7 +158,6 @@ pub trait Journeys: Send + Sync {
 
 /// Where a journey goes on when only the run with this number is wanted. A cursor is the number of a run and that of a
 /// move in it; one of another run gives way to the beginning of this one.
-#[must_use]
 pub fn within_run(after: Cursor, run: i64) -> Cursor {
     let minor = if after.major == run || after.major == 0 {
         after.minor

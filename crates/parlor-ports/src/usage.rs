@@ -48,13 +48,11 @@ pub struct DailyLimits {
 
 impl DailyLimits {
     /// True when nothing is limited.
-    #[must_use]
     pub fn is_none(self) -> bool {
         self == Self::default()
     }
 
     /// The calls and tokens left after `spent`; `None` where there is no limit.
-    #[must_use]
     pub fn left(self, spent: UsageAmount) -> (Option<u64>, Option<u64>) {
         (
             self.calls_max.map(|max| max.saturating_sub(spent.calls)),
@@ -96,20 +94,17 @@ impl Latency {
     }
 
     /// The number of replies.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.buckets.iter().sum()
     }
 
     /// The mean, in milliseconds; `None` without replies.
-    #[must_use]
     pub fn mean_ms(&self) -> Option<u64> {
         (self.sum_us / 1_000).checked_div(self.count())
     }
 
     /// Estimates the `quantile` (0 to 1) of the reply times, in milliseconds, assuming an even spread within each
     /// bucket. `None` if there are no replies.
-    #[must_use]
     pub fn quantile_ms(&self, quantile: f64) -> Option<u64> {
         let count = self.count();
         if count == 0 {
@@ -180,13 +175,11 @@ impl Usage {
     }
 
     /// Total number of failed requests.
-    #[must_use]
     pub fn failed(&self) -> u64 {
         self.failures.values().sum()
     }
 
     /// The non-zero figures as named counters. Stores use this form, so a new figure needs no new column.
-    #[must_use]
     pub fn counters(&self) -> Vec<(String, u64)> {
         let mut counters = vec![
             ("calls".to_owned(), self.calls),
@@ -302,7 +295,6 @@ pub async fn count_crisis_help(
 }
 
 /// Reassembles entries from counters ordered by day, world and model.
-#[must_use]
 pub fn entries_of(
     counters: impl IntoIterator<Item = (BudgetDay, String, String, u64)>,
 ) -> Vec<UsageEntry> {

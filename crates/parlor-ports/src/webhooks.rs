@@ -33,7 +33,6 @@ pub enum WebhookKind {
 
 impl WebhookKind {
     /// Parses the word that stores use for a kind.
-    #[must_use]
     pub fn of_word(word: &str) -> Self {
         match word {
             "line" => Self::Line,

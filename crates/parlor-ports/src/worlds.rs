@@ -14,18 +14,15 @@ pub struct Worlds(Arc<watch::Sender<WorldList>>);
 
 impl Worlds {
     /// Creates the list from these worlds, keeping their order.
-    #[must_use]
     pub fn new(worlds: Vec<Arc<World>>) -> Self {
         Self(Arc::new(watch::Sender::new(worlds.into())))
     }
 
     /// All worlds, in their original order.
-    #[must_use]
     pub fn all(&self) -> WorldList {
         self.0.borrow().clone()
     }
 
-    #[must_use]
     pub fn get(&self, name: &Slug) -> Option<Arc<World>> {
         let worlds = self.0.borrow();
         worlds.iter().find(|world| world.name == *name).cloned()
@@ -45,7 +42,6 @@ impl Worlds {
     }
 
     /// A receiver that is notified whenever a world is replaced.
-    #[must_use]
     pub fn changes(&self) -> watch::Receiver<WorldList> {
         self.0.subscribe()
     }

@@ -33,7 +33,6 @@ pub struct Counts {
 }
 
 impl Counts {
-    #[must_use]
     pub fn messages(&self) -> u64 {
         self.lines + self.asides
     }

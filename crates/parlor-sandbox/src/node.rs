@@ -74,13 +74,11 @@ impl Node {
         })
     }
 
-    #[must_use]
     pub fn runner(&self) -> &Arc<StepRunner> {
         &self.runner
     }
 
     /// A director that sends commands through this node.
-    #[must_use]
     pub fn director(&self) -> Arc<dyn Director> {
         Arc::new(WorldDirector::new(self.runner.clone(), self.relay.clone()))
     }
@@ -132,7 +130,6 @@ fn characters(
 }
 
 /// Display names of a whole cast.
-#[must_use]
 pub fn whole_cast(world: &World) -> Vec<String> {
     world.cast.iter().map(|one| one.name.to_string()).collect()
 }

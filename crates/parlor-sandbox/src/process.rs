@@ -157,14 +157,12 @@ fn memory_bytes(pid: u32, what: &str) -> anyhow::Result<u64> {
 }
 
 /// The address in a line such as `address    http://127.0.0.1:8000   (API: /docs)`.
-#[must_use]
 pub fn address_in(line: &str) -> Option<SocketAddr> {
     let (_, rest) = line.split_once("http://")?;
     rest.split_whitespace().next()?.parse().ok()
 }
 
 /// True for a transcript line: conversation id, order, speaker, addressee.
-#[must_use]
 pub fn is_character_line(line: &str) -> bool {
     let mut words = line.split_whitespace().filter(|word| *word != "~");
     let conversation = words

@@ -20,7 +20,6 @@ pub struct Spread {
 impl Samples {
     /// The `q`-quantile (0..=1) by nearest rank: the smallest value that a fraction `q` or more of the samples do
     /// not exceed. 0 if there are no samples.
-    #[must_use]
     pub fn quantile(&self, q: f64) -> f64 {
         let rank = (q.clamp(0.0, 1.0) * self.len() as f64).ceil() as usize;
         self.at(rank.saturating_sub(1))
@@ -30,17 +29,14 @@ impl Samples {
         self.sorted.get(index).copied().unwrap_or(0.0)
     }
 
-    #[must_use]
     pub fn len(&self) -> usize {
         self.sorted.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.sorted.is_empty()
     }
 
-    #[must_use]
     pub fn spread(&self) -> Spread {
         let last = self.len().saturating_sub(1);
         Spread {

@@ -34,7 +34,6 @@ fn migration(file: &'static File<'static>) -> Migration {
 }
 
 /// The number of the latest migration that this program has.
-#[must_use]
 pub fn schema_version() -> i64 {
     MIGRATIONS
         .iter()

@@ -39,7 +39,6 @@ pub struct SqliteOptions {
 }
 
 impl SqliteOptions {
-    #[must_use]
     pub fn file(path: impl Into<PathBuf>) -> Self {
         Self {
             location: Location::File(path.into()),
@@ -50,7 +49,6 @@ impl SqliteOptions {
         }
     }
 
-    #[must_use]
     pub fn memory() -> Self {
         Self {
             location: Location::Memory,

@@ -143,7 +143,6 @@ macro_rules! bus_rules {
 
 impl BusUnderTest {
     /// The topology that the rules declare: three inboxes of one world.
-    #[must_use]
     pub fn topology(&self) -> Topology {
         let bind = |name: &str| Binding {
             inbox: self.inbox(name),

@@ -32,7 +32,6 @@ pub struct WorldDirector {
 }
 
 impl WorldDirector {
-    #[must_use]
     pub fn new(runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
         Self { runner, relay }
     }

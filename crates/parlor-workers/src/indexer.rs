@@ -29,7 +29,6 @@ pub struct Indexer {
 }
 
 impl Indexer {
-    #[must_use]
     pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
         Self { store, clock }
     }

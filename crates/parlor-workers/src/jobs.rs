@@ -30,7 +30,6 @@ pub struct JobsRole {
 }
 
 impl JobsRole {
-    #[must_use]
     pub fn new(options: JobsOptions, store: Arc<dyn Store>, director: Arc<dyn Director>) -> Self {
         Self {
             options,

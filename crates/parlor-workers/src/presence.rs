@@ -25,7 +25,6 @@ pub struct PresenceRole {
 }
 
 impl PresenceRole {
-    #[must_use]
     pub fn new(options: PresenceOptions, runner: Arc<StepRunner>) -> Self {
         Self { options, runner }
     }

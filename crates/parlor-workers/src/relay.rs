@@ -72,7 +72,6 @@ pub struct Relay {
 
 impl Relay {
     /// A relay from `runner` to `bus`, and a handle to it.
-    #[must_use]
     pub fn new(
         runner: Arc<StepRunner>,
         bus: Arc<dyn Bus>,

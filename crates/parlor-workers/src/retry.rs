@@ -18,7 +18,6 @@ pub struct Backoff {
 
 impl Backoff {
     /// Starts at the shortest wait. `salt` gives each waiter different jitter.
-    #[must_use]
     pub fn new(salt: Uuid) -> Self {
         Self {
             ceiling: FIRST,

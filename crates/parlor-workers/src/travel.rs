@@ -38,7 +38,6 @@ pub struct PlaceWatch {
 
 impl PlaceWatch {
     /// Watches the places of a world on behalf of the places that run on `runner`.
-    #[must_use]
     pub fn new(world: Slug, runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
         Self {
             since: runner.clock().now(),

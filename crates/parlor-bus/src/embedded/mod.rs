@@ -38,7 +38,6 @@ struct EmbeddedState {
 
 impl EmbeddedBus {
     /// Creates an empty bus that keeps its dead letters in `store`.
-    #[must_use]
     pub fn new(store: Arc<dyn OutboxStore>, clock: Arc<dyn Clock>) -> Self {
         let core = Arc::new(EmbeddedState {
             queues: Mutex::default(),

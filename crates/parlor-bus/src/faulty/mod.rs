@@ -64,7 +64,6 @@ impl BrokerLink {
 }
 
 impl FaultyBus {
-    #[must_use]
     pub fn new(inner: Arc<dyn Bus>, switches: Arc<FaultSwitches>) -> Self {
         Self {
             inner,

@@ -139,13 +139,11 @@ impl Grammar {
 
     /// Problems in a grammar that parses, one sentence each: unknown symbols, modifiers and cues, a missing start
     /// symbol, and symbols that never terminate.
-    #[must_use]
     pub fn problems(&self) -> Vec<String> {
         check::problems(self)
     }
 
     /// The distinct slugs of the characters that the grammar has lines for.
-    #[must_use]
     pub fn slugs(&self) -> Vec<&str> {
         let mut slugs: Vec<_> = self.entrances.slugs().collect();
         slugs.sort_unstable();
@@ -163,7 +161,6 @@ impl Grammar {
     }
 
     /// Generates a line for a prompt. `None` if the grammar has no start symbol for it.
-    #[must_use]
     pub fn line(&self, prompt: &Prompt) -> Option<String> {
         let facts = Facts::new(prompt, self);
         let origin = self.origin(prompt, &facts)?;

@@ -23,7 +23,6 @@ pub struct Decider {
 }
 
 impl Decider {
-    #[must_use]
     pub fn new(model: Arc<dyn Model>, tokens_out_max: u32) -> Self {
         Self {
             model,

@@ -89,7 +89,6 @@ impl LlmDialect {
 
     /// True if a model is named for this character, whether or not it is usable. If none is named, nobody expects
     /// one, so the dialect that speaks instead does not count as a fallback.
-    #[must_use]
     pub fn speaks_for(&self, character: &Character) -> bool {
         !matches!(self.choice_for(character), ModelChoice::Nobody)
     }

@@ -123,13 +123,11 @@ impl ProviderKeys {
         self
     }
 
-    #[must_use]
     pub fn get(&self, provider: Provider) -> Option<&ProviderKey> {
         self.held.get(&provider).map(|held| &held.key)
     }
 
     /// Which variable the key of `provider` came from, for display.
-    #[must_use]
     pub fn origin(&self, provider: Provider) -> Option<&str> {
         self.held.get(&provider).map(|held| held.from.as_str())
     }

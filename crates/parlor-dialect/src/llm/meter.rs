@@ -46,13 +46,11 @@ pub struct UsageMeter {
 }
 
 impl UsageMeter {
-    #[must_use]
     pub fn new(store: Arc<dyn UsageStore>, clock: Arc<dyn Clock>) -> Arc<Self> {
         Self::with_rules(store, clock, SpendingRules::default())
     }
 
     /// Like `new`, with prices and a budget for each person.
-    #[must_use]
     pub fn with_rules(
         store: Arc<dyn UsageStore>,
         clock: Arc<dyn Clock>,
@@ -68,7 +66,6 @@ impl UsageMeter {
     }
 
     /// Wraps `model` so that its calls count against the budget of `world`, which all its models share.
-    #[must_use]
     pub fn metered(self: &Arc<Self>, model: Arc<dyn Model>, world: &World) -> Arc<dyn Model> {
         let limits = DailyLimits {
             calls_max: world.llm.calls_per_day_max,

@@ -136,7 +136,6 @@ impl ModelRequest {
     /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
     /// turns of one role are joined with line breaks, and a conversation that starts with the model's own turn gets
     /// [`OPENING`] in front.
-    #[must_use]
     pub fn alternating(&self) -> Vec<PromptTurn> {
         let mut turns: Vec<PromptTurn> = Vec::with_capacity(self.turns.len() + 1);
         let first = self.turns.first().map(|turn| turn.role);
@@ -254,7 +253,6 @@ impl ModelFault {
     ];
 
     /// The kind as one word, for metrics, logs and tables.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::BadKey => "bad_key",
@@ -273,7 +271,6 @@ impl ModelFault {
     }
 
     /// True when the same call may succeed later.
-    #[must_use]
     pub const fn is_retryable(self) -> bool {
         matches!(
             self,
@@ -310,7 +307,6 @@ pub struct ModelError {
 
 impl ModelError {
     /// Creates an error with a one-line message: control characters become spaces, and long text is cut.
-    #[must_use]
     pub fn new(kind: ModelFault, message: impl fmt::Display) -> Self {
         Self {
             kind,
@@ -326,7 +322,6 @@ impl ModelError {
         self
     }
 
-    #[must_use]
     pub fn is_retryable(&self) -> bool {
         self.kind.is_retryable()
     }

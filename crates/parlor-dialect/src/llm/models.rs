@@ -39,7 +39,6 @@ pub enum ModelRefusal {
 
 impl Models {
     /// Creates the set of models served by `clients`, with no default model.
-    #[must_use]
     pub fn new(clients: Clients) -> Self {
         Self {
             clients,
@@ -80,7 +79,6 @@ impl Models {
     }
 
     /// The default model, for worlds that name none.
-    #[must_use]
     pub fn default_spec(&self) -> &ModelSpec {
         &self.default
     }

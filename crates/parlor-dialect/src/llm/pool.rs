@@ -32,7 +32,6 @@ struct ClientCache {
 
 impl Clients {
     /// `dice` adds jitter to the waits between attempts.
-    #[must_use]
     pub fn new(
         keys: ProviderKeys,
         options: ClientOptions,

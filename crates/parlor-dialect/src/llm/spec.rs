@@ -26,7 +26,6 @@ impl Provider {
     pub const ALL: [Self; 4] = [Self::Gemini, Self::OpenAi, Self::Anthropic, Self::Ollama];
 
     /// The provider's name in a [`ModelSpec`].
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Gemini => "gemini",
@@ -37,7 +36,6 @@ impl Provider {
     }
 
     /// Its name in OpenTelemetry's conventions.
-    #[must_use]
     pub const fn convention(self) -> &'static str {
         match self {
             Self::Gemini => "gcp.gemini",
@@ -46,7 +44,6 @@ impl Provider {
     }
 
     /// The environment variable that holds its key. With the suffix `_FILE`, it names a file instead.
-    #[must_use]
     pub const fn key_variable(self) -> &'static str {
         match self {
             Self::Gemini => "GEMINI_API_KEY",
@@ -121,7 +118,6 @@ pub enum SpecError {
 }
 
 impl ModelSpec {
-    #[must_use]
     pub fn named(&self) -> Option<&NamedModel> {
         match self {
             Self::None => None,
@@ -129,20 +125,17 @@ impl ModelSpec {
         }
     }
 
-    #[must_use]
     pub fn is_none(&self) -> bool {
         matches!(self, Self::None)
     }
 }
 
 impl NamedModel {
-    #[must_use]
     pub fn provider(&self) -> Provider {
         self.provider
     }
 
     /// The model's name, as the provider knows it.
-    #[must_use]
     pub fn model(&self) -> &str {
         &self.model
     }
@@ -157,7 +150,6 @@ impl NamedModel {
     }
 
     /// The address that the spec names, if it names one.
-    #[must_use]
     pub fn url(&self) -> Option<&str> {
         self.url.as_deref()
     }
@@ -168,14 +160,12 @@ impl NamedModel {
     }
 
     /// Provider and model, without the address: `gemini:gemini-3.5-flash-lite`.
-    #[must_use]
     pub fn name(&self) -> String {
         format!("{}:{}", self.provider, self.model)
     }
 
     /// The base URL of all calls: the named address or the provider's default, without a trailing slash. An address
     /// without a path gets the API's default path.
-    #[must_use]
     pub fn base(&self) -> String {
         let Some(url) = &self.url else {
             return self.provider.home().to_owned();
@@ -187,7 +177,6 @@ impl NamedModel {
     }
 
     /// Host and port of [`NamedModel::base`], for messages and metrics.
-    #[must_use]
     pub fn host(&self) -> String {
         let base = self.base();
         let rest = base

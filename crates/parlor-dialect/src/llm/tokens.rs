@@ -10,7 +10,6 @@
 /// Digits and symbols cost one each; spaces are free and other whitespace costs one. Other letters cost one each,
 /// scripts written without spaces (Chinese, Japanese, Korean) two, and characters outside the basic plane (emoji)
 /// three.
-#[must_use]
 pub fn estimate(text: &str) -> usize {
     let mut tokens = 0;
     let mut letters = 0_usize;
@@ -34,7 +33,6 @@ pub fn estimate(text: &str) -> usize {
 }
 
 /// The prefix of `text` that fits in `tokens_max` tokens, cut at a word boundary if possible.
-#[must_use]
 pub fn head(text: &str, tokens_max: usize) -> &str {
     if estimate(text) <= tokens_max {
         return text;

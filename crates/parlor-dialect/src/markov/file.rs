@@ -126,7 +126,6 @@ pub(super) fn read(bytes: &[u8]) -> Result<Markov, InvalidModel> {
 }
 
 /// Compresses a model for a file, or returns it unchanged if that would not make it smaller.
-#[must_use]
 pub fn pack(plain: &[u8]) -> Vec<u8> {
     let Some((head, body)) = plain.split_at_checked(HEAD_BYTES) else {
         return plain.to_vec();

@@ -61,7 +61,6 @@ pub struct Markov {
 }
 
 /// True if the bytes start like a model file, whether or not it is complete.
-#[must_use]
 pub fn is_model(bytes: &[u8]) -> bool {
     bytes.starts_with(file::MAGIC)
 }
@@ -79,13 +78,11 @@ impl Markov {
     }
 
     /// How many tokens the next one depends on.
-    #[must_use]
     pub fn order(&self) -> u8 {
         self.order
     }
 
     /// How many different tokens it knows.
-    #[must_use]
     pub fn words(&self) -> usize {
         self.ends.len()
     }
@@ -110,7 +107,6 @@ impl Markov {
     }
 
     /// A line for a prompt. The same prompt gives the same line.
-    #[must_use]
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.markov");
         let seeds = self.seed_words(heard(prompt).unwrap_or_default());

@@ -15,12 +15,10 @@ pub struct MarkovOrder(pub(super) u8);
 
 impl MarkovOrder {
     /// `None` outside 1 to 4.
-    #[must_use]
     pub fn new(order: u8) -> Option<Self> {
         (1..=4).contains(&order).then_some(Self(order))
     }
 
-    #[must_use]
     pub fn get(self) -> u8 {
         self.0
     }

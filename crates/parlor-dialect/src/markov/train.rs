@@ -54,7 +54,6 @@ const WAITING_MAX: usize = 100_000;
 
 impl Trainer {
     /// `None` picks the order from the text: 2, or 4 for scripts without spaces, where each token is one character.
-    #[must_use]
     pub fn new(order: Option<MarkovOrder>) -> Self {
         Self {
             order,

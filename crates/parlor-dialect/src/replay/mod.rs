@@ -196,7 +196,6 @@ impl Replay {
     }
 
     /// A line for a prompt. The same prompt gives the same line.
-    #[must_use]
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.replay");
         let by_name = || {

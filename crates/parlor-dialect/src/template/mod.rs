@@ -79,7 +79,6 @@ impl Templates {
     }
 
     /// A line for a prompt. The same prompt gives the same line.
-    #[must_use]
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.template");
         let topic = prompt.topic.as_ref();

@@ -18,7 +18,6 @@ pub struct Phrasebook {
 }
 
 impl Phrasebook {
-    #[must_use]
     pub fn new(templates: &Templates) -> Self {
         let all = templates.sheet.all();
         let number = |line: &LineTemplate| {

@@ -66,7 +66,6 @@ pub(super) fn value_of(text: &str) -> Result<Value, String> {
 }
 
 /// True if the text looks like a template file, whether or not it is valid: most of its keys are stances.
-#[must_use]
 pub fn looks_like_templates(text: &str) -> bool {
     let value = value_of(text).ok();
     let Some(tables) = value.as_ref().and_then(Value::as_object) else {

@@ -49,7 +49,6 @@ pub struct Script {
 
 impl Script {
     /// Creates a script with no faults.
-    #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
             seed,
@@ -65,7 +64,6 @@ impl Script {
     }
 
     /// How request `number` fails, if it does.
-    #[must_use]
     pub fn fault(&self, number: u64) -> Option<Fault> {
         let dice = Dice::new(self.seed, Uuid::from_u128(number.into()));
         let mut rolled = dice.roll("fault").unit();

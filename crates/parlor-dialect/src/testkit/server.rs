@@ -91,7 +91,6 @@ impl FakeProvider {
     }
 
     /// The base URL of one of its APIs, as written in a [`ModelSpec`].
-    #[must_use]
     pub fn url(&self, provider: Provider) -> String {
         let path = match provider {
             Provider::Gemini => "/v1beta",
@@ -105,7 +104,6 @@ impl FakeProvider {
     ///
     /// # Panics
     /// Panics if `model` is not a valid model name.
-    #[must_use]
     pub fn spec(&self, provider: Provider, model: &str) -> ModelSpec {
         format!("{provider}:{model}@{}", self.url(provider))
             .parse()
@@ -116,7 +114,6 @@ impl FakeProvider {
     ///
     /// # Panics
     /// Never: the key is valid.
-    #[must_use]
     pub fn keys(&self) -> ProviderKeys {
         Provider::ALL
             .into_iter()
@@ -174,25 +171,21 @@ impl FakeProvider {
     }
 
     /// The last 4,096 requests, oldest first, including refused ones.
-    #[must_use]
     pub fn requests(&self) -> Vec<RecordedRequest> {
         self.shared.kept.lock().iter().cloned().collect()
     }
 
     /// How many requests there were.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.shared.count.load(Ordering::SeqCst)
     }
 
     /// The peak number of concurrent requests.
-    #[must_use]
     pub fn concurrent_max(&self) -> usize {
         self.shared.running_max.load(Ordering::SeqCst)
     }
 
     /// How many requests are running now.
-    #[must_use]
     pub fn running(&self) -> usize {
         self.shared.running.load(Ordering::SeqCst)
     }

@@ -25,7 +25,6 @@ pub struct RecordedRequest {
 }
 
 impl RecordedRequest {
-    #[must_use]
     pub fn header(&self, name: &str) -> Option<&str> {
         let named = |(key, _): &&(String, String)| key == name;
         self.headers

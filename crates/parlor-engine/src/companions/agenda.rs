@@ -39,7 +39,6 @@ impl Category {
 
 impl Agenda {
     /// Collects the topics that have not expired by `day` and, if the world uses seasons, are in season.
-    #[must_use]
     pub fn new(generator: &Generator, topics: &[Topic], day: NaiveDate) -> Self {
         let mut categories: Vec<Category> = Vec::new();
         for topic in topics {
@@ -60,12 +59,10 @@ impl Agenda {
     }
 
     /// The number of topics.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.categories.iter().map(|one| one.topics.len()).sum()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.categories.is_empty()
     }

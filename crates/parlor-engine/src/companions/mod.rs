@@ -126,13 +126,11 @@ impl Generator {
         }))
     }
 
-    #[must_use]
     pub fn rules(&self) -> &CompanionRules {
         &self.rules
     }
 
     /// The character that a companion is a copy of; `None` when it has left the cast.
-    #[must_use]
     pub fn character(&self, companion: &Companion) -> Option<&Character> {
         self.member(companion).map(|member| &*member.character)
     }

@@ -7,7 +7,6 @@ use parlor_model::{Character, Dice, Mood, NewCompanion, World};
 use std::collections::BTreeMap;
 
 /// Draws `count` companions for a person, each from the whole cast.
-#[must_use]
 pub fn drawn(world: &World, rules: &CompanionRules, count: usize, dice: Dice) -> Vec<NewCompanion> {
     let mut roll = dice.roll("seed");
     let cast = (0..count).filter_map(|_| roll.pick(&world.cast));
@@ -22,7 +21,6 @@ pub fn candidates(world: &World) -> impl Iterator<Item = &Character> {
 
 /// The companions of a person who has chosen their first: a copy of that character, plus copies of others. No
 /// character repeats until all have been used.
-#[must_use]
 pub fn around(
     chosen: &Character,
     world: &World,
@@ -72,13 +70,11 @@ fn new_companions<'a>(
 
 impl CompanionRules {
     /// The rules for a person's first companions.
-    #[must_use]
     pub fn newcomers(&self) -> Newcomers {
         self.newcomers.unwrap_or(Newcomers::PLAIN)
     }
 
     /// The number of slots in a person's team.
-    #[must_use]
     pub fn team_places(&self) -> u8 {
         self.synergy.unwrap_or_default().places
     }

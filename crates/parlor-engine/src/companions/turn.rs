@@ -60,7 +60,6 @@ impl Skip {
         Self::NotRolledOut,
     ];
 
-    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::TooFewCompanions => "too_few_companions",
@@ -134,7 +133,6 @@ impl CompanionUpdate {
 
 impl Generator {
     /// Decides one person's turn. `dice` are derived from (seed, run, person).
-    #[must_use]
     pub fn turn(
         &self,
         agenda: &Agenda,

@@ -17,7 +17,6 @@ const NOTE: &str = "This is a public post for anybody who cares to read it.";
 
 impl Engine {
     /// An original post by `author`, or a reply to `about`.
-    #[must_use]
     pub fn post(
         &self,
         author: &Character,
@@ -40,7 +39,6 @@ impl Engine {
     }
 
     /// A repost of `about` by `author`. The id is derived from both, so an author reposts a post only once.
-    #[must_use]
     pub fn repost(&self, author: &Character, about: &Post, now: DateTime<Utc>) -> NewPost {
         let original = about.original();
         let id = MessageId::derive(original.0, &format!("reposted by {}", author.slug));
@@ -60,7 +58,6 @@ impl Engine {
     }
 
     /// The prompt for a post by `author`, or for a reply to `about`.
-    #[must_use]
     pub fn prompt_for_post(
         &self,
         author: &Arc<Character>,

@@ -20,7 +20,6 @@ pub struct ReaderTastes(Dice);
 
 impl ReaderTastes {
     /// The tastes of `reader` (a slug) in a world with this seed.
-    #[must_use]
     pub fn of(seed: u64, reader: &str) -> Self {
         Self(Dice::new(seed, EventId::derive(Uuid::nil(), reader).0))
     }
@@ -29,7 +28,6 @@ impl ReaderTastes {
     ///
     /// The result is the sum over the text's words, each between -1 and 1, divided by the square root of their count.
     /// That keeps long posts from leaving everyone cold, since the sum of n independent tastes spreads as √n.
-    #[must_use]
     pub fn interest(self, text: &str) -> f64 {
         WORDS.with_borrow_mut(|known| {
             if let Some(words) = known.get(text) {

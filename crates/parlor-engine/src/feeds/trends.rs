@@ -32,7 +32,6 @@ pub struct Trend {
 /// in `o` of them, its score is `(o - e) / √(e + 1)`: Pearson's residual for a count, with one added so that a new
 /// word's score stays finite. A word used less than usual is not a trend. Only proportions matter, so both sides may
 /// be samples, and a busy hour does not create trends by itself.
-#[must_use]
 pub fn trends<'a>(
     now: impl IntoIterator<Item = AuthoredText<'a>>,
     usual: impl IntoIterator<Item = AuthoredText<'a>>,

@@ -57,7 +57,6 @@ fn default_boost() -> f64 {
 
 impl Gossip {
     /// The chance that a message with this `anger` (0 to 1) is passed on.
-    #[must_use]
     pub fn chance(&self, anger: f64) -> f64 {
         (self.probability * (1.0 + (self.anger_boost - 1.0) * anger)).min(1.0)
     }

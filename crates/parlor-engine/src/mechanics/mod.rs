@@ -86,7 +86,6 @@ const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistratio
 }
 
 /// The mechanics, as the file format needs them.
-#[must_use]
 pub fn vocabulary() -> Vec<MechanicEntry> {
     ALL.iter().map(|entry| entry.file).collect()
 }

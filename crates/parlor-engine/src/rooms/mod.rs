@@ -69,7 +69,6 @@ impl RoomRules {
 
     /// A member's character. `None` if the member is a person, has left the world, or is now private to someone
     /// else.
-    #[must_use]
     pub fn character(&self, room: &Room, member: &RoomMember) -> Option<&Arc<Character>> {
         let found = self.world.character(&member.character.as_ref()?.slug);
         found.filter(|character| character.is_for(Some(room.owner)))
@@ -129,7 +128,6 @@ impl RoomRules {
 
     /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
     /// quiet.
-    #[must_use]
     pub fn next_turn(room: &Room) -> Option<&RoomTurn> {
         let is_gossip = |turn: &&RoomTurn| turn.kind == RoomTurnKind::Gossip;
         let mut turns = room.state.turns.iter();
@@ -140,7 +138,6 @@ impl RoomRules {
     }
 
     /// Who would hear a turn's line now. A new version of a line goes to everyone who heard the original.
-    #[must_use]
     pub fn audience(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
         let is_there = |seat: &SeatNumber| {
             turn.kind == RoomTurnKind::Gossip

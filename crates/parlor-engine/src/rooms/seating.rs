@@ -18,13 +18,11 @@ pub enum SeatRefusal {
 }
 
 impl RoomRules {
-    #[must_use]
     pub fn characters_max(&self) -> usize {
         self.settings.characters_max
     }
 
     /// True if one person sits with characters who have all left the world, as bots can.
-    #[must_use]
     pub fn is_deserted(&self, room: &Room) -> bool {
         let (people, characters): (Vec<_>, Vec<_>) =
             room.seated().partition(|member| member.is_person());
@@ -34,7 +32,6 @@ impl RoomRules {
 
     /// The room as characters see it. If its only person chose no name, their placeholder needs no number, so they
     /// are not addressed by name, as in a chat.
-    #[must_use]
     pub fn for_prompts(room: &Room) -> Cow<'_, Room> {
         let mut known = Cow::Borrowed(room);
         let mut people = room.members.iter().filter(|member| member.is_person());
@@ -143,7 +140,6 @@ impl RoomRules {
 
     /// Finds a seated member by number, name, slug, or a word of their name. `None` if the text is ambiguous: a
     /// whisper must not reach someone who chose their name to intercept it.
-    #[must_use]
     pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
         let text = text.trim().to_lowercase();
         if let Ok(seat) = text.parse() {

@@ -40,7 +40,6 @@ enum Day {
 
 impl Days {
     /// Parses days. `None` if the text is invalid.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         text.split(',')
             .map(Period::parse)
@@ -49,7 +48,6 @@ impl Days {
     }
 
     /// The length in days of the period that includes `day`, or `None` if there is no such period.
-    #[must_use]
     pub fn length_around(&self, day: NaiveDate) -> Option<i64> {
         self.0.iter().find_map(|period| period.length_around(day))
     }

@@ -142,7 +142,6 @@ impl Feed {
     ///
     /// That the first ten votes weigh as much as the next ninety is Reddit's rule for what is "hot"
     /// (`_hot` in `r2/lib/db/_sorts.pyx` of reddit's published source); the other terms are plain.
-    #[must_use]
     pub fn score(&self, post: &CandidatePost) -> f64 {
         let weights = &self.weights;
         let age_minutes = post.age_seconds.max(0.0) / 60.0;
@@ -157,7 +156,6 @@ impl Feed {
     /// The order in which a reader sees these posts, as indexes into `posts`: newest first by time, or highest
     /// [`Self::score`] first by interest. Ties keep their input order. Ordering by time ignores whom the reader
     /// follows, so the caller passes only the posts of followed authors.
-    #[must_use]
     pub fn timeline(&self, posts: &[CandidatePost], by: By) -> Vec<usize> {
         let mut ranked: Vec<(usize, f64)> = posts
             .iter()
@@ -174,7 +172,6 @@ impl Feed {
     /// How a reader reacts to a post, given their `interest` (-1 to 1). A single roll of the dice (see
     /// [`of_reading`]) decides, so there is at most one reaction: reposting takes priority over replying, and
     /// replying over liking.
-    #[must_use]
     #[inline]
     pub fn react(&self, dice: Dice, interest: f64) -> Reaction {
         let warmth = warmth(interest);
@@ -195,7 +192,6 @@ impl Feed {
     }
 
     /// Whether a reader follows a post's author after reading it, given whether they did `before`.
-    #[must_use]
     pub fn follows_after(&self, dice: Dice, interest: f64, before: bool) -> bool {
         if before {
             !dice.chance("feed.unfollow", self.unfollow * warmth(-interest))
@@ -212,7 +208,6 @@ fn warmth(interest: f64) -> f64 {
 
 /// The dice for `reader` (a slug) reading `post`, in a world with this seed. They are the same every time, so seeing
 /// a post again does not change the reader's mind.
-#[must_use]
 pub fn of_reading(seed: u64, reader: &str, post: Uuid) -> Dice {
     Dice::new(seed, EventId::derive(post, reader).0)
 }

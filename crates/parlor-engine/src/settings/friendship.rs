@@ -48,7 +48,6 @@ impl MechanicSettings for Friendship {
 impl Friendship {
     /// The bond after one more conversation. `agreed` is whether they were on the same side, or `None` if at least
     /// one was neutral.
-    #[must_use]
     pub fn after(&self, affinity: i8, agreed: Option<bool>) -> i8 {
         let step = match agreed {
             Some(true) => self.grow,
@@ -59,14 +58,12 @@ impl Friendship {
     }
 
     /// True for friends, false for rivals, `None` for neither. `affinity` is -1 to 1.
-    #[must_use]
     pub fn known(&self, affinity: f64) -> Option<bool> {
         let line = f64::from(self.known_from) / 100.0;
         (affinity.abs() >= line).then_some(affinity > 0.0)
     }
 
     /// An opinion after hearing a friend's. Rivals have no influence.
-    #[must_use]
     pub fn swayed(&self, own: f64, friends: f64, affinity: f64) -> f64 {
         own + self.pull * affinity.max(0.0) * (friends - own)
     }

@@ -38,7 +38,6 @@ impl MechanicSettings for Meditation {
 
 impl Meditation {
     /// Mood and strikes after one more run.
-    #[must_use]
     pub fn mended(&self, mood: Mood, unhappy_count: u32) -> (Mood, u32) {
         (
             mood.up(self.rise),

@@ -65,7 +65,6 @@ pub struct ParticipantMood {
 
 impl Moods {
     /// True when these sides make a conflict.
-    #[must_use]
     pub fn is_conflict(&self, sides: impl Iterator<Item = Side>) -> bool {
         let (fors, againsts, all) = count(sides);
         let share = fors.min(againsts) as f64 / all.max(1) as f64;

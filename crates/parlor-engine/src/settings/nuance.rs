@@ -29,7 +29,6 @@ impl MechanicSettings for Nuance {
 
 impl Nuance {
     /// The traits of the companion with this id.
-    #[must_use]
     pub fn of(&self, character: &Traits, companion: Uuid) -> Traits {
         let mut bits = companion.as_u128();
         let mut traits = *character;

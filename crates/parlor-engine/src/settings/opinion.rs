@@ -133,7 +133,6 @@ pub enum Side {
 
 impl Side {
     /// True if one side is for the topic and the other against.
-    #[must_use]
     pub fn opposes(self, other: Self) -> bool {
         matches!(
             (self, other),
@@ -144,13 +143,11 @@ impl Side {
 
 impl Opinion {
     /// The opinion of someone with these traits on a topic, before other mechanics. `whim` is -1 to 1.
-    #[must_use]
     pub fn of(&self, traits: &Traits, category: Option<&str>, sentiment: f64, whim: f64) -> f64 {
         let interest = category.map_or(0.0, |category| self.interest(category).of(traits));
         self.feeling * sentiment + self.character.of(traits) + interest + self.whim * whim
     }
 
-    #[must_use]
     pub fn side(&self, opinion: f64) -> Side {
         if opinion >= self.firm {
             Side::For

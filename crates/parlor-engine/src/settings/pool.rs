@@ -53,14 +53,12 @@ impl MechanicSettings for Pool {
 }
 
 impl Pool {
-    #[must_use]
     pub fn weight(&self, category: Option<&str>) -> f64 {
         let listed = category.and_then(|category| self.weights.get(category));
         listed.copied().unwrap_or(1.0).max(0.0)
     }
 
     /// The subset of a source's topics to use when it is fetched at `now`.
-    #[must_use]
     pub fn part(&self, topics: Vec<Topic>, now: DateTime<Utc>) -> Vec<Topic> {
         let Some(at_once) = self.at_once else {
             return topics;

@@ -98,7 +98,6 @@ impl Runaway {
     }
 
     /// Chance that an attempt succeeds.
-    #[must_use]
     pub fn odds(&self, difficulty: Difficulty) -> f64 {
         match difficulty {
             Difficulty::Easy => self.odds.easy,
@@ -108,7 +107,6 @@ impl Runaway {
     }
 
     /// What an attempt costs, in coins.
-    #[must_use]
     pub fn price(&self, difficulty: Difficulty) -> u32 {
         match difficulty {
             Difficulty::Easy => self.price.easy,

@@ -63,7 +63,6 @@ impl MechanicSettings for Seasons {
 
 impl Seasons {
     /// The weight of this season's topics on this day: 0 if it is out of season or the season is unknown.
-    #[must_use]
     pub fn weight(&self, season: &str, day: NaiveDate) -> f64 {
         let Some(days) = self.days_of(season) else {
             return 0.0;

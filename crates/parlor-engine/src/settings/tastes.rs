@@ -46,7 +46,6 @@ pub enum Taste {
 }
 
 impl Taste {
-    #[must_use]
     pub fn of(character: &Character, category: Option<&str>) -> Self {
         let Some(category) = category else {
             return Self::Indifferent;
@@ -67,7 +66,6 @@ impl Taste {
 
 impl Tastes {
     /// The amount that a taste adds to an opinion.
-    #[must_use]
     pub fn lean(&self, taste: Taste) -> f64 {
         match taste {
             Taste::Liked => self.liked,
@@ -77,7 +75,6 @@ impl Tastes {
     }
 
     /// How many times likelier a topic is if `likers` participants like its category.
-    #[must_use]
     pub fn pull(&self, likers: usize) -> f64 {
         self.draw.powi(i32::try_from(likers).unwrap_or(i32::MAX))
     }

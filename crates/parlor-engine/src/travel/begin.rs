@@ -14,7 +14,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Creates run `id` of a world, with dice from `seed`. The first moves are due one pace after `now`.
-#[must_use]
 pub fn begin(
     world: &World,
     travel: &Travel,
@@ -89,7 +88,6 @@ fn starting_places<'w>(
 }
 
 /// A run in which everybody stays at home.
-#[must_use]
 pub fn at_home(world: &World, id: RunId, now: DateTime<Utc>) -> NewTravelRun {
     let home = |c: &Arc<Character>| Some(world.home_of(c)?.slug.clone());
     let cast = world.public_cast();

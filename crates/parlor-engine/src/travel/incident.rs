@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 /// The prompt from which a dialect narrates what happens. The place is the speaker (`#me#`, `open@its-slug`),
 /// `#you#` is those who leave, `#other#` one who stays, and `#topic#` their destination.
-#[must_use]
 pub fn prompt_of(
     world: &World,
     place: &Place,
@@ -36,7 +35,6 @@ pub fn prompt_of(
 
 /// Builds the incident from its narration, or from a plain default sentence if there is none. The text after the
 /// last semicolon is the consequence.
-#[must_use]
 pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) -> Incident {
     let plain = || plain(place, departure);
     let text = words.map(one_line).filter(|text| !text.is_empty());
@@ -54,7 +52,6 @@ pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) 
     }
 }
 
-#[must_use]
 pub(super) fn fits(text: &str) -> bool {
     text.split_whitespace().count() <= SCENE_WORDS_MAX && text.chars().count() <= SCENE_CHARS_MAX
 }

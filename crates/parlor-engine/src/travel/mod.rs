@@ -83,7 +83,6 @@ impl Departure {
 
 impl Stop<'_> {
     /// What the arrival leads to, by the rules.
-    #[must_use]
     pub fn decide(&self, travel: &Travel) -> ArrivalOutcome {
         if self.arrival.to.slug != self.place.slug {
             return ArrivalOutcome::Refuse(format!(
@@ -177,7 +176,6 @@ impl Stop<'_> {
     }
 
     /// The effects of the arrival and, if there is one, of the departure that follows.
-    #[must_use]
     pub fn settle(
         &self,
         departure: Option<(&Departure, Incident, MovedBy)>,
@@ -231,7 +229,6 @@ impl Stop<'_> {
 }
 
 /// A character's tiredness after travelling to `to`.
-#[must_use]
 pub fn traveller(world: &World, character: &Character, tired: u32, to: &Slug) -> Traveller {
     let is_home = is_home(world, character, to);
     Traveller {
@@ -245,7 +242,6 @@ fn is_home(world: &World, who: &Character, place: &Slug) -> bool {
 }
 
 /// The envelope of a move, on its way to the place, due one pace later.
-#[must_use]
 pub fn row(made: &Move, pace: Duration) -> OutboxRow {
     OutboxRow {
         inbox: made.inbox.clone(),

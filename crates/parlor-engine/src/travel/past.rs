@@ -11,7 +11,6 @@ const SCENES_MAX: usize = 40;
 /// Describes the scene that sent the arrivals here, the place's latest `window` scenes, and what else happened to
 /// those present. `lately` holds the moves that left the place or included one of them, without duplicates, oldest
 /// first. Empty if nothing is known or `window` is 0.
-#[must_use]
 pub fn past(arrival: &Move, lately: &[Move], window: u32) -> String {
     let window = usize::try_from(window).unwrap_or(usize::MAX);
     let mut text = String::new();

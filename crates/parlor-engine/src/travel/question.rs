@@ -43,7 +43,6 @@ pub struct TravelQuestion {
 
 impl TravelQuestion {
     /// The question's text, including what happened `before` ([`super::past`]).
-    #[must_use]
     pub fn text(&self, before: &str) -> String {
         [self.here.as_str(), before, self.task.as_str()].concat()
     }
@@ -52,7 +51,6 @@ impl TravelQuestion {
 /// Maximum number of a character's friends that are named to a model.
 const FRIENDS_MAX: usize = 8;
 
-#[must_use]
 pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
     let passing = stop.passing();
     let aim = passing.as_ref().map(Departure::aim);
@@ -185,7 +183,6 @@ impl TravelChoice {
 
     /// Applies the choice to the place's current state: those who are still there leave, up to the room at the next
     /// stop. `None` if nobody is left or the choice is invalid.
-    #[must_use]
     pub fn at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
         let mut places = stop.world.places.iter();
         let aim = places.find(|place| place.name == self.to && place.slug != stop.place.slug)?;

@@ -32,14 +32,12 @@ pub enum Treatment {
 
 impl Treatment {
     /// How `text` treats its addressee, named `listener`. `None` if that can't be determined.
-    #[must_use]
     pub fn of(text: &str, listener: &str) -> Option<Self> {
         let languages = Languages::built_in();
         let line = TokenizedLine::read(text, listener, &languages.vocabulary);
         LineReading::new(&line, languages).treatment()
     }
 
-    #[must_use]
     pub fn of_line(line: &Message) -> Option<Self> {
         let of = |listener: &str| {
             cache::or_read(&line.text, listener, || Self::of(&line.text, listener))
@@ -51,7 +49,6 @@ impl Treatment {
     }
 
     /// The sentiment of a line that consists only of this treatment, -1.0 to 1.0.
-    #[must_use]
     pub fn sentiment(self) -> f64 {
         match self {
             Self::Hostile => -0.7,
@@ -62,7 +59,6 @@ impl Treatment {
 }
 
 /// How angry a line is at its addressees, from 0.0 (not at all) to 1.0 (a shouted insult).
-#[must_use]
 pub fn anger(line: &Message) -> f64 {
     match Treatment::of_line(line) {
         Some(Treatment::Hostile) if is_shouted(&line.text) => 1.0,

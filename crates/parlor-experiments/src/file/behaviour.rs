@@ -60,7 +60,6 @@ impl Default for Behaviour {
 
 impl Behaviour {
     /// Whether posts are passed on by thresholds.
-    #[must_use]
     pub fn has_thresholds(&self) -> bool {
         self.rule == Some(SharingRule::Threshold)
     }

@@ -21,7 +21,6 @@ pub struct Graph {
 }
 
 impl Graph {
-    #[must_use]
     pub fn draw(plan: &GraphPlan, accounts: u32, dice: &Dice) -> Self {
         if let Some(edges) = &plan.edges {
             return Self::of(accounts, edges.follows.iter().copied());
@@ -67,18 +66,15 @@ impl Graph {
     }
 
     /// The accounts that `account` follows, sorted.
-    #[must_use]
     pub fn followed(&self, account: u32) -> &[u32] {
         &self.followed[account as usize]
     }
 
     /// The followers of `account`, sorted.
-    #[must_use]
     pub fn followers(&self, account: u32) -> &[u32] {
         &self.followers[account as usize]
     }
 
-    #[must_use]
     pub fn follows(&self, follower: u32, followed: u32) -> bool {
         let list = &self.followed[follower as usize];
         // Most lists are short enough that a full scan is faster than a binary search.
@@ -91,7 +87,6 @@ impl Graph {
     }
 
     /// How many follows there are.
-    #[must_use]
     pub fn count(&self) -> usize {
         self.followed.iter().map(Vec::len).sum()
     }

@@ -53,7 +53,6 @@ impl StudyReport {
     }
 
     /// Renders the page, with `warnings` at the top.
-    #[must_use]
     pub fn html(
         &self,
         study: &Study,

@@ -33,7 +33,6 @@ impl Study {
     /// The seed of a repetition (numbered from 0). It is the same under every condition, so any difference between
     /// conditions comes from the settings alone: their crowds are the same people, who read at the same moments and
     /// have the same dice.
-    #[must_use]
     pub fn seed_of(&self, repeat: u32) -> u64 {
         let dice = Dice::new(self.seed, Uuid::from_u128(repeat.into()));
         dice.roll("experiment.repeat").bits()
@@ -41,7 +40,6 @@ impl Study {
 }
 
 impl Experiment {
-    #[must_use]
     pub fn measurements(&self) -> u64 {
         self.length_ms.div_ceil(self.every_ms)
     }

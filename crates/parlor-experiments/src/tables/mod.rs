@@ -82,7 +82,6 @@ impl Table {
     ];
 
     /// The name of the table's file.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Runs => "runs",
@@ -101,7 +100,6 @@ impl Table {
     }
 
     /// The table's columns. Tables with settings get one column per swept setting, named by its path.
-    #[must_use]
     pub fn columns(self, study: &Study) -> Vec<Column> {
         let column = |(name, holds): &(&str, Holds)| Column {
             name: (*name).to_owned(),
@@ -117,7 +115,6 @@ impl Table {
     }
 
     /// Whether this table applies to a study.
-    #[must_use]
     pub fn is_of(self, study: &Study) -> bool {
         match self {
             Self::Opinions => study.any(|plan| plan.behaviour.opinion.is_some()),

@@ -22,7 +22,6 @@ fn name_or_empty(name: Option<&String>) -> Cell<'_> {
 }
 
 impl FinishedRun<'_> {
-    #[must_use]
     pub fn condition(&self) -> &Condition {
         &self.study.conditions[self.condition]
     }

@@ -76,7 +76,6 @@ impl SigningKey {
         Self(Ed25519KeyPair::from_seed_unchecked(seed).unwrap())
     }
 
-    #[must_use]
     pub fn public(&self) -> PublicKey {
         let bytes = self.0.public_key().as_ref().try_into();
         PublicKey(bytes.expect("a public key of Ed25519 has 32 bytes"))

@@ -88,7 +88,6 @@ struct AuthCache {
 
 impl Auth {
     /// Reads accounts and public keys from this store.
-    #[must_use]
     pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
         Self {
             ended: EndedSignIns::new(store.clone()),

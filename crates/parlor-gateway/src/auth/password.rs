@@ -29,7 +29,6 @@ const WAITING_MAX: usize = 64;
 const COMMON: &str = include_str!("common.txt");
 
 /// Why a password is unacceptable, as a sentence; `None` if it is acceptable.
-#[must_use]
 pub fn objection(password: &str, username: &str) -> Option<String> {
     if !has_usual_length(password) {
         return Some(format!(
@@ -88,7 +87,6 @@ struct HashQueue {
 
 impl Passwords {
     /// Runs one check per processor at a time, and half as many hashes; fewer if memory is short.
-    #[must_use]
     pub fn new() -> Self {
         let params = Params::new(MEMORY_KIB, PASSES, LANES, None)
             .expect("constants that are within the limits of the algorithm");

@@ -20,7 +20,6 @@ pub struct GrantToken {
 
 impl GrantToken {
     /// A new token for this grant; `None` if the system provides no random bytes.
-    #[must_use]
     pub fn random(id: Uuid) -> Option<Self> {
         let mut bytes = [0; SECRET_BYTES];
         getrandom::fill(&mut bytes).ok()?;
@@ -29,7 +28,6 @@ impl GrantToken {
     }
 
     /// Parses a token; `None` if the text is malformed.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let is_digit = |c: u8| c.is_ascii_digit() || (b'a'..=b'f').contains(&c);
         let (id, secret) = text.split_once('.')?;
@@ -42,20 +40,17 @@ impl GrantToken {
         })
     }
 
-    #[must_use]
     pub fn id(&self) -> Uuid {
         self.id
     }
 
     /// The digest of the secret, which is all that the store keeps.
-    #[must_use]
     pub fn digest(&self) -> KeyDigest {
         digest_of(&self.secret)
     }
 
     /// The CSRF token that a page sends along with its cookie to change anything. It can't be computed without the
     /// secret.
-    #[must_use]
     pub fn csrf(&self) -> String {
         let digest = Sha256::new()
             .chain_update(b"csrf\0")
@@ -65,7 +60,6 @@ impl GrantToken {
     }
 
     /// The full token, to give to its owner.
-    #[must_use]
     pub fn reveal(&self) -> String {
         format!("{}.{}", self.id.simple(), self.secret)
     }

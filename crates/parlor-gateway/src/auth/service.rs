@@ -89,7 +89,6 @@ pub(crate) struct TokenPair {
 }
 
 impl AuthService {
-    #[must_use]
     pub fn new(auth: Auth, key: super::SigningKey, ids: Ids, proxies: Proxies) -> Self {
         Self {
             networks: KnownNetworks::new(auth.store.clone()),

@@ -86,7 +86,6 @@ pub struct Signer {
 
 impl Signer {
     /// A signer that uses this key, for tokens that are valid for `life`.
-    #[must_use]
     pub fn new(key: SigningKey, life: TimeDelta) -> Self {
         let head = JwtHeader {
             alg: ALGORITHM.to_owned(),
@@ -101,13 +100,11 @@ impl Signer {
         }
     }
 
-    #[must_use]
     pub fn public(&self) -> PublicKey {
         self.key.public()
     }
 
     /// Issues a token with this `id` for an account that signed in with this grant.
-    #[must_use]
     pub fn sign(&self, account: &Account, grant: Uuid, id: Uuid, now: DateTime<Utc>) -> String {
         let claims = Claims {
             iss: ISSUER.to_owned(),
@@ -134,7 +131,6 @@ pub struct Verifier {
 
 impl Verifier {
     /// Trusts these keys.
-    #[must_use]
     pub fn of(keys: &[PublicKey]) -> Self {
         let keys = keys.iter().map(|key| (key_id(*key), *key));
         Self {
@@ -197,7 +193,6 @@ impl Claims {
 }
 
 /// The keys as a JSON Web Key Set (RFC 7517).
-#[must_use]
 pub fn key_set(keys: &[PublicKey]) -> Value {
     let key = |key: &PublicKey| {
         json!({

@@ -36,13 +36,11 @@ const PAUSES: [i64; 8] = [1, 2, 5, 15, 60, 300, 1_800, 3_600];
 const GIVEN_UP_AFTER: TimeDelta = TimeDelta::days(3);
 
 /// Formats a secret as receivers' libraries expect it.
-#[must_use]
 pub fn secret_text(secret: &[u8]) -> String {
     format!("whsec_{}", STANDARD.encode(secret))
 }
 
 /// True for an HTTP or HTTPS URL.
-#[must_use]
 pub fn is_url(text: &str) -> bool {
     reqwest::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
 }
@@ -56,7 +54,6 @@ pub struct WebhookSender {
 
 impl WebhookSender {
     /// A sender for all webhooks in this store, including those added later.
-    #[must_use]
     pub fn new(store: Arc<dyn Store>, worlds: Worlds, clock: Arc<dyn Clock>) -> Self {
         Self {
             store,

@@ -138,34 +138,28 @@ impl Collection {
         }
     }
 
-    #[must_use]
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    #[must_use]
     pub fn threads(&self) -> u32 {
         self.threads
     }
 
-    #[must_use]
     pub fn skips(&self) -> Skips {
         self.skips
     }
 
     /// The authors, in order of their first message.
-    #[must_use]
     pub fn people(&self) -> &[ExportAuthor] {
         &self.people
     }
 
     /// The earliest and the latest timestamp.
-    #[must_use]
     pub fn dates(&self) -> Option<(NaiveDateTime, NaiveDateTime)> {
         let dates = || self.entries.iter().filter_map(|entry| entry.at);
         Some((dates().min()?, dates().max()?))

@@ -132,7 +132,6 @@ pub enum ChatFormat {
 
 impl ChatFormat {
     /// True if this format lists messages in the order they were sent, whatever their timestamps say.
-    #[must_use]
     pub fn is_in_order(self) -> bool {
         matches!(
             self,
@@ -259,19 +258,16 @@ impl<'a> Messages<'a> {
         })
     }
 
-    #[must_use]
     pub fn format(&self) -> ChatFormat {
         self.format
     }
 
     /// Counts of what has been skipped so far.
-    #[must_use]
     pub fn skips(&self) -> Skips {
         self.skips
     }
 
     /// Notes for the user about how the messages were read; complete after the last message.
-    #[must_use]
     pub fn notes(&self) -> Vec<String> {
         self.source.notes()
     }

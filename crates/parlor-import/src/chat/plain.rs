@@ -103,7 +103,6 @@ impl<R: Read> FormatReader for PlainReader<R> {
 
 /// Formats a name for a replay file: unchanged if it parses back the same, otherwise without the characters that
 /// make it look like a sentence.
-#[must_use]
 pub fn written_name(name: &str) -> String {
     let is_read = |name: &str| {
         let line = format!("{name}: x");

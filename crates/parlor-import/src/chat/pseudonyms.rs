@@ -32,7 +32,6 @@ pub struct Pseudonyms {
 
 impl Pseudonyms {
     /// Generates pseudonyms for `names`. `me` is not a real name and is left unchanged.
-    #[must_use]
     pub fn new<'a>(names: impl Iterator<Item = &'a str> + Clone, me: &str) -> Self {
         let taken: HashSet<String> = names
             .clone()
@@ -78,7 +77,6 @@ impl Pseudonyms {
     }
 
     /// The pseudonym for a full name.
-    #[must_use]
     pub fn name(&self, name: &str) -> String {
         if name == self.me {
             return name.to_owned();
@@ -93,7 +91,6 @@ impl Pseudonyms {
     }
 
     /// Replaces the names in `text`, including parts of a name that appear alone.
-    #[must_use]
     pub fn text(&self, text: &str) -> String {
         let Some(finder) = &self.finder else {
             return text.to_owned();

@@ -55,7 +55,6 @@ const DOMAINS: [&str; 28] = [
 ];
 
 /// Returns `text` without numbers, links and addresses; empty if it contained nothing else.
-#[must_use]
 pub fn redact(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let mut drops: Vec<bool> = words.iter().map(|word| is_address(word)).collect();

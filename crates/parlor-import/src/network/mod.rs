@@ -70,7 +70,6 @@ impl EdgeList {
     }
 
     /// A one-line summary: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
-    #[must_use]
     pub fn summary(&self) -> String {
         let [from, to] = &self.ends;
         let (accounts, follows) = (grouped(self.names.len()), grouped(self.follows.len()));

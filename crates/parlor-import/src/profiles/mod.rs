@@ -128,13 +128,11 @@ impl Profiles {
         Ok((reader.profiles, reader.problems))
     }
 
-    #[must_use]
     pub fn find(&self, name: &str) -> Option<u32> {
         self.by_name.get(&name_key(name)).copied()
     }
 
     /// A one-line summary: `120 profiles with name, persona, group; not used: email`.
-    #[must_use]
     pub fn summary(&self) -> String {
         let (count, used) = (grouped(self.accounts.len()), self.used.join(", "));
         let mut line = format!("{count} profiles with {used}");
@@ -146,7 +144,6 @@ impl Profiles {
 }
 
 /// Lower-cases a name and joins its words with hyphens.
-#[must_use]
 pub fn plain_name(name: &str) -> String {
     let name = composed(name).to_lowercase();
     let words = name.split(|c| is_space_or_invisible(c) || matches!(c, '-' | '_'));

@@ -14,7 +14,6 @@ type AccountIndex = HashMap<String, u32>;
 impl Profiles {
     /// Maps the graph onto the profiles, and reports its accounts that have no profile. `text` is the content of the
     /// graph file; `file` is the name of the profiles file.
-    #[must_use]
     pub fn network(&self, list: EdgeList, text: &str, file: &str) -> (EdgeList, Vec<LineFinding>) {
         let index = self.best_index(list.names.iter(), false);
         let places: Vec<Option<u32>> = list

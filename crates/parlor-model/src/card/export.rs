@@ -45,7 +45,6 @@ impl Card {
 
     /// The card as version 3 JSON. A version 3 card is returned as it was read; an older one gains the fields that
     /// version 3 requires.
-    #[must_use]
     pub fn to_v3_json(&self) -> String {
         if self.version == Version::V3 {
             let mut whole = self.outer.clone();
@@ -61,7 +60,6 @@ impl Card {
     /// The card as version 2 JSON, for programs that support nothing newer. It keeps all fields, including those of
     /// version 3, but no decorators. The version 1 fields are repeated at the top level for programs that support
     /// only those.
-    #[must_use]
     pub fn to_v2_json(&self) -> String {
         let mut data = self.data.clone();
         complete(&mut data);
@@ -118,7 +116,6 @@ pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
 }
 
 /// A solid-colour picture to carry a card that has no picture of its own.
-#[must_use]
 pub fn plain_picture() -> Vec<u8> {
     let (width, height, colour) = PLAIN;
     png::plain(width, height, colour)

@@ -84,7 +84,6 @@ impl Card {
     }
 
     /// How its character writes to people: role-play, unless the card says otherwise.
-    #[must_use]
     pub fn style(&self) -> Style {
         self.own_members().get("style").unwrap_or(Style::Roleplay)
     }
@@ -96,7 +95,6 @@ impl Card {
 
     /// The card's Parlor-specific data; missing or invalid values are left out, except for an invalid
     /// visibility, which is private.
-    #[must_use]
     pub fn own(&self) -> ParlorExtension {
         let own = self.own_members();
         let mut traits: BTreeMap<String, f64> = own.get("traits").unwrap_or_default();

@@ -120,13 +120,11 @@ impl CardFields {
     }
 
     /// What `{{char}}` stands for.
-    #[must_use]
     pub fn short_name(&self) -> &str {
         self.nickname.as_deref().unwrap_or(&self.name)
     }
 
     /// The asset that is the character's picture: the main icon, or the only one.
-    #[must_use]
     pub fn icon(&self) -> Option<&Asset> {
         let icons = || self.assets.iter().filter(|asset| asset.kind == "icon");
         icons()
@@ -147,7 +145,6 @@ impl Asset {
 
     /// The path inside a CHARX archive, if the asset is there. Both spellings of the scheme are
     /// in use.
-    #[must_use]
     pub fn embedded_path(&self) -> Option<&str> {
         ["embeded://", "embedded://"]
             .iter()

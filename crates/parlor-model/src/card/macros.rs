@@ -88,7 +88,6 @@ pub struct MacroValues {
 
 impl MacroValues {
     /// Expands the macros in `text`. `part` names the text (`scenario`); each part has its own rolls.
-    #[must_use]
     pub fn fill(&self, part: &str, text: &str) -> String {
         self.fill_over(part, text, None)
     }
@@ -107,7 +106,6 @@ impl MacroValues {
     }
 
     /// Like `fill`, but `{{original}}` expands to the program's own text.
-    #[must_use]
     pub fn fill_over(&self, part: &str, text: &str, original: Option<&str>) -> String {
         let text = cut(text, TEXT_BYTES_MAX);
         let mut filler = Filler {

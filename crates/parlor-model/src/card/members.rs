@@ -49,13 +49,11 @@ impl Members {
     }
 
     /// The value under this key, if it is of this type.
-    #[must_use]
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
         serde_json::from_str(self.0.get(key)?.get()).ok()
     }
 
     /// A string, or a number or boolean as written; otherwise empty.
-    #[must_use]
     pub fn text(&self, key: &str) -> String {
         match self.0.get(key).map(|raw| raw.get()) {
             Some(raw) if raw.starts_with('"') => serde_json::from_str(raw).unwrap_or_default(),
@@ -71,7 +69,6 @@ impl Members {
     }
 
     /// The strings of a list, or a single string given instead of the list.
-    #[must_use]
     pub fn text_or_texts(&self, key: &str, max: usize) -> Vec<String> {
         let one = self.text(key);
         if one.is_empty() {
@@ -82,7 +79,6 @@ impl Members {
     }
 
     /// At most `max` objects from a list, or from an object that holds them by number or name.
-    #[must_use]
     pub fn objects(&self, key: &str, max: usize) -> Vec<Self> {
         let items: Vec<Box<RawValue>> = match self.0.get(key).map(|raw| raw.get()) {
             Some(raw) if raw.starts_with('[') => self.get(key).unwrap_or_default(),
@@ -111,7 +107,6 @@ impl Members {
     }
 
     /// True where a list or an object is under this key.
-    #[must_use]
     pub fn has_items(&self, key: &str) -> bool {
         self.0
             .get(key)
@@ -143,12 +138,10 @@ impl Members {
         serde_json::to_string(self).expect("members are JSON")
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    #[must_use]
     pub fn has(&self, key: &str) -> bool {
         self.0.contains_key(key)
     }

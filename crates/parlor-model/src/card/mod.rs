@@ -56,7 +56,6 @@ pub enum Version {
 }
 
 impl Version {
-    #[must_use]
     pub fn number(self) -> u8 {
         match self {
             Self::V1 => 1,
@@ -170,23 +169,19 @@ impl Card {
     }
 
     /// What the file was, if it was not a card: "a character of Agnai".
-    #[must_use]
     pub fn foreign(&self) -> Option<&'static str> {
         self.foreign
     }
 
-    #[must_use]
     pub fn version(&self) -> Version {
         self.version
     }
 
-    #[must_use]
     pub fn fields(&self) -> &CardFields {
         &self.fields
     }
 
     /// Warnings for the person importing the card, one sentence for each thing dropped or unused.
-    #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.warnings
     }
@@ -196,7 +191,6 @@ impl Card {
     }
 
     /// The character's picture, with any embedded card removed.
-    #[must_use]
     pub fn picture(&self) -> Option<&Arc<Picture>> {
         self.picture.as_ref()
     }
@@ -209,13 +203,11 @@ impl Card {
 
     /// The display name: the card's name without characters reserved for templates, truncated to the length that a
     /// world allows.
-    #[must_use]
     pub fn name(&self) -> String {
         display_name(&self.fields.name)
     }
 
     /// The character's slug, unless it is already taken (`Zoë Quince` → `zoe-quince`).
-    #[must_use]
     pub fn slug(&self) -> Slug {
         let mut candidates = Slug::candidates(&self.name());
         candidates.next().expect("every name has some")
@@ -246,7 +238,6 @@ impl Card {
     }
 
     /// A short description of the character, for people and for dialects that do not use cards.
-    #[must_use]
     pub fn persona(&self) -> String {
         let dice = Dice::new(0, Uuid::nil());
         let nobody_yet = MacroValues {

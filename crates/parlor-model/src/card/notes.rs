@@ -6,7 +6,6 @@ use crate::name::NAME_CHARS_MAX;
 
 impl Card {
     /// One sentence for each part of the card that is unused in a prompt of `context_tokens_max` tokens.
-    #[must_use]
     pub fn left_out(&self, context_tokens_max: u32) -> Vec<String> {
         let mut notes = self.warnings.clone();
         let persona = tokens(&self.fields.description) + tokens(&self.fields.personality);

@@ -26,7 +26,6 @@ pub enum Media {
 
 impl Media {
     /// Detects the format from the first bytes; `None` if it is not supported.
-    #[must_use]
     pub fn of(bytes: &[u8]) -> Option<Self> {
         if png::is_png(bytes) {
             Some(Self::Png)
@@ -40,7 +39,6 @@ impl Media {
     }
 
     /// The media type.
-    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Png => "image/png",
@@ -79,12 +77,10 @@ impl Picture {
         Ok(Self { media, bytes })
     }
 
-    #[must_use]
     pub fn media(&self) -> Media {
         self.media
     }
 
-    #[must_use]
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
     }

@@ -10,7 +10,6 @@ pub const CARD_KEYWORDS: [&str; 2] = ["ccv3", "chara"];
 /// Keyword prefix of text chunks that hold a card's assets.
 const ASSET_KEYWORD: &str = "chara-ext-asset_";
 
-#[must_use]
 pub fn is_png(bytes: &[u8]) -> bool {
     bytes.starts_with(SIGNATURE)
 }
@@ -84,14 +83,12 @@ impl Chunk<'_> {
     }
 
     /// True for a text of any form under this keyword.
-    #[must_use]
     pub fn is_text(&self, keyword: &str) -> bool {
         self.keyword()
             .is_some_and(|k| k.eq_ignore_ascii_case(keyword.as_bytes()))
     }
 
     /// True for a text that holds a file of a card.
-    #[must_use]
     pub fn is_asset(&self) -> bool {
         self.keyword()
             .is_some_and(|k| k.starts_with(ASSET_KEYWORD.as_bytes()))

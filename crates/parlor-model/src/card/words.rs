@@ -32,7 +32,6 @@ pub struct Greetings<'a> {
 
 impl<'a> Greetings<'a> {
     /// The greetings for a one-to-one conversation, or for a group.
-    #[must_use]
     pub fn new(card: &'a Card, in_group: bool) -> Self {
         Self { card, in_group }
     }
@@ -55,7 +54,6 @@ impl<'a> Greetings<'a> {
     }
 
     /// The greeting that the dice of a conversation choose; always the same for the same dice.
-    #[must_use]
     pub fn choose(&self, lasting: Dice) -> Option<(usize, &'a str)> {
         let all: Vec<_> = self.all().collect();
         lasting.roll("card/greeting").pick(&all).copied()
@@ -65,44 +63,37 @@ impl<'a> Greetings<'a> {
 impl Card {
     /// Instructions for a model in place of the program's own (`original`, which the card may quote
     /// as `{{original}}`); `None` when the card has none.
-    #[must_use]
     pub fn system(&self, filling: &MacroValues, original: &str) -> Option<String> {
         let text = &self.fields().system_prompt;
         filled(filling, "system_prompt", text, Some(original))
     }
 
     /// Instructions for a model that come after the conversation history.
-    #[must_use]
     pub fn after(&self, filling: &MacroValues, original: &str) -> Option<String> {
         let text = &self.fields().post_history_instructions;
         filled(filling, "post_history_instructions", text, Some(original))
     }
 
-    #[must_use]
     pub fn description(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "description", &self.fields().description, None)
     }
 
     /// A short version of the description.
-    #[must_use]
     pub fn personality(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "personality", &self.fields().personality, None)
     }
 
-    #[must_use]
     pub fn scenario(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "scenario", &self.fields().scenario, None)
     }
 
     /// The words that open a conversation, if the card greets: the first message or an alternate
     /// one, as the dice of the conversation choose.
-    #[must_use]
     pub fn greeting(&self, filling: &MacroValues, in_group: bool) -> Option<String> {
         let (_, text) = Greetings::new(self, in_group).choose(filling.lasting)?;
         filled(filling, "greeting", text, None)
     }
 
-    #[must_use]
     pub fn examples(&self, filling: &MacroValues) -> Vec<Example> {
         let text = cut(&self.fields().mes_example, super::limits::TEXT_BYTES_MAX);
         let mut examples = Vec::new();

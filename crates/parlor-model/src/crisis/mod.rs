@@ -105,7 +105,6 @@ impl CrisisHelp {
 
     /// The language in which `text` speaks of killing or harming oneself, or of somebody at such risk; `None` if it
     /// does not.
-    #[must_use]
     pub fn recognise(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
         self.harmless.or_find(text, || self.search(text))
     }
@@ -124,7 +123,6 @@ impl CrisisHelp {
     }
 
     /// The length in bytes of `text` before a trailing help message; `None` if it does not end with one.
-    #[must_use]
     pub fn words_before_help(&self, text: &str) -> Option<usize> {
         let text = text.trim_end();
         let mut helps = self.languages().map(|language| language.help.trim());
@@ -173,14 +171,12 @@ pub enum Crisis {
 
 impl Crisis {
     /// True while answers should be gentle.
-    #[must_use]
     pub fn is_mentioned(&self) -> bool {
         matches!(self, Self::Spoken(_) | Self::Earlier(_))
     }
 
     /// The answer of a character without a language model, preferring one that is not in `said`. `None` if the
     /// character should answer as usual.
-    #[must_use]
     pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
         let answers = match self {
             Self::Unwatched | Self::Unspoken => return None,

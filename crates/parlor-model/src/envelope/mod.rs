@@ -56,7 +56,6 @@ pub enum EventBody {
 
 impl EventBody {
     /// `type`.
-    #[must_use]
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Opening(_) => TYPE_OPENING,
@@ -70,7 +69,6 @@ impl EventBody {
     }
 
     /// The session event, if this body is one.
-    #[must_use]
     pub fn in_session(&self) -> Option<&SessionEvent> {
         match self {
             Self::Wrote(event) | Self::Answered(event) => Some(event),
@@ -82,7 +80,6 @@ impl EventBody {
     /// Decodes a body from its `type` and data; `None` for a type that this version does not know.
     ///
     /// Data containing U+0000 is rejected, because no store can keep it as text.
-    #[must_use]
     pub fn decode(kind: &str, data: &[u8]) -> Option<Result<Self, serde_json::Error>> {
         if has_nul(data) {
             let error = "it has the character U+0000, which can't be kept";
@@ -164,13 +161,11 @@ pub enum EnvelopeError {
 
 impl Envelope {
     /// `type`.
-    #[must_use]
     pub fn kind(&self) -> &'static str {
         self.body.kind()
     }
 
     /// Tells `recipient` that this was said to it, in the trace `trace_id`.
-    #[must_use]
     pub fn said(world: &Slug, message: &Arc<Message>, recipient: &Slug, trace_id: Uuid) -> Self {
         let id = EventId::derive(message.id.0, recipient.as_str());
         let body = EventBody::Said(Arc::clone(message));
@@ -178,7 +173,6 @@ impl Envelope {
     }
 
     /// Tells `recipient` that it overheard this, in the trace `trace_id`.
-    #[must_use]
     pub fn overheard(
         world: &Slug,
         message: &Arc<Message>,
@@ -191,7 +185,6 @@ impl Envelope {
     }
 
     /// Delivers a move's travellers to their destination, in the trace of their group.
-    #[must_use]
     pub fn arrival(made: &Move) -> Self {
         Self {
             id: made.id,
@@ -225,7 +218,6 @@ impl Envelope {
 
     /// The CloudEvents attributes, unprefixed, without `datacontenttype` and `traceparent`, for which transports
     /// have their own fields.
-    #[must_use]
     pub fn attributes(&self) -> Vec<(&'static str, String)> {
         let mut attributes = vec![
             ("specversion", SPEC_VERSION.to_owned()),
@@ -246,7 +238,6 @@ impl Envelope {
     }
 
     /// The data, as JSON.
-    #[must_use]
     pub fn data(&self) -> Vec<u8> {
         match &self.body {
             EventBody::Wrote(event) | EventBody::Answered(event) => {
@@ -260,7 +251,6 @@ impl Envelope {
 
     /// The data as JSON, including the fields that the bus carries as attributes. Together with [`EventBody::kind`]
     /// it is enough to rebuild the body.
-    #[must_use]
     pub fn record(&self) -> Vec<u8> {
         serde_json::to_vec(&self.body).expect("strings, numbers and lists always serialise")
     }
@@ -328,7 +318,6 @@ impl Envelope {
     }
 
     /// The id of the trace that this envelope belongs to.
-    #[must_use]
     pub fn trace_id(&self) -> Uuid {
         self.traceparent.trace
     }

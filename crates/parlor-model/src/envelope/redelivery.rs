@@ -69,7 +69,6 @@ impl Redelivery {
 
 impl Envelope {
     /// The original event: unwrapped if this is a redelivery, otherwise this envelope itself.
-    #[must_use]
     pub fn event(self: &Arc<Self>) -> Arc<Self> {
         match &self.body {
             EventBody::Again(again) => Arc::new(Self {
@@ -82,7 +81,6 @@ impl Envelope {
     }
 
     /// The move of an arrival, even a redelivered one; `None` for anything else.
-    #[must_use]
     pub fn arriving(&self) -> Option<&Move> {
         match &self.body {
             EventBody::Arrival(made) => Some(made),
@@ -95,7 +93,6 @@ impl Envelope {
     }
 
     /// How many times generating text for this event has failed so far.
-    #[must_use]
     pub fn tries(&self) -> u32 {
         match &self.body {
             EventBody::Again(again) => again.tries,

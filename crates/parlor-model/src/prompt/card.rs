@@ -7,7 +7,6 @@ use crate::card::{Greetings, MacroValues};
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
-    #[must_use]
     pub fn of(prompt: &Prompt) -> Self {
         let to = match &prompt.purpose {
             // An aside is addressed to nobody, but it is about those present.
@@ -23,7 +22,6 @@ impl MacroValues {
 }
 
 /// The lore that the speaker's lorebook and card notes add to a prompt, in prompt order.
-#[must_use]
 pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
     let Some(card) = &prompt.speaker.card else {
         return Vec::new();

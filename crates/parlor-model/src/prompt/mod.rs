@@ -31,7 +31,6 @@ pub enum Purpose {
 impl Purpose {
     /// The line's place in its event, from which the message's id is derived
     /// ([`crate::MessageId::derive`]).
-    #[must_use]
     pub fn part(&self) -> &'static str {
         match self {
             Self::Open => "open",
@@ -138,7 +137,6 @@ pub struct Prompt {
 
 impl Prompt {
     /// A blank prompt for `speaker`: no other participants, no history, first line.
-    #[must_use]
     pub fn new(speaker: Arc<Character>, purpose: Purpose, dice: Dice) -> Self {
         Self {
             setting: Arc::default(),
@@ -165,13 +163,11 @@ impl Prompt {
     }
 
     /// True if the line keeps its paragraphs and actions, which never happens between characters.
-    #[must_use]
     pub fn is_roleplay(&self) -> bool {
         self.chat.is_some() && self.speaker.style == Style::Roleplay
     }
 
     /// The line to answer or to comment on: the latest one remembered.
-    #[must_use]
     pub fn heard(&self) -> Option<&PromptLine> {
         self.memory.last()
     }

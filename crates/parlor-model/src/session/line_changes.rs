@@ -22,7 +22,6 @@ pub struct LineChanges {
 
 impl LineChanges {
     /// True if the line has never been changed.
-    #[must_use]
     pub fn is_none(&self) -> bool {
         self.revision == 0
     }
@@ -88,7 +87,6 @@ pub enum LineEdit {
 
 impl LineEdit {
     /// True if the edit removes text that must not be remembered.
-    #[must_use]
     pub fn takes_back(&self) -> bool {
         matches!(self, Self::Replace(_) | Self::Delete)
     }

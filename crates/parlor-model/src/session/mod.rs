@@ -63,7 +63,6 @@ pub struct SessionLine {
 
 impl SessionLine {
     /// The id of the line that answers the line `said`.
-    #[must_use]
     pub fn answer_id(said: MessageId) -> MessageId {
         MessageId::derive(said.0, "answer")
     }
@@ -72,7 +71,6 @@ impl SessionLine {
 /// The id of a character, for programs that identify characters by UUID. A character added to a chat world gets a
 /// fresh UUID as its slug. For all others the id is derived from the world's name and the slug, so it is stable
 /// while those are.
-#[must_use]
 pub fn character_id(world: &Slug, character: &Slug) -> Uuid {
     if let Ok(id) = Uuid::try_parse(character.as_str())
         && Slug::from(id) == *character
@@ -133,7 +131,6 @@ pub enum AnswerTask {
 
 impl AnswerTask {
     /// The revision of the character's line that is regenerated or continued; `None` if a line is added.
-    #[must_use]
     pub fn rewrites(&self) -> Option<u32> {
         match self {
             Self::Regenerate { revision, .. } | Self::Continue { revision, .. } => Some(*revision),
@@ -166,7 +163,6 @@ fn is_zero(order: &u32) -> bool {
 }
 
 /// The title of a session whose first line is `text`: its beginning, cut between words.
-#[must_use]
 pub fn title_of(text: &str) -> String {
     let words = text.split_whitespace();
     let mut title = String::new();

@@ -4,25 +4,21 @@ use crate::name::Name;
 use sha2::{Digest, Sha256};
 
 /// The mark of all lines of a world.
-#[must_use]
 pub fn world_mark(world: &str) -> String {
     format!("_w{}", digest(&[world]))
 }
 
 /// The mark of the lines of a world that `name` said, heard or overheard.
-#[must_use]
 pub fn witness_mark(world: &str, name: &str) -> String {
     format!("_a{}", digest(&[world, name]))
 }
 
 /// The mark of a world's lines that `other` said and `one` witnessed, or that `one` said to `other`.
-#[must_use]
 pub fn bond_mark(world: &str, one: &str, other: &str) -> String {
     format!("_b{}", digest(&[world, one, other]))
 }
 
 /// The marks of a line: one for the world, plus marks for each witness and addressee.
-#[must_use]
 pub fn marks_of(world: &str, from: &str, to: &[Name], audience: &[Name]) -> Vec<String> {
     let mut marks = vec![world_mark(world)];
     marks.extend(audience.iter().map(|name| witness_mark(world, name)));

@@ -15,7 +15,6 @@ pub struct Snippet {
 
 /// Cuts about `chars_max` characters out of `text`, around the first match of `wanted` (words as returned by
 /// [`super::query`]).
-#[must_use]
 pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
     let found: Vec<(usize, usize)> = merged(
         words(text)

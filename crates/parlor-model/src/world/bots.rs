@@ -8,13 +8,11 @@ use std::sync::Arc;
 
 impl World {
     /// True if bots can join and leave this world.
-    #[must_use]
     pub fn has_bots(&self) -> bool {
         self.mechanics.contains_key("bots")
     }
 
     /// The bot with this name. It speaks `dialect` if the world has it, otherwise the world's dialect for bots.
-    #[must_use]
     pub fn bot(&self, name: &Slug, dialect: Option<&str>) -> Character {
         let named = dialect.filter(|dialect| self.dialects.contains_key(*dialect));
         Character {
@@ -26,7 +24,6 @@ impl World {
 
     /// The bot with this name, driven by an external program. It has its own inbox even if other bots do not,
     /// because nobody else may consume what is said to it.
-    #[must_use]
     pub fn foreign_bot(&self, name: &Slug) -> Character {
         Character {
             inbox: self.foreign_inbox(name, true),
@@ -35,14 +32,12 @@ impl World {
     }
 
     /// The bot's dedicated inbox, if it has one regardless of the routing.
-    #[must_use]
     pub fn foreign_inbox(&self, name: &Slug, foreign: bool) -> Option<String> {
         let own = foreign && self.routing.inbox != InboxKind::Character;
         own.then(|| format!("{}.bot.{name}", self.name))
     }
 
     /// The bot for an entry of the directory.
-    #[must_use]
     pub fn bot_of(&self, name: Slug, dialect: Option<&str>, foreign: bool) -> Character {
         if foreign {
             self.foreign_bot(&name)
@@ -52,19 +47,16 @@ impl World {
     }
 
     /// The inbox of requests to the directory.
-    #[must_use]
     pub fn inbox_of_directory(&self) -> String {
         format!("{}.directory", self.bus_name())
     }
 
     /// What must exist on the bus for this character.
-    #[must_use]
     pub fn topology_of(&self, character: Character) -> Topology {
         self.topology_of_all(&[Arc::new(character)])
     }
 
     /// What must exist on the bus for these characters, in addition to what everybody shares.
-    #[must_use]
     pub fn topology_of_all(&self, characters: &[Arc<Character>]) -> Topology {
         let own = match self.routing.inbox {
             InboxKind::Place => &[],
@@ -74,7 +66,6 @@ impl World {
     }
 
     /// The dialect of bots that name none.
-    #[must_use]
     pub fn dialect_of_bots(&self) -> &str {
         let bots = self.mechanics.get("bots");
         let named = bots.and_then(|bots| bots["dialect"].as_str());
@@ -89,13 +80,11 @@ impl World {
     }
 
     /// True if the recipient of an event may have left since it was sent.
-    #[must_use]
     pub fn may_have_left(&self, who: &Slug) -> bool {
         self.has_bots() && self.character(who).is_none()
     }
 
     /// The inbox where a character hears what is said in a conversation.
-    #[must_use]
     pub fn inbox_in(&self, conversation: &Conversation, character: &Character) -> String {
         if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
             self.inbox_between(&conversation.participants)
@@ -105,7 +94,6 @@ impl World {
     }
 
     /// The routing key of [`World::inbox_in`].
-    #[must_use]
     pub fn key_in(&self, conversation: &Conversation, character: &Character) -> String {
         if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
             self.inbox_between(&conversation.participants)
@@ -115,7 +103,6 @@ impl World {
     }
 
     /// The inbox of a conversation between `participants` (display names), if conversations have inboxes.
-    #[must_use]
     pub fn inbox_between(&self, participants: &[Name]) -> String {
         let slug = |at: usize| {
             let name = participants.get(at).map_or("", Name::as_str);
@@ -126,7 +113,6 @@ impl World {
     }
 
     /// What must exist on the bus for these conversation inboxes.
-    #[must_use]
     pub fn topology_of_conversations(&self, inboxes: &[String]) -> Topology {
         let binding = |inbox: &String| Binding {
             inbox: inbox.clone(),
@@ -140,7 +126,6 @@ impl World {
     }
 
     /// What must exist on the bus for these bots, who need not be in the cast yet.
-    #[must_use]
     pub fn topology_of_bots(&self, names: &[Slug]) -> Topology {
         let cast: Vec<_> = names
             .iter()
@@ -150,7 +135,6 @@ impl World {
     }
 
     /// The inboxes that belong only to these bots and are deleted with them.
-    #[must_use]
     pub fn inboxes_of_bots(&self, names: &[Slug]) -> Vec<String> {
         if self.routing.inbox != InboxKind::Character {
             // Only external bots have their own inbox, so list that inbox for every name.

@@ -11,7 +11,6 @@ use uuid::Uuid;
 
 impl Card {
     /// The catalogue character for this card. Its dialect is left unset.
-    #[must_use]
     pub fn character(self: &Arc<Self>, slug: Slug) -> Character {
         let own = self.own();
         Character {
@@ -28,7 +27,6 @@ impl Card {
 
     /// Returns the character's own card, or builds one from its definition in the world. Traits, likes and dialect
     /// go in `extensions.parlor`.
-    #[must_use]
     pub fn of(character: &Character) -> Arc<Self> {
         if let Some(card) = &character.card {
             return card.clone();
@@ -56,7 +54,6 @@ impl Card {
 impl MacroValues {
     /// The macro values for a line that `speaker` says to `to` (display names) in `conversation`, with the line's
     /// dice.
-    #[must_use]
     pub fn new(speaker: &Character, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
         let nickname = speaker
             .card
@@ -78,7 +75,6 @@ impl MacroValues {
 
 impl Character {
     /// The first message of the character's card, which greets people it has not talked with yet.
-    #[must_use]
     pub fn first_words(&self, to: &[Name]) -> Option<String> {
         let card = self.card.as_ref()?;
         let filling = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));

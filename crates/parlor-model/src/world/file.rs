@@ -311,7 +311,6 @@ pub struct TraitsTable {
 
 impl TraitsTable {
     /// The traits that are given, by name.
-    #[must_use]
     pub fn given(&self) -> BTreeMap<String, f64> {
         [
             ("openness", self.openness),

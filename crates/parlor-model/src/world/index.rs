@@ -37,20 +37,17 @@ impl CastIndex {
 
 impl Character {
     /// The slug by which people find the character.
-    #[must_use]
     pub fn address(&self) -> &Slug {
         self.address.as_ref().unwrap_or(&self.slug)
     }
 
     /// True if `account` may see and talk with the character, given its id; `None`: no account.
-    #[must_use]
     pub fn is_for(&self, account: Option<Uuid>) -> bool {
         self.visibility != Visibility::Private || (self.owner.is_some() && self.owner == account)
     }
 
     /// True if other characters may have the same name and address: in a chat world, non-public characters are
     /// distinguished only by their owner.
-    #[must_use]
     pub fn is_apart(&self) -> bool {
         self.address.is_some() && self.owner.is_some() && !self.is_public()
     }
@@ -58,13 +55,11 @@ impl Character {
 
 impl World {
     /// True if people can talk with the characters.
-    #[must_use]
     pub fn has_chat(&self) -> bool {
         self.routing.answers.is_some()
     }
 
     /// The character with this id ([`character_id`]).
-    #[must_use]
     pub fn character_of_id(&self, id: Uuid) -> Option<&Arc<Character>> {
         let ids = || {
             let cast = self.cast.iter().enumerate();
@@ -75,14 +70,12 @@ impl World {
         by_id.get(&id).and_then(|i| self.cast.get(*i))
     }
 
-    #[must_use]
     pub fn character(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let index = self.index.by_slug.get(slug)?;
         self.cast.get(*index)
     }
 
     /// The character with this display name.
-    #[must_use]
     pub fn named(&self, name: &str) -> Option<&Arc<Character>> {
         let renamed = self.index.by_name.get(name);
         if let Some(found) = renamed.and_then(|i| self.cast.get(*i)) {
@@ -94,7 +87,6 @@ impl World {
     }
 
     /// The character with this public address.
-    #[must_use]
     pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let index = self.index.by_address.get(slug);
         let found = index.and_then(|index| self.cast.get(*index));
@@ -105,7 +97,6 @@ impl World {
     }
 
     /// Finds a character by public slug, or by display name ignoring case.
-    #[must_use]
     pub fn find(&self, text: &str) -> Option<&Arc<Character>> {
         let by_slug = |slug: Slug| {
             let own = || self.character(&slug).filter(|found| !found.is_apart());
@@ -122,7 +113,6 @@ impl World {
     }
 
     /// The character at this address for `account`: its own character first, then the public one.
-    #[must_use]
     pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
         let is_own = |who: &&Arc<Character>| {
             who.owner.is_some() && who.owner == account && who.address() == slug

@@ -57,7 +57,6 @@ impl Default for Llm {
 impl World {
     /// The models that the file names for the world, a dialect or a character. They are untrusted input: the code
     /// that calls models decides which of them are allowed.
-    #[must_use]
     pub fn named_models(&self) -> BTreeSet<&str> {
         let dialects = self.dialects.values().filter_map(|d| d.model.as_deref());
         let cast = self.cast.iter().filter_map(|c| c.model.as_deref());

@@ -132,7 +132,6 @@ pub struct Character {
 }
 
 impl Character {
-    #[must_use]
     pub fn new(slug: Slug, name: impl Into<Name>) -> Self {
         Self {
             slug,
@@ -161,7 +160,6 @@ impl Character {
     }
 
     /// True if everybody may see the character and find it in lists.
-    #[must_use]
     pub fn is_public(&self) -> bool {
         self.visibility == Visibility::Public
     }
@@ -229,7 +227,6 @@ pub struct DialectSpec {
 }
 
 impl DialectSpec {
-    #[must_use]
     pub fn new(kind: DialectKind) -> Self {
         Self {
             kind,
@@ -245,7 +242,6 @@ impl DialectSpec {
     ///
     /// # Errors
     /// Fails if the file is not UTF-8, with a sentence that says where.
-    #[must_use]
     pub fn text(&self) -> Option<Result<&str, String>> {
         let bytes = self.source.as_deref()?;
         Some(std::str::from_utf8(bytes).map_err(|error| {
@@ -324,7 +320,6 @@ pub struct WorldParts {
 
 impl World {
     /// Indexes the parts. The caller has checked them ([`check::load`]).
-    #[must_use]
     pub fn new(parts: WorldParts) -> Self {
         let cast: Vec<_> = parts.cast.into_iter().map(Arc::new).collect();
         Self {
@@ -362,13 +357,11 @@ impl World {
     }
 
     /// The description of the world for prompts.
-    #[must_use]
     pub fn setting(&self) -> Arc<Setting> {
         self.setting.clone()
     }
 
     /// The inbox of a character; if places have the inboxes, that of the character's home.
-    #[must_use]
     pub fn inbox_of(&self, character: &Character) -> String {
         match self.home_of(character) {
             Some(home) if self.routing.inbox == InboxKind::Place => self.inbox_of_place(home),
@@ -377,7 +370,6 @@ impl World {
     }
 
     /// True when this is the inbox of a character.
-    #[must_use]
     pub fn is_inbox_of(&self, character: &Character, inbox: &str) -> bool {
         if self.routing.inbox == InboxKind::Place {
             return self.inbox_of(character) == inbox;
@@ -386,7 +378,6 @@ impl World {
     }
 
     /// The routing key of a character's inbox.
-    #[must_use]
     pub fn key_of(&self, character: &Character) -> String {
         match self.home_of(character) {
             Some(home) if self.routing.inbox == InboxKind::Place => {
@@ -406,14 +397,12 @@ impl World {
     }
 
     /// The prefix of the world's own names on the bus: its dead letters and its groups.
-    #[must_use]
     pub fn bus_name(&self) -> String {
         self.routing.name_of(&self.name)
     }
 
     /// The current name of the inbox that was called `inbox` before the bus prefix changed. `None` if it is not an
     /// inbox that receives envelopes for `recipient`.
-    #[must_use]
     pub fn renamed_inbox(&self, inbox: &str, recipient: &Slug) -> Option<String> {
         let own = self.character(recipient).map(|who| self.inbox_of(who));
         let places = self.places.iter().map(|place| self.inbox_of_place(place));
@@ -427,19 +416,16 @@ impl World {
     }
 
     /// The name on the bus that records which store holds this world's conversations.
-    #[must_use]
     pub fn owner_mark(&self) -> String {
         format!("{}.store", self.bus_name())
     }
 
     /// Everything that must exist on the bus for this world.
-    #[must_use]
     pub fn topology(&self) -> Topology {
         self.topology_of_those(&self.cast)
     }
 
     /// Like `topology`, as if `cast` were the whole cast.
-    #[must_use]
     pub fn topology_of_those(&self, cast: &[Arc<Character>]) -> Topology {
         let mut topology = self.topology_of_all(cast);
         let places = self.places.iter().map(|place| Binding {

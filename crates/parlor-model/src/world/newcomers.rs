@@ -13,7 +13,6 @@ impl World {
     /// The character that a card becomes in this world, found at `address`. It speaks the card's dialect if the
     /// world has it; otherwise the world's language model, if any; otherwise the dialect of the first character in
     /// the cast.
-    #[must_use]
     pub fn newcomer(&self, slug: Slug, address: Slug, card: &Arc<Card>) -> Character {
         let own = card.own();
         let named = own.dialect.filter(|name| self.dialects.contains_key(name));
@@ -40,7 +39,6 @@ impl World {
     }
 
     /// The names used by the world file's cast, which newcomers may not take.
-    #[must_use]
     pub fn taken_names(&self) -> TakenNames {
         let mut taken = TakenNames::default();
         for character in self.cast.iter().filter(|c| c.origin == Origin::World) {
@@ -51,7 +49,6 @@ impl World {
 
     /// True if a character may remember a line. A character that joined later, or that is apart, merely shares a
     /// name with somebody who said or heard the line.
-    #[must_use]
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
         let was_there = |who: &Character| who.since.is_none_or(|since| since <= line.created_at);
         let names = std::iter::once(&line.from).chain(&line.to);
@@ -61,7 +58,6 @@ impl World {
 
     /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
     /// each. If two clash, the first one joins.
-    #[must_use]
     pub fn with_newcomers(
         &self,
         newcomers: impl IntoIterator<Item = Arc<Character>>,

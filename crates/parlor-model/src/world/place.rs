@@ -33,7 +33,6 @@ pub struct Place {
 }
 
 impl Place {
-    #[must_use]
     pub fn new(slug: Slug, name: impl Into<String>) -> Self {
         Self {
             slug,
@@ -49,14 +48,12 @@ impl Place {
         }
     }
 
-    #[must_use]
     pub fn named(&self) -> NameAndSlug {
         NameAndSlug::new(self.slug.clone(), self.name.clone())
     }
 }
 
 impl Character {
-    #[must_use]
     pub fn named(&self) -> NameAndSlug {
         NameAndSlug::new(self.slug.clone(), self.name.clone())
     }
@@ -64,19 +61,16 @@ impl Character {
 
 impl World {
     /// True when its characters go from place to place.
-    #[must_use]
     pub fn travels(&self) -> bool {
         self.mechanics.contains_key("travel")
     }
 
-    #[must_use]
     pub fn place(&self, slug: &Slug) -> Option<&Arc<Place>> {
         self.places.iter().find(|place| place.slug == *slug)
     }
 
     /// The first stop on the way from `from` to `to`: the destination itself, or a place in between
     /// ([`Place::via`]).
-    #[must_use]
     pub fn next_stop<'a>(&'a self, from: &'a Place, to: &'a Arc<Place>) -> &'a Arc<Place> {
         // Walk back from `to` to the start of its route; a validated world has no cycles.
         let mut gate = to;
@@ -94,7 +88,6 @@ impl World {
     }
 
     /// Finds a place by slug, or by display name ignoring case.
-    #[must_use]
     pub fn find_place(&self, text: &str) -> Option<&Arc<Place>> {
         let lower = text.to_lowercase();
         let mut places = self.places.iter();
@@ -103,13 +96,11 @@ impl World {
 
     /// Where a character is at home: their place, else the world's first; `None` in a world without
     /// places.
-    #[must_use]
     pub fn home_of(&self, character: &Character) -> Option<&Arc<Place>> {
         let own = character.place.as_ref().and_then(|slug| self.place(slug));
         own.or_else(|| self.places.first())
     }
 
-    #[must_use]
     pub fn inbox_of_place(&self, place: &Place) -> String {
         match &place.queue {
             Some(own) => format!("{}{own}", self.routing.prefix),

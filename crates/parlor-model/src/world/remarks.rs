@@ -6,7 +6,6 @@ use std::collections::HashMap;
 
 impl World {
     /// One sentence for each unused part of the cast's cards, and for slugs that differ from what the names suggest.
-    #[must_use]
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.slugs_apart();
         for character in &self.cast {

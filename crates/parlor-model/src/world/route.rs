@@ -115,7 +115,6 @@ impl Template {
         Ok(Self { text, parts })
     }
 
-    #[must_use]
     pub fn uses(&self, placeholder: &str) -> bool {
         let mut used = self.parts.iter().filter_map(|part| part.placeholder);
         used.any(|used| used == placeholder)
@@ -134,7 +133,6 @@ impl Template {
     }
 
     /// The text with its placeholders filled; a placeholder without a value becomes empty.
-    #[must_use]
     pub fn fill(&self, values: &[(&str, &str)]) -> String {
         let mut text = String::with_capacity(self.text.len() + 24);
         self.each_part(values, |part| text.push_str(part));
@@ -142,7 +140,6 @@ impl Template {
     }
 
     /// True if [`Template::fill`] would return `text`.
-    #[must_use]
     pub fn gives(&self, values: &[(&str, &str)], text: &str) -> bool {
         let mut left = Some(text);
         self.each_part(values, |part| {
@@ -210,7 +207,6 @@ impl Routing {
     }
 
     /// The prefix of the world's own names.
-    #[must_use]
     pub fn name_of(&self, world: &Slug) -> String {
         format!("{}{world}", self.prefix)
     }
@@ -220,7 +216,6 @@ impl Routing {
         self.inbox != InboxKind::Character || self.queue.uses("slug") || self.queue.uses("Name")
     }
 
-    #[must_use]
     pub fn inbox_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
             Some(own) => format!("{}{own}", self.prefix),
@@ -229,7 +224,6 @@ impl Routing {
     }
 
     /// True if [`Routing::inbox_of`] would return `inbox`; avoids building the name where it can.
-    #[must_use]
     pub fn is_inbox_of(&self, world: &Slug, character: &Character, inbox: &str) -> bool {
         match &character.inbox {
             Some(own) => inbox.strip_prefix(&self.prefix) == Some(own),
@@ -238,7 +232,6 @@ impl Routing {
         }
     }
 
-    #[must_use]
     pub fn key_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
             Some(own) => own.clone(),
@@ -257,7 +250,6 @@ impl Routing {
     }
 
     /// What must exist on the bus.
-    #[must_use]
     pub fn topology(&self, world: &Slug, cast: &[Arc<Character>]) -> Topology {
         let mut inboxes: Vec<Binding> = Vec::with_capacity(cast.len());
         let mut seen = std::collections::HashSet::new();
@@ -292,7 +284,6 @@ impl Routing {
     }
 
     /// The inbox of a conversation between these two, by their slugs; the one who opened it comes first.
-    #[must_use]
     pub fn inbox_of_two(&self, world: &Slug, a: &str, b: &str) -> String {
         self.queue
             .fill(&[("a", a), ("b", b), ("world", world.as_str())])

@@ -26,7 +26,6 @@ pub struct Schedule {
 
 impl Schedule {
     /// True for a valid cron expression: minute, hour, day of month, month, day of week.
-    #[must_use]
     pub fn is_time(time: &str) -> bool {
         parse(time).is_some()
     }
@@ -46,7 +45,6 @@ impl Schedule {
     }
 
     /// The first time after `now`; `None` if there are no more.
-    #[must_use]
     pub fn next_after(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         let now = now.with_timezone(&self.zone);
         let next = self
@@ -57,7 +55,6 @@ impl Schedule {
     }
 
     /// How many scheduled times remain on the day of `now` in the schedule's zone, counted up to `most`.
-    #[must_use]
     pub fn left_today(&self, now: DateTime<Utc>, most: usize) -> usize {
         let day = |time: DateTime<Utc>| time.with_timezone(&self.zone).date_naive();
         let later = std::iter::successors(self.next_after(now), |time| self.next_after(*time));
@@ -67,7 +64,6 @@ impl Schedule {
             .count()
     }
 
-    #[must_use]
     pub fn zone(&self) -> &'static str {
         self.zone.name()
     }

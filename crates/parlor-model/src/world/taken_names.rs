@@ -33,19 +33,16 @@ pub enum Objection {
 }
 
 impl TakenNames {
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.slugs.is_empty()
     }
 
     /// The slug of the character with this display name, ignoring case and Unicode normalisation.
-    #[must_use]
     pub fn owner_of(&self, name: &str) -> Option<&Slug> {
         self.names.get(&name_key(name))
     }
 
     /// The slug of the character at this address.
-    #[must_use]
     pub fn addressed(&self, address: &Slug) -> Option<&Slug> {
         self.addresses.get(address)
     }
@@ -64,7 +61,6 @@ impl TakenNames {
     }
 
     /// Why the newcomer's names keep it from joining; `None` if it can join.
-    #[must_use]
     pub fn objection(&self, world: &World, newcomer: &Character) -> Option<Objection> {
         let (name, address) = (&newcomer.name, newcomer.address());
         let has_slug = self.slugs.contains(&newcomer.slug);

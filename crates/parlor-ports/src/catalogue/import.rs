@@ -304,7 +304,6 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
 
 /// Resolves name clashes: returns the character with its own slug and name if they are free, otherwise with unused
 /// ones.
-#[must_use]
 pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Character {
     let is_free = |character: &Character| taken.objection(world, character).is_none();
     if is_free(&own) {

@@ -54,7 +54,6 @@ pub struct NewCompanionRun {
 
 impl NewCompanionRun {
     /// Its id as run number `ordinal` of its world. The same seed gives the same id, and so the same dice.
-    #[must_use]
     pub fn id(&self, ordinal: u64) -> Uuid {
         let name = format!("parlor generation {} {ordinal} {}", self.world, self.seed);
         Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes())

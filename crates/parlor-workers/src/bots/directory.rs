@@ -33,7 +33,6 @@ pub struct DirectoryRole {
 
 impl DirectoryRole {
     /// Maintains the directory of a world on `runner`.
-    #[must_use]
     pub fn new(world: Slug, runner: Arc<StepRunner>, bus: Arc<dyn Bus>) -> Self {
         let paused_at = runner.clock().now();
         Self {

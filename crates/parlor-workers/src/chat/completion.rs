@@ -75,7 +75,6 @@ impl Treatments {
 
 impl CompletionService {
     /// Answers at most `at_once_max` requests at a time.
-    #[must_use]
     pub fn new(runner: Arc<StepRunner>, at_once_max: usize) -> Self {
         Self {
             runner,

@@ -41,7 +41,6 @@ pub struct DispatcherRole {
 type LinesBySession = BTreeMap<ConversationId, Vec<parlor_model::SessionLine>>;
 
 impl DispatcherRole {
-    #[must_use]
     pub fn new(options: DispatcherOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
         Self {
             options,

@@ -170,7 +170,6 @@ impl Hub {
     }
 
     /// How many clients are connected: in total, and for this account.
-    #[must_use]
     pub fn connections(&self, account: Uuid) -> (usize, usize) {
         let counts = self.counts.lock();
         let theirs = counts.by_account.get(&account).copied();

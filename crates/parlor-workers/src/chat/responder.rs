@@ -58,7 +58,6 @@ enum ResponseOutcome {
 }
 
 impl ResponderWorker {
-    #[must_use]
     pub fn new(options: ResponderOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
         Self {
             options,

@@ -119,18 +119,15 @@ impl Producer {
         self
     }
 
-    #[must_use]
     pub fn world(&self) -> &Arc<World> {
         &self.world
     }
 
-    #[must_use]
     pub fn generator(&self) -> &Generator {
         &self.generator
     }
 
     /// The available topics: the world's own and the pool's.
-    #[must_use]
     pub fn agenda(&self, pooled: &[Topic], now: DateTime<Utc>) -> Agenda {
         let mut topics = self.world.topics.clone();
         let own: HashSet<&str> = self.world.topics.iter().map(|t| t.text.as_str()).collect();
@@ -140,7 +137,6 @@ impl Producer {
     }
 
     /// Decides the outcome of a batch.
-    #[must_use]
     pub fn decide(
         &self,
         run: &GenerationRun,
@@ -254,7 +250,6 @@ impl Producer {
 }
 
 /// Whether a rollout to `percent` includes the account. An account in a small rollout is also in every larger one.
-#[must_use]
 pub fn is_rolled_out(account: AccountId, percent: f64) -> bool {
     // FNV-1a; a hundredth of a percent is the finest step.
     let hash = account

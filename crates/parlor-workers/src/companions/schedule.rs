@@ -44,7 +44,6 @@ pub struct ScheduleRole {
 }
 
 impl ScheduleRole {
-    #[must_use]
     pub fn new(
         options: ScheduleOptions,
         producer: Arc<Producer>,

@@ -7,7 +7,6 @@ use sha2::{Digest, Sha256};
 /// The hexadecimal SHA-256 of a dialect's prompt: the world, who speaks to whom and why, the topic, the memory and
 /// the lore. It omits everything that depends on how far the word index had got at that moment: recalled lines, mood
 /// and bond.
-#[must_use]
 pub fn digest(prompt: &Prompt) -> String {
     let bytes = canonical(prompt).to_string();
     Sha256::digest(bytes.as_bytes())

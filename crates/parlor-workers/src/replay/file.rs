@@ -74,7 +74,6 @@ pub struct RecordedLine {
 
 impl RecordedChange {
     /// The entry for a change, or `None` if the change is not part of a transcript.
-    #[must_use]
     pub fn of(change: &Change, note: Option<Note>) -> Option<Self> {
         let what = match &change.what {
             Happening::Message(message) => ChangeKind::Said(Box::new(RecordedLine {

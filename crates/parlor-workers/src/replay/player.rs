@@ -107,7 +107,6 @@ pub struct Player<'a> {
 }
 
 impl<'a> Player<'a> {
-    #[must_use]
     pub fn new(recording: &'a Recording) -> Self {
         let entries = recording.entries.iter();
         let said = entries.filter_map(|entry| entry.what.said());
@@ -129,7 +128,6 @@ impl<'a> Player<'a> {
     }
 
     /// Dialects with these names that read from the recording.
-    #[must_use]
     pub fn dialects(&self, names: impl IntoIterator<Item = String>) -> Dialects {
         let reader: Arc<dyn Dialect> = Arc::new(RecordedDialect(self.words.clone()));
         let named = |name| (name, reader.clone());

@@ -31,7 +31,6 @@ pub struct PromptNotes {
 
 impl PromptNotes {
     /// Wraps the dialects so that their prompts are noted.
-    #[must_use]
     pub fn listen_to(&self, dialects: Dialects) -> Dialects {
         let wrap = |dialect| -> Arc<dyn Dialect> {
             Arc::new(NotingDialect {
@@ -46,7 +45,6 @@ impl PromptNotes {
     }
 
     /// Removes and returns the note for a message.
-    #[must_use]
     pub fn take(&self, message: MessageId) -> Option<Note> {
         self.notes.lock().remove(&message)
     }

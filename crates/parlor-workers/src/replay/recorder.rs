@@ -110,7 +110,6 @@ impl Recorder {
     }
 
     /// The last change in the file, or `None` if nothing has been recorded yet.
-    #[must_use]
     pub fn last(&self) -> Option<Cursor> {
         self.last
     }

@@ -69,7 +69,6 @@ struct OpenConnections {
 
 impl RoomService {
     /// Serves the rooms of the runner's worlds. [`Self::watch`] must run alongside it.
-    #[must_use]
     pub fn new(
         runner: Arc<StepRunner>,
         cache: Arc<dyn Cache>,

@@ -26,7 +26,6 @@ impl StepRunner {
     }
 
     /// Whether a `Casting` has been set to track who joins and leaves the casts.
-    #[must_use]
     pub fn casts_change(&self) -> bool {
         self.casting.get().is_some()
     }

@@ -240,7 +240,6 @@ pub(crate) fn unknown_character(event: &Envelope) -> String {
 impl StepRunner {
     /// A runner for `runtimes`. `bus_is_durable` says whether the bus keeps what it accepted: if
     /// not, the outbox row of an event stays until the event's step is committed.
-    #[must_use]
     pub fn new(
         runtimes: Vec<WorldRuntime>,
         store: Arc<dyn Store>,
@@ -275,13 +274,11 @@ impl StepRunner {
         }
     }
 
-    #[must_use]
     pub fn worlds(&self) -> &Worlds {
         &self.worlds
     }
 
     /// A world with its rules and dialects, as it is now.
-    #[must_use]
     pub fn runtime(&self, world: &Slug) -> Option<Arc<WorldRuntime>> {
         Some(self.running(world)?.runtime)
     }
@@ -291,7 +288,6 @@ impl StepRunner {
     }
 
     /// True when a world has a dialect, or a decision model, that is slow.
-    #[must_use]
     pub fn is_slow(&self, world: &Slug) -> bool {
         self.decision_model(world).is_some() || self.running(world).is_some_and(|p| p.is_slow)
     }
@@ -321,23 +317,19 @@ impl StepRunner {
         self.down.read().get(world).cloned().unwrap_or_default()
     }
 
-    #[must_use]
     pub fn store(&self) -> &Arc<dyn Store> {
         &self.store
     }
 
-    #[must_use]
     pub fn clock(&self) -> &Arc<dyn Clock> {
         &self.clock
     }
 
-    #[must_use]
     pub fn traffic(&self) -> &Traffic {
         &self.traffic
     }
 
     /// Reports what this process settles.
-    #[must_use]
     pub fn activity(&self) -> &ActivityLog {
         &self.activity
     }
@@ -348,13 +340,11 @@ impl StepRunner {
     }
 
     /// The characters for whom this process acts.
-    #[must_use]
     pub fn local_cast(&self) -> &LocalCast {
         &self.local_cast
     }
 
     /// True if the bus loses its messages on a restart.
-    #[must_use]
     pub fn outbox_is_the_durability(&self) -> bool {
         self.clears_own_row
     }

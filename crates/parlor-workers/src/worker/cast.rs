@@ -38,7 +38,6 @@ pub struct CastRole {
 }
 
 impl CastRole {
-    #[must_use]
     pub fn new(
         options: CastOptions,
         runner: Arc<StepRunner>,
@@ -132,7 +131,6 @@ impl RoleFactory {
 
 /// The consumer group for a world's character inboxes, whether they are consumed together or separately. On Kafka a
 /// group with another name would receive all messages again.
-#[must_use]
 pub fn group_of(world: &World) -> String {
     world.topology_of_all(&[]).cast_group
 }

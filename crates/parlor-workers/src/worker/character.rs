@@ -111,7 +111,6 @@ pub(crate) struct Lane {
 }
 
 impl CharacterRole {
-    #[must_use]
     pub fn new(
         options: CharacterOptions,
         runner: Arc<StepRunner>,

@@ -16,7 +16,6 @@ use std::time::Duration;
 const APART: Duration = Duration::from_millis(8);
 
 /// The role of one place.
-#[must_use]
 pub fn place_role(
     world: &Arc<World>,
     place: &Place,
@@ -42,7 +41,6 @@ pub fn place_role(
 }
 
 /// The consumer group of a place's inbox: `library-group` for `library-messages`.
-#[must_use]
 pub fn group_of(inbox: &str) -> String {
     let place = inbox.strip_suffix("-messages").unwrap_or(inbox);
     format!("{place}-group")

@@ -12,7 +12,6 @@ pub struct CastNames {
 }
 
 impl CastNames {
-    #[must_use]
     pub fn new<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let names: HashSet<String> = names
             .into_iter()
@@ -54,7 +53,6 @@ pub(super) enum Whose {
 
 impl Speakers {
     /// `speaker` is the one speaking. Everyone else in `cast` and `present` counts as another speaker.
-    #[must_use]
     pub fn new<'a>(
         speaker: &str,
         cast: &Arc<CastNames>,

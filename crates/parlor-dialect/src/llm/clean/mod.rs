@@ -28,7 +28,6 @@ const PASSES_MAX: usize = 12;
 
 /// Returns one line of speech of at most `chars_max` characters, or `None` if the reply contains no speech by this
 /// speaker.
-#[must_use]
 pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<String> {
     let said = thoughts::without(reply);
     let mut line = once(shape::prefix(&said, REPLY_BYTES_MAX), speakers, chars_max);
@@ -44,7 +43,6 @@ pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<Strin
 
 /// Gives an ending to the line of a truncated reply: its last complete sentence if that keeps half of it, otherwise
 /// a whole word and an ellipsis. The result still starts with `shown`.
-#[must_use]
 pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
     let ended = shape::broken_off(line, chars_max);
     if ended.starts_with(shown) {

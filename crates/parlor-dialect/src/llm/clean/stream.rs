@@ -48,7 +48,6 @@ pub struct Stream<'s> {
 
 impl<'s> Stream<'s> {
     /// Creates a stream for a reply by this speaker, from a model of this kind.
-    #[must_use]
     pub fn new(speakers: &'s Speakers, chars_max: usize, thinks: ThinksAloud) -> Self {
         Self {
             speakers,
@@ -110,7 +109,6 @@ impl<'s> Stream<'s> {
         Some(more)
     }
 
-    #[must_use]
     pub fn shown(&self) -> &str {
         &self.shown
     }

@@ -38,7 +38,6 @@ impl SpeakerNames {
 
 /// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
 /// could open or close a tag is neutralized.
-#[must_use]
 pub fn line(text: &str) -> String {
     let words: Vec<_> = text.split(is_gap).filter(|word| !word.is_empty()).collect();
     disarm(&words.join(" "))

@@ -95,7 +95,6 @@ pub struct PromptSize {
 }
 
 /// Builds the request for this line. The same prompt always gives the same request.
-#[must_use]
 pub fn build(prompt: &Prompt, limits: &PromptLimits) -> FittedRequest {
     if prompt.chat.is_some() {
         return chat::ChatLayout::new(prompt, limits).build();

@@ -21,7 +21,6 @@ pub struct ModelDescription {
 
 impl ModelDescription {
     /// `models` names the language models that were used.
-    #[must_use]
     pub fn of(study: &Study, models: &[String]) -> Self {
         let plan = &study.conditions[0].experiment;
         Self {
@@ -41,7 +40,6 @@ impl ModelDescription {
         }
     }
 
-    #[must_use]
     pub fn markdown(&self) -> String {
         let plain = |c: char| match c {
             '\\' | '<' | '[' | '*' | '`' => format!("\\{c}"),

@@ -18,7 +18,6 @@ const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 
 impl WorldBonds {
     /// Renders one edge per period if there are periods, and otherwise one edge per bond.
-    #[must_use]
     pub fn graphml(&self) -> String {
         let mut xml = HEAD.to_owned();
         for node in &self.characters {

@@ -37,7 +37,6 @@ pub struct ActiveEntry<'b> {
 const NEVER: u32 = u32::MAX;
 
 /// Returns the active entries in prompt order, with at most `tokens_max` tokens in total.
-#[must_use]
 pub fn active<'b>(
     book: &'b Book,
     talk: &LoreContext<'_>,

@@ -24,7 +24,6 @@ pub struct LoreBudget {
 impl LoreBudget {
     /// The budget in a prompt of `context_tokens` for a character whose persona takes `persona_tokens`. If a card
     /// keeps everything in its lorebook, constant entries get the description's share.
-    #[must_use]
     pub fn within(context_tokens: usize, persona_tokens: usize) -> Self {
         let tokens = context_tokens / SHARE;
         let free = (context_tokens / CONSTANT_SHARE).saturating_sub(persona_tokens);
@@ -35,7 +34,6 @@ impl LoreBudget {
     }
 
     /// How many constant entries are included when not all of them fit.
-    #[must_use]
     pub fn constant_entries_max(self) -> usize {
         (self.constant_tokens / CONSTANT_TOKENS_MIN).max(1)
     }
@@ -54,7 +52,6 @@ pub struct TokenRequest {
 /// Divides the budget: returns how many tokens of each entry are included, or `None` if it is left out. Constant
 /// entries come first, and the longest are truncated if they don't fit. The others follow by importance and are
 /// never truncated: one that doesn't fit is skipped in favour of those that do.
-#[must_use]
 pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>> {
     let mut shares = vec![None; requests.len()];
     let mut by_priority: Vec<usize> = (0..requests.len()).collect();
@@ -96,7 +93,6 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
 
 /// Estimates a text's tokens for no particular model: one token per four ASCII characters, and one for each other
 /// character.
-#[must_use]
 pub fn tokens(text: &str) -> usize {
     let ascii = text.bytes().filter(u8::is_ascii).count();
     let other = text.chars().filter(|c| !c.is_ascii()).count();
@@ -104,7 +100,6 @@ pub fn tokens(text: &str) -> usize {
 }
 
 /// The start of `text` within `tokens_max` tokens, cut between words if possible.
-#[must_use]
 pub fn head(text: &str, tokens_max: usize) -> &str {
     let mut quarters = 4 * tokens_max;
     for (at, c) in text.char_indices() {

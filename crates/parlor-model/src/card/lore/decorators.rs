@@ -34,13 +34,11 @@ pub struct Decorators {
     pub role: Option<LoreRole>,
 }
 
-#[must_use]
 pub fn without_decorators(content: &str) -> String {
     Decorators::split(content).1
 }
 
 impl Decorators {
-    #[must_use]
     pub fn split(content: &str) -> (Self, String) {
         let mut parser = DecoratorParser::default();
         let mut rest = Vec::new();

@@ -268,7 +268,6 @@ impl LoreEntry {
     }
 
     /// True if the entry goes into every prompt, truncated if necessary.
-    #[must_use]
     pub fn is_constant(&self) -> bool {
         (self.constant || self.decorators.activate || self.ignores_budget)
             && !self.decorators.dispensable

@@ -15,7 +15,6 @@ pub struct Lorebook {
 
 impl Lorebook {
     /// The lorebook of an object that has `entries`, in whichever program's form.
-    #[must_use]
     pub fn new(mut book: Members) -> Self {
         let entries = forms::entries(&book, usize::MAX);
         book.remove("entries");
@@ -23,12 +22,10 @@ impl Lorebook {
     }
 
     /// The display name; may be empty.
-    #[must_use]
     pub fn name(&self) -> String {
         self.book.text("name")
     }
 
-    #[must_use]
     pub fn entries(&self) -> usize {
         self.entries.len()
     }
@@ -63,7 +60,6 @@ impl Lorebook {
 
 impl Card {
     /// The lorebook in this card, for another character.
-    #[must_use]
     pub fn lorebook(&self) -> Option<Lorebook> {
         self.data.object("character_book").map(Lorebook::new)
     }

@@ -124,7 +124,6 @@ impl Book {
         book
     }
 
-    #[must_use]
     pub fn has_decorators(&self) -> bool {
         self.entries.iter().any(|entry| entry.decorators.any)
     }

@@ -19,7 +19,6 @@ pub struct LocatedFile<'s> {
 
 impl<'s> LocatedFile<'s> {
     /// Parses a file and reports its violations of `schema`.
-    #[must_use]
     pub fn read(source: &'s str, schema: &Value) -> Self {
         let mut findings = Findings::default();
         let document = Document::parse(source, &mut findings);
@@ -40,12 +39,10 @@ impl<'s> LocatedFile<'s> {
     }
 
     /// The file's content as JSON, without the invalid parts.
-    #[must_use]
     pub fn json(&self) -> &Value {
         &self.json
     }
 
-    #[must_use]
     pub fn is_good(&self) -> bool {
         self.findings.is_empty()
     }
@@ -58,7 +55,6 @@ impl<'s> LocatedFile<'s> {
     }
 
     /// The problems that the file would have if it contained `json`, each as a message and its help.
-    #[must_use]
     pub fn rehearse(&self, mut json: Value, schema: &Value) -> Vec<(String, Option<String>)> {
         let Some(document) = &self.document else {
             return Vec::new();
@@ -71,14 +67,12 @@ impl<'s> LocatedFile<'s> {
     }
 
     /// Everything that is wrong. `file` is the file's name for messages.
-    #[must_use]
     pub fn into_problems(self, file: &str) -> FileProblems {
         FileProblems(self.findings.into_problems(self.source, file))
     }
 }
 
 /// The JSON Schema (draft 2020-12) of a file that is read as a `T`, tidied for editors.
-#[must_use]
 pub fn schema_of<T: JsonSchema>() -> Value {
     let generator = SchemaSettings::draft2020_12().into_generator();
     let mut schema = generator.into_root_schema_for::<T>().to_value();

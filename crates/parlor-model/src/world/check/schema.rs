@@ -17,7 +17,6 @@ pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
 }
 
 /// The JSON Schema (draft 2020-12) of a world file, for editors. A conditional says when the cast is optional.
-#[must_use]
 pub fn schema(vocabulary: &Vocabulary) -> Value {
     let mut schema = strict(vocabulary);
     let brings: Vec<_> = bringing_casts(vocabulary).collect();

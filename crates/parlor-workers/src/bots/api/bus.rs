@@ -23,7 +23,6 @@ pub struct BotApiRole {
 }
 
 impl BotApiRole {
-    #[must_use]
     pub fn new(world: Slug, api: Arc<BotService>) -> Self {
         Self { world, api }
     }
@@ -98,7 +97,6 @@ impl BotApiRole {
 }
 
 /// A reply or an error, as JSON.
-#[must_use]
 pub fn in_json(outcome: &Result<BotReply, BotError>) -> Value {
     match outcome {
         Ok(reply) => serde_json::to_value(reply).unwrap_or_default(),

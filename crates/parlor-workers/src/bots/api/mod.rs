@@ -44,7 +44,6 @@ pub struct BotService {
 
 impl BotService {
     /// A service for the worlds on `runner`. `ids` must be random, because keys are built from them.
-    #[must_use]
     pub fn new(
         runner: Arc<StepRunner>,
         bus: Arc<dyn Bus>,
