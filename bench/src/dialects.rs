@@ -1,10 +1,8 @@
 //! How fast scripted dialects speak on one core, in this process.
 
-#[path = "../../crates/parlor-dialect/examples/speed/run.rs"]
-mod run;
-
 use crate::report::{Figure, Report, Target};
 use crate::setting::Setting;
+use crate::speakers;
 use parlor_sandbox::Samples;
 
 /// Lines per second that a dialect must reach.
@@ -14,9 +12,9 @@ const REPLAY: &str = "replay";
 
 /// Measures each dialect once per round.
 pub(crate) fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let dialects = run::dialects().map_err(|error| anyhow::anyhow!("{error}"))?;
+    let dialects = speakers::dialects().map_err(|error| anyhow::anyhow!("{error}"))?;
     for dialect in dialects {
-        let speeds: Vec<run::Speed> = (0..setting.rounds).map(|_| dialect.measure()).collect();
+        let speeds: Vec<speakers::Speed> = (0..setting.rounds).map(|_| dialect.measure()).collect();
         let bytes = speeds.iter().map(|speed| speed.bytes_per_line).sum::<f64>();
         let runs: Samples = speeds.iter().map(|speed| speed.lines_per_second).collect();
         let name = format!(

@@ -21,6 +21,7 @@ mod report;
 mod rooms;
 mod scale;
 mod setting;
+mod speakers;
 mod start;
 mod stub;
 mod throughput;

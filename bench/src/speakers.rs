@@ -22,7 +22,7 @@ const WINDOW: usize = 5;
 const LEARNT: u32 = 20_000;
 
 /// What the Friends say.
-const GRAMMAR: &str = include_str!("../../../../worlds/friends.banter.json");
+const GRAMMAR: &str = include_str!("../../worlds/friends.banter.json");
 
 type Error = Box<dyn std::error::Error>;
 
