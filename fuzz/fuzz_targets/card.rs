@@ -1,7 +1,7 @@
 //! Exercises a hostile card. The fuzz target calls this, and so does `cargo test` with a few thousand inputs.
 
 use parlor_import::card::read_card;
-use parlor_model::card::{Card, Greetings, into_png, plain_picture};
+use parlor_model::card::{Card, into_png, plain_picture};
 use parlor_model::dice::Dice;
 use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationId, MessageKind, Prompt, PromptLine, Purpose};
@@ -57,7 +57,7 @@ fn speak(card: &Arc<Card>) {
     let _ = (card.system(&filling, "x"), card.after(&filling, "x"));
     let _ = (card.examples(&filling), card.scenario(&filling));
     for in_group in [false, true] {
-        let has_greetings = Greetings::new(card, in_group).all().next().is_some();
+        let has_greetings = card.greetings(in_group).next().is_some();
         assert!(has_greetings || card.greeting(&filling, in_group).is_none());
     }
 }

@@ -91,12 +91,7 @@ fn again(mut collection: Collection) {
         let read = read.expect("a format that is named is not looked for");
         assert_eq!(read.filter_map(Result::ok).count(), count);
     }
-    let names: Vec<String> = collection
-        .people()
-        .iter()
-        .map(|person| person.name.clone())
-        .collect();
-    let pseudonyms = Pseudonyms::new(names.iter().map(String::as_str), "Me");
+    let pseudonyms = Pseudonyms::new(collection.people().map(|(name, _)| name), "Me");
     let _ = collection.concealed(Some(&pseudonyms), true);
 }
 

@@ -107,6 +107,7 @@ async fn remembers_one_person(setting: Setting) {
     );
     let export = ann.get(&chat.api, "/me/export").await.expect(200);
     assert_eq!(export["memories"][0]["text"], corrected["text"]);
+    assert_eq!(export["memories"][0]["lasting"], true);
 
     chat.ask(&ann.token, Method::DELETE, MEMORY, Value::Null)
         .await
@@ -165,6 +166,13 @@ async fn a_world_may_remember_nobody_beyond_a_session() {
         ann.get(&chat.api, MEMORY).await.expect(200)["lasting"],
         false
     );
+
+    let notes = json!({"text": "I keep bees."});
+    chat.ask(&ann.token, Method::PUT, MEMORY, notes)
+        .await
+        .expect(200);
+    let export = ann.get(&chat.api, "/me/export").await.expect(200);
+    assert_eq!(export["memories"][0]["lasting"], false);
 }
 
 #[tokio::test]

@@ -61,13 +61,6 @@ fn check_llm(spec: &DialectSpec) -> Vec<String> {
     no_rules.into_iter().chain(wrong).collect()
 }
 
-/// The process's resources that a world's dialects may use.
-#[derive(Debug, Clone, Default)]
-pub struct BuildOptions {
-    /// The models for dialects of kind `llm`. Without them, the fallbacks speak.
-    pub models: Option<Arc<Models>>,
-}
-
 /// Why a world's dialects can't be built. None of these occurs for a world that passed the check.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BuildError {
@@ -88,46 +81,22 @@ fn unusable(name: &str, cause: impl fmt::Display) -> BuildError {
     BuildError::Unusable { name, cause }
 }
 
-/// The dialects of a world, ready to speak.
-#[derive(Clone)]
-pub struct BuiltDialects {
-    by_name: BTreeMap<String, Arc<dyn Dialect>>,
-}
+/// The dialects of a world by name, ready to speak.
+pub type BuiltDialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
 
-impl BuiltDialects {
-    /// The dialect that a character names ([`parlor_model::Character::dialect`]).
-    pub fn get(&self, name: &str) -> Option<Arc<dyn Dialect>> {
-        self.by_name.get(name).cloned()
-    }
-
-    /// Their names, sorted.
-    pub fn names(&self) -> impl Iterator<Item = &str> {
-        self.by_name.keys().map(String::as_str)
-    }
-}
-
-impl fmt::Debug for BuiltDialects {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_set().entries(self.names()).finish()
-    }
-}
-
-/// Builds the dialects of a world.
-///
-/// # Errors
-/// [`BuildError`] for a world that has not passed the check.
-pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, BuildError> {
+/// Builds the dialects of a world. Without `models`, the fallbacks of those of kind `llm` speak.
+pub fn build(world: &World, models: Option<&Models>) -> Result<BuiltDialects, BuildError> {
     let mut bare = BTreeMap::new();
     for (name, spec) in &world.dialects {
         let dialect = build_one(world, name, spec).map_err(|cause| unusable(name, cause))?;
         bare.insert(name.as_str(), dialect);
     }
-    let mut by_name: BTreeMap<String, Arc<dyn Dialect>> = BTreeMap::new();
+    let mut by_name = BuiltDialects::default();
     for (name, spec) in &world.dialects {
         let fallback = fallback_of(name, spec, &bare)?;
         let first = match bare.get(name.as_str()).cloned().flatten() {
             Some(scripted) => FirstChoice::Scripted(scripted),
-            None => FirstChoice::Llm(llm(world, name, spec, options)?),
+            None => FirstChoice::Llm(llm(world, name, spec, models)?),
         };
         let dialect = DialectWithFallback::new(name.clone(), first, fallback);
         by_name.insert(name.clone(), Arc::new(dialect));
@@ -139,7 +108,7 @@ pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, Bui
             name: character.dialect.clone(),
         });
     }
-    Ok(BuiltDialects { by_name })
+    Ok(by_name)
 }
 
 /// Maximum number of names that a grammar looks for in each heard line. A larger cast is cut off.
@@ -148,20 +117,17 @@ const DECISION_TOKENS_MAX: u32 = 400;
 
 /// The decision model for the world's dialect `name`, backed by its language model. `None` if there is no model, in
 /// which case the world's rules decide.
-///
-/// # Errors
-/// [`BuildError`] for a world that has not passed the check.
 pub fn mind(
     world: &World,
     name: &str,
-    options: &BuildOptions,
+    models: Option<&Models>,
 ) -> Result<Option<Arc<dyn DecisionModel>>, BuildError> {
     let spec = world.dialects.get(name);
     let spec = spec.ok_or_else(|| BuildError::UnknownDialect {
         user: "a mind".to_owned(),
         name: name.to_owned(),
     })?;
-    let model = llm(world, name, spec, options)?.model();
+    let model = llm(world, name, spec, models)?.model();
     let decider = model.map(|model| Decider::new(model, DECISION_TOKENS_MAX));
     Ok(decider.map(|decider| Arc::new(decider) as Arc<dyn DecisionModel>))
 }
@@ -171,17 +137,14 @@ const PAGE_TOKENS_MAX: u32 = 3_000;
 
 /// The models that can write a whole conversation at once: those behind the world's dialects of kind `llm`, keyed by
 /// dialect name. Empty if there are none.
-///
-/// # Errors
-/// [`BuildError`] for a world that has not passed the check.
 pub fn authors(
     world: &World,
-    options: &BuildOptions,
+    models: Option<&Models>,
 ) -> Result<BTreeMap<String, Arc<dyn DecisionModel>>, BuildError> {
     let mut authors: BTreeMap<String, Arc<dyn DecisionModel>> = BTreeMap::new();
     for (name, spec) in &world.dialects {
         if spec.kind == DialectKind::Llm
-            && let Some(model) = llm(world, name, spec, options)?.model()
+            && let Some(model) = llm(world, name, spec, models)?.model()
         {
             authors.insert(name.clone(), Arc::new(Decider::new(model, PAGE_TOKENS_MAX)));
         }
@@ -193,9 +156,9 @@ fn llm(
     world: &World,
     name: &str,
     spec: &DialectSpec,
-    options: &BuildOptions,
+    models: Option<&Models>,
 ) -> Result<Arc<LlmDialect>, BuildError> {
-    LlmDialect::build(world, name, spec, options.models.as_deref())
+    LlmDialect::build(world, name, spec, models)
         .map(Arc::new)
         .map_err(|cause| unusable(name, cause))
 }
@@ -246,23 +209,19 @@ fn fallback_of(
 ) -> Result<Option<Arc<dyn Dialect>>, BuildError> {
     let last_resort =
         || (spec.kind == DialectKind::Llm).then(|| Arc::new(Gibberish) as Arc<dyn Dialect>);
-    match &spec.fallback {
-        None => Ok(last_resort()),
-        Some(fallback) => match bare.get(fallback.as_str()) {
-            Some(dialect) => Ok(dialect.clone().or_else(last_resort)),
-            None => Err(BuildError::UnknownDialect {
-                user: format!("the fallback of dialect '{name}'"),
-                name: fallback.clone(),
-            }),
-        },
-    }
+    let Some(fallback) = &spec.fallback else {
+        return Ok(last_resort());
+    };
+    let unknown = || BuildError::UnknownDialect {
+        user: format!("the fallback of dialect '{name}'"),
+        name: fallback.clone(),
+    };
+    let dialect = bare.get(fallback.as_str()).ok_or_else(unknown)?;
+    Ok(dialect.clone().or_else(last_resort))
 }
 
 /// The world's dialects that can phrase lines whose content is already decided: those of kind `template`, and those
 /// that fall back to one.
-///
-/// # Errors
-/// Fails if the templates are invalid, which can't happen in a checked world.
 pub fn phrasing(world: &World) -> Result<BTreeMap<String, Arc<dyn Phrasing>>, BuildError> {
     let mut books: BTreeMap<String, Arc<dyn Phrasing>> = BTreeMap::new();
     for (name, spec) in &world.dialects {
@@ -273,8 +232,8 @@ pub fn phrasing(world: &World) -> Result<BTreeMap<String, Arc<dyn Phrasing>>, Bu
     }
     for (name, spec) in &world.dialects {
         let fallback = spec.fallback.as_ref().and_then(|name| books.get(name));
-        if let (Some(book), false) = (fallback.cloned(), books.contains_key(name)) {
-            books.insert(name.clone(), book);
+        if let Some(book) = fallback.cloned() {
+            books.entry(name.clone()).or_insert(book);
         }
     }
     Ok(books)

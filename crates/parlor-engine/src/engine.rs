@@ -16,11 +16,10 @@ use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Effects, Envelope, EventBody,
     EventId, Guard, Message, MessageId, MessageKind, Name, NewMessage, OutboxRow, Prompt, Purpose,
-    Slug, SpeakerRole, World,
+    SpeakerRole, Utterance, World,
 };
 use std::sync::Arc;
 use std::time::Duration;
-use uuid::Uuid;
 
 /// The rules of one world, ready to run.
 pub struct Engine {
@@ -34,22 +33,8 @@ pub struct Engine {
     rooms: Option<RoomRules>,
 }
 
-/// The words generated for a planned line.
-#[derive(Debug, Clone, PartialEq)]
-pub struct SpokenLine {
-    /// One line.
-    pub text: String,
-    /// A fallback spoke instead of the requested dialect.
-    pub fallback: bool,
-    /// The intended sentiment, -1.0 to 1.0. If `None`, [`sentiment::score`] computes it.
-    pub sentiment: Option<f64>,
-}
-
 impl Engine {
     /// The rules of `world`, with dice seeded by `seed` and a pause of `pace` between lines.
-    ///
-    /// # Errors
-    /// [`EngineError`] if the world switches on a mechanic that doesn't exist.
     pub fn new(world: Arc<World>, seed: u64, pace: Duration) -> Result<Self, EngineError> {
         Ok(Self {
             mechanics: mechanics::of(&world)?,
@@ -84,12 +69,10 @@ impl Engine {
         self.bots.as_ref()
     }
 
-    /// How feeds are written and read, in a world that has them.
     pub fn feed(&self) -> Option<&Feed> {
         self.feed.as_ref()
     }
 
-    /// The rules of rooms, in a world that has them.
     pub fn rooms(&self) -> Option<&RoomRules> {
         self.rooms.as_ref()
     }
@@ -100,7 +83,6 @@ impl Engine {
         mechanics.any(|mechanic| mechanic.may_overhear(&self.world, conversation))
     }
 
-    /// Decides what an event leads to.
     pub fn decide(&self, scene: &Scene) -> Decision {
         let lines = match self.first_line(scene) {
             Ok(line) => Vec::from_iter(line),
@@ -138,7 +120,7 @@ impl Engine {
         &self,
         scene: &Scene,
         plan: Plan,
-        spoken: Vec<SpokenLine>,
+        spoken: Vec<Utterance>,
         now: DateTime<Utc>,
     ) -> Effects {
         let mut effects = Effects::none(scene.envelope.id);
@@ -156,7 +138,7 @@ impl Engine {
         &self,
         scene: &Scene,
         mut line: PlannedLine,
-        words: SpokenLine,
+        words: Utterance,
         (dice, exchanges_max, now): (Dice, Option<u32>, DateTime<Utc>),
         effects: &mut Effects,
     ) {
@@ -169,7 +151,15 @@ impl Engine {
         let pace = scene.pace.unwrap_or(self.pace);
         let sends = &mut effects.sends;
         if message.kind == MessageKind::Line {
-            sends.extend(self.deliveries(&line.conversation, &message, pace, trace_id));
+            for hearer in message.to.iter().filter_map(|name| self.world.named(name)) {
+                let envelope = Envelope::said(&self.world.name, &message, &hearer.slug, trace_id);
+                sends.push(OutboxRow {
+                    inbox: self.world.inbox_in(&line.conversation, hearer),
+                    envelope: Arc::new(envelope),
+                    due_at: now + pace,
+                    parked: false,
+                });
+            }
         }
         let mut said = SettledLine {
             message: &message,
@@ -191,39 +181,16 @@ impl Engine {
             latency: None,
         });
         if line.opens {
-            let exchanges = line.exchange();
-            effects.opened.push(Conversation {
-                exchanges,
+            let mut opened = Conversation {
+                exchanges: line.exchange(),
                 created_at: now,
-                status: if closes {
-                    ConversationStatus::Closed
-                } else {
-                    line.conversation.status
-                },
-                ended_at: closes.then_some(now).or(line.conversation.ended_at),
                 ..Arc::unwrap_or_clone(line.conversation)
-            });
-        }
-    }
-
-    /// An envelope for each character that a message is addressed to.
-    fn deliveries<'a>(
-        &'a self,
-        conversation: &'a Conversation,
-        message: &'a Arc<Message>,
-        pace: Duration,
-        trace_id: Uuid,
-    ) -> impl Iterator<Item = OutboxRow> + 'a {
-        let recipients = message.to.iter().filter_map(|name| self.world.named(name));
-        recipients.map(move |recipient| {
-            let envelope = Envelope::said(&self.world.name, message, &recipient.slug, trace_id);
-            OutboxRow {
-                inbox: self.world.inbox_in(conversation, recipient),
-                envelope: Arc::new(envelope),
-                due_at: message.created_at + pace,
-                parked: false,
+            };
+            if closes {
+                (opened.status, opened.ended_at) = (ConversationStatus::Closed, Some(now));
             }
-        })
+            effects.opened.push(opened);
+        }
     }
 
     /// The first addressee who is not in the cast. Sessions are exempt, because people are never in a cast.
@@ -258,10 +225,9 @@ impl Engine {
     fn open_line(&self, scene: &Scene, text: Option<&str>) -> Result<PlannedLine, Decision> {
         let conversation = &scene.conversation;
         if conversation.participants.first() != Some(&scene.me.name) {
-            return Err(Decision::Refuse(format!(
-                "conversation {} is not {}'s to open",
-                conversation.id, scene.me.slug
-            )));
+            let (id, me) = (conversation.id, &scene.me.slug);
+            let why = format!("conversation {id} is not {me}'s to open");
+            return Err(Decision::Refuse(why));
         }
         if !conversation.is_active() || conversation.lines() > 0 {
             return Err(Decision::Nothing);
@@ -278,10 +244,8 @@ impl Engine {
     fn answer_line(&self, scene: &Scene) -> Result<PlannedLine, Decision> {
         let heard = heard(scene)?;
         if heard.kind != MessageKind::Line || !heard.to.contains(&scene.me.name) {
-            return Err(Decision::Refuse(format!(
-                "message {} was not said to {}",
-                heard.id, scene.me.slug
-            )));
+            let why = format!("message {} was not said to {}", heard.id, scene.me.slug);
+            return Err(Decision::Refuse(why));
         }
         if !scene.conversation.is_active() || scene.conversation.lines() > heard.order {
             return Err(Decision::Nothing);
@@ -299,20 +263,14 @@ impl Engine {
             ..scene.prompt(&self.world, purpose, self.dice(scene))
         }
     }
-
-    /// The slugs of the public cast, for messages to people.
-    pub fn cast_slugs(&self) -> Vec<&Slug> {
-        self.world.public_cast().map(|c| &c.slug).collect()
-    }
 }
 
 /// The message that the event is about.
 fn heard(scene: &Scene) -> Result<&Message, Decision> {
     scene.heard.as_deref().ok_or_else(|| {
         let id = scene.conversation.id;
-        Decision::Refuse(format!(
-            "the store has no such message in conversation {id}"
-        ))
+        let why = format!("the store has no such message in conversation {id}");
+        Decision::Refuse(why)
     })
 }
 
@@ -353,7 +311,7 @@ fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) 
 fn message_of(
     line: &mut PlannedLine,
     event: EventId,
-    words: SpokenLine,
+    words: Utterance,
     now: DateTime<Utc>,
 ) -> Message {
     let conversation = &line.conversation;

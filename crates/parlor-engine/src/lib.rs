@@ -35,7 +35,7 @@ pub mod settings;
 pub mod travel;
 pub mod treatment;
 
-pub use engine::{Engine, SpokenLine};
+pub use engine::Engine;
 pub use error::EngineError;
 pub use plan::{Decision, Plan, PlannedLine, WordSource};
 pub use scene::Scene;

@@ -26,9 +26,8 @@ pub const BOND_HALF_LIFE: TimeDelta = TimeDelta::days(14);
 
 /// The mood of `one` after the lines that they said or that were said to them. `None` if there are none.
 pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Option<f64> {
-    let own = lines
-        .into_iter()
-        .filter(|line| line.from == one || line.to.iter().any(|name| name == one));
+    let is_own = |line: &&Message| line.from == one || line.to.iter().any(|name| name == one);
+    let own = lines.into_iter().filter(is_own);
     feeling_from(own.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
 }
 
@@ -68,17 +67,15 @@ pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
             between.entry(other).or_default().push(line);
         }
     }
-    let mut bonds: Vec<Bond> = between
-        .into_iter()
-        .filter_map(|(with, lines)| {
-            Some(Bond {
-                with: with.to_owned(),
-                lines: u32::try_from(lines.len()).unwrap_or(u32::MAX),
-                last_at: lines.iter().map(|line| line.created_at).max()?,
-                affinity: feeling_from(lines, LEFT_OF_BOND, BOND_HALF_LIFE)?,
-            })
+    let bonds = between.into_iter().filter_map(|(with, lines)| {
+        Some(Bond {
+            with: with.to_owned(),
+            lines: u32::try_from(lines.len()).unwrap_or(u32::MAX),
+            last_at: lines.iter().map(|line| line.created_at).max()?,
+            affinity: feeling_from(lines, LEFT_OF_BOND, BOND_HALF_LIFE)?,
         })
-        .collect();
+    });
+    let mut bonds: Vec<_> = bonds.collect();
     bonds.sort_by(|a, b| b.last_at.cmp(&a.last_at).then_with(|| a.with.cmp(&b.with)));
     bonds
 }

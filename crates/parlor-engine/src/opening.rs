@@ -3,10 +3,9 @@
 use crate::engine::Engine;
 use chrono::{DateTime, Utc};
 use parlor_model::text::printable;
-use parlor_model::trace::SpanContext;
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, Effects,
-    Envelope, EventBody, EventId, Guard, Opening, OutboxRow,
+    Envelope, Guard, OutboxRow,
 };
 use std::sync::Arc;
 use uuid::Uuid;
@@ -96,18 +95,11 @@ impl Engine {
         from: &Character,
         text: Option<String>,
     ) -> Effects {
-        let id = EventId::derive(conversation.id.0, "opening");
+        let envelope = Envelope::opening(&conversation, &from.slug, text);
+        let id = envelope.id;
         let row = OutboxRow {
             inbox: self.world().inbox_in(&conversation, from),
-            envelope: Arc::new(Envelope {
-                id,
-                world: conversation.world.clone(),
-                conversation: conversation.id,
-                recipient: from.slug.clone(),
-                time: conversation.created_at,
-                traceparent: SpanContext::made(conversation.id.0, id),
-                body: EventBody::Opening(Opening { text }),
-            }),
+            envelope: Arc::new(envelope),
             due_at: conversation.created_at,
             parked: false,
         };

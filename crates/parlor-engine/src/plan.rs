@@ -9,7 +9,6 @@ use uuid::Uuid;
 /// What an event leads to.
 #[derive(Debug)]
 pub enum Decision {
-    /// Somebody speaks.
     Speak(Plan),
     /// Nothing: it was handled before, or the conversation is over.
     Nothing,
@@ -71,12 +70,11 @@ impl PlannedLine {
             words,
         }
     }
+
     /// The count of exchanges once the line is said; an aside doesn't count.
     pub fn exchange(&self) -> u32 {
-        match self.kind {
-            MessageKind::Aside => self.conversation.exchanges,
-            MessageKind::Line | MessageKind::Scene => self.conversation.exchanges.saturating_add(1),
-        }
+        let counts = self.kind != MessageKind::Aside;
+        self.conversation.exchanges.saturating_add(counts.into())
     }
 
     /// True when the line is the last one under this limit.

@@ -12,11 +12,9 @@ use std::time::Duration;
 /// What the store knows and the step needs, seen by one character.
 #[derive(Debug, Clone)]
 pub struct Scene {
-    /// The event.
     pub envelope: Arc<Envelope>,
     /// The character that received the event.
     pub me: Arc<Character>,
-    /// The conversation's current state.
     pub conversation: Arc<Conversation>,
     /// The message that the event is about, as stored; `None` for an opening, or when the store has
     /// no such message.
@@ -56,11 +54,10 @@ impl Scene {
 
     /// The mood of `me`. In a session with people, the caller supplies it instead.
     fn mood(&self) -> Option<f64> {
-        let lines = self.memory.iter().map(|message| &**message);
-        let is_among_people = self.conversation.kind == ConversationKind::Session;
-        (self.shows_feelings && !is_among_people)
-            .then(|| mood(&self.me.name, lines))
-            .flatten()
+        if !self.shows_feelings || self.conversation.kind == ConversationKind::Session {
+            return None;
+        }
+        mood(&self.me.name, self.memory.iter().map(|message| &**message))
     }
 
     /// The bond of `me` with any of `others` (display names), based on the remembered and recalled lines.

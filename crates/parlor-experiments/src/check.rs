@@ -67,22 +67,20 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> 
     });
     let base = Builder::new(&file, files).experiment();
     let base = base.map_err(|mistakes| mistakes.into_iter().for_each(|one| blame(form, one)));
-    let sweep = sweep::Sweep::read(form, schema, &json, &file.sweep, file.experiment.repeats)?;
-    let conditions = if sweep.axes.is_empty() {
-        vec![Condition {
-            values: Vec::new(),
-            experiment: base.ok()?,
-        }]
+    let axes = sweep::axes(form, schema, &json, &file)?;
+    let experiment = base.ok()?;
+    let conditions = if axes.is_empty() {
+        let values = Vec::new();
+        vec![Condition { values, experiment }]
     } else {
-        base.ok()?;
-        sweep.conditions(form, &json, files)?
+        sweep::conditions(&axes, form, &json, files)?
     };
     Some(Study {
         name: name.ok()?,
         about: file.experiment.about,
         seed: file.experiment.seed,
         repeats: file.experiment.repeats,
-        swept: sweep.axes.into_iter().map(|axis| axis.path).collect(),
+        swept: axes.into_iter().map(|axis| axis.path).collect(),
         conditions,
         notes: Vec::new(),
     })

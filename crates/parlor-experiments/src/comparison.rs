@@ -1,11 +1,12 @@
 //! The results of all runs of a study: each measure by condition and repetition, and how the conditions differ.
 
-use crate::outcome::{Diet, FinishedRun, RunOutcome};
+use crate::outcome::{FinishedRun, RunOutcome};
 use crate::plan::{Experiment, Study};
 use crate::questions::AnswerForm;
 use crate::statistics::{MeanEstimate, RunningMean};
 use indexmap::IndexMap;
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::zip;
 
 /// The subject name for measures of the whole crowd. No post can have this name.
 pub(crate) const CROWD: &str = "(crowd)";
@@ -65,7 +66,7 @@ pub struct Comparison {
 impl Comparison {
     /// Adds a run, unless it was stopped.
     pub fn add(&mut self, run: &FinishedRun<'_>) {
-        let (plan, outcome) = (&run.condition().experiment, run.outcome);
+        let (plan, outcome) = (run.plan, run.outcome);
         if outcome.is_stopped {
             return;
         }
@@ -163,11 +164,7 @@ fn baselines(study: &Study, condition: usize) -> BTreeSet<usize> {
 }
 
 fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
-    let posted = plan
-        .posts
-        .iter()
-        .zip(&outcome.posts)
-        .filter(|(_, result)| result.author.is_some());
+    let posted = zip(&plan.posts, &outcome.posts).filter(|(_, result)| result.author.is_some());
     posted.flat_map(|(post, result)| {
         let cascade = &result.cascade;
         let measures = [
@@ -184,15 +181,14 @@ fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Me
     })
 }
 
-fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
-    let sum = |of: fn(&Diet) -> u64| outcome.diet.iter().map(of).sum::<u64>() as f64;
-    let seen = sum(|diet| diet.seen);
-    let own_group = sum(|diet| diet.own_group);
+fn of_crowd(outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
+    let seen = outcome.total(|one| one.seen) as f64;
+    let own_group = outcome.total(|one| one.own_group) as f64;
     let mut measures = vec![
         ("seen", seen),
-        ("liked", sum(|diet| diet.liked)),
-        ("replied", sum(|diet| diet.replied)),
-        ("reposted", sum(|diet| diet.reposted)),
+        ("liked", outcome.total(|one| one.liked) as f64),
+        ("replied", outcome.total(|one| one.replied) as f64),
+        ("reposted", outcome.total(|one| one.reposted) as f64),
         ("own_group_share", own_group / seen.max(1.0)),
     ];
     if let Some(last) = outcome.climate.iter().rfind(|one| one.group.is_none()) {
@@ -201,7 +197,6 @@ fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     measures
         .into_iter()
         .map(|(name, value)| (Measure::new(CROWD, name), value))
-        .collect()
 }
 
 /// For each question at each time, the mean or each option's share, among those who answered.

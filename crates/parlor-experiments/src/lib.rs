@@ -33,19 +33,11 @@ mod sweep;
 pub mod tables;
 mod timeline;
 
-pub use cascade::{Cascade, Sharer};
+pub use cascade::Sharer;
 pub use check::{load, schema};
-pub use comparison::{Comparison, Measure, PairedDifference};
-pub use file::{AccountState, Behaviour, GraphKind, OpinionRules, SharingRule, ThinkingPrice};
-pub use graph::Graph;
-pub use outcome::{
-    CrowdEvent, CrowdEventKind, DecisionRecord, Deeds, Diet, FinishedRun, OpinionSample,
-    PostOutcome, ReachSample, RunOutcome, SurveyAnswer,
-};
-pub use plan::{
-    AccountSelection, Condition, Correction, CrowdTrigger, Experiment, GraphPlan, Intervention,
-    InterventionAction, Pick, PopulationGroup, Roster, Study, TrackedPost,
-};
-pub use run::TooMuch;
+pub use comparison::Comparison;
+pub use file::ThinkingPrice;
+pub use outcome::{CrowdEvent, CrowdEventKind, FinishedRun, RunOutcome, SurveyAnswer};
+pub use plan::{Experiment, Study};
 pub use span::millis;
 pub use statistics::MeanEstimate;

@@ -2,16 +2,16 @@
 
 use crate::cascade::Cascade;
 use crate::graph::Graph;
-use crate::plan::Study;
+use crate::plan::{Experiment, Study};
 use crate::questions::AccountKind;
 
 /// Everything recorded about a finished run.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct RunOutcome {
     /// Each account's group.
     pub groups: Vec<u16>,
-    /// Each account's activity counts.
-    pub deeds: Vec<Deeds>,
+    /// What each account did.
+    pub activity: Vec<AccountActivity>,
     /// The follow graph at the start.
     pub graph: Graph,
     /// Each account's final (following, followers) counts.
@@ -23,7 +23,7 @@ pub struct RunOutcome {
     /// Events on the tracked posts, and interventions, in order.
     pub events: Vec<CrowdEvent>,
     /// What each group was shown of each topic and how it reacted, indexed by group and then topic.
-    pub diet: Vec<Diet>,
+    pub exposure: Vec<TopicExposure>,
     pub reads: u64,
     /// The number of untracked posts.
     pub chatter: u64,
@@ -39,6 +39,13 @@ pub struct RunOutcome {
     /// The end time in milliseconds; earlier than planned if the run was stopped.
     pub ended_ms: u64,
     pub is_stopped: bool,
+}
+
+impl RunOutcome {
+    /// A count summed over all groups and topics.
+    pub(crate) fn total(&self, count: fn(&TopicExposure) -> u64) -> u64 {
+        self.exposure.iter().map(count).sum()
+    }
 }
 
 /// Opinion statistics for a set of accounts at one point in time.
@@ -92,16 +99,14 @@ pub struct SurveyAnswer {
     pub value: Option<f64>,
 }
 
-/// What an account did.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Deeds {
+pub struct AccountActivity {
     pub posted: u32,
     pub reposted: u32,
     /// Posts that it was shown.
     pub seen: u32,
 }
 
-/// The outcome of a tracked post.
 #[derive(Debug, Clone, Default)]
 pub struct PostOutcome {
     /// The author; `None` if no account was eligible.
@@ -143,7 +148,7 @@ pub struct ReachSample {
 
 /// What a group was shown of a topic, and what it did with it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Diet {
+pub struct TopicExposure {
     /// Posts that were shown to somebody.
     pub seen: u64,
     /// How many of those were written by a member of the same group.
@@ -208,6 +213,8 @@ pub struct FinishedRun<'a> {
     pub number: u32,
     /// An index into the study's conditions.
     pub condition: usize,
+    /// That condition's experiment.
+    pub plan: &'a Experiment,
     /// Which repetition, from 0.
     pub repeat: u32,
     pub outcome: &'a RunOutcome,

@@ -29,9 +29,9 @@ pub struct Study {
 }
 
 impl Study {
-    /// Whether `holds` is true for any condition.
-    pub fn any(&self, holds: impl Fn(&Experiment) -> bool) -> bool {
-        self.conditions.iter().any(|one| holds(&one.experiment))
+    /// The experiment of each condition.
+    pub fn plans(&self) -> impl Iterator<Item = &Experiment> + Clone {
+        self.conditions.iter().map(|one| &one.experiment)
     }
 
     /// A label for a condition, like `feed.by = time, follows.degree = 4`; empty if nothing is swept.
@@ -271,14 +271,14 @@ impl Experiment {
 
     /// Whether the experiment needs a language model.
     pub fn asks_model(&self) -> bool {
-        let people = self
-            .participants
-            .as_ref()
-            .map_or(&[][..], |people| &people.who.named);
+        let takes_part = |one: &u32| {
+            self.participants
+                .iter()
+                .any(|it| it.who.named.contains(one))
+        };
         let asks_others = |survey: &Survey| {
             let named = &survey.who.named;
-            let are_participants =
-                !named.is_empty() && named.iter().all(|one| people.contains(one));
+            let are_participants = !named.is_empty() && named.iter().all(takes_part);
             !survey.only_thinking
                 && !are_participants
                 && survey.questions.iter().any(|one| one.state.is_none())

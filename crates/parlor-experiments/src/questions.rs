@@ -51,7 +51,7 @@ impl AccountSample {
 }
 
 /// Which accounts a language model decides for, with its settings and budget.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Default, Serialize)]
 pub struct Thinking {
     pub who: AccountSample,
     /// The model named in the file.
@@ -67,28 +67,12 @@ pub struct Thinking {
     pub cost_max: Option<f64>,
 }
 
-impl Default for Thinking {
-    fn default() -> Self {
-        Self {
-            who: AccountSample::default(),
-            model: None,
-            temperature: None,
-            setting: String::new(),
-            takes_ms: 600_000,
-            price: None,
-            calls_max: None,
-            tokens_max: None,
-            cost_max: None,
-        }
-    }
-}
-
 /// Accounts reserved for people.
 #[derive(Debug, Clone, Serialize)]
 pub struct Participants {
     pub who: AccountSample,
-    /// The number of participants.
-    pub seats: usize,
+    #[serde(rename = "seats")]
+    pub count: usize,
     /// The timeout for an answer, in wall-clock milliseconds.
     pub wait_ms: u64,
 }
@@ -140,8 +124,8 @@ impl AnswerForm {
 /// A question for the model or person that decides for an account.
 #[derive(Debug, Clone)]
 pub struct CrowdQuestion {
-    /// The zero-based seat of the person who is asked, or `None` for the language model.
-    pub seat: Option<usize>,
+    /// The index of the participant who is asked, or `None` for the language model.
+    pub participant: Option<usize>,
     /// When, in simulated milliseconds.
     pub at_ms: u64,
     /// The account's state at that time.

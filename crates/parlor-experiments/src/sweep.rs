@@ -1,13 +1,13 @@
 //! Parameter sweeps: the settings to vary, and every combination of their values.
 
 use crate::build::Builder;
+use crate::file::ExperimentFile;
 use crate::named_files::NamedFiles;
 use crate::parse::parse;
 use crate::plan::Condition;
 use parlor_model::spelling::suggest;
 use parlor_model::world::check::LocatedFile;
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
 
 /// Maximum number of combinations.
 const CONDITIONS_MAX: usize = 1_000;
@@ -35,100 +35,92 @@ pub(super) struct Axis {
     values: Vec<Value>,
 }
 
-pub(super) struct Sweep {
-    pub(super) axes: Vec<Axis>,
-}
-
-impl Sweep {
-    /// Parses `[sweep]`: each path must name a setting, and each value must be valid for it. Returns `None` on
-    /// errors, which are recorded in `form`.
-    pub(super) fn read(
-        form: &mut LocatedFile<'_>,
-        schema: &Value,
-        json: &Value,
-        sweep: &BTreeMap<String, Vec<Value>>,
-        repeats: u32,
-    ) -> Option<Self> {
-        let mut axes = Vec::with_capacity(sweep.len());
-        let mut good = true;
-        for (path, values) in sweep {
-            let here = format!("/sweep/{}", escaped(path));
-            let pointer = match resolve(json, path) {
-                Ok(pointer) => pointer,
-                Err((message, help)) => {
-                    form.blame(&here, message, help);
-                    good = false;
-                    continue;
-                }
-            };
-            if values.is_empty() {
-                form.blame(&here, "this setting has no values to try", None);
+/// Parses `[sweep]`: each path must name a setting, and each value must be valid for it. Returns `None` on
+/// errors, which are recorded in `form`.
+pub(super) fn axes(
+    form: &mut LocatedFile<'_>,
+    schema: &Value,
+    json: &Value,
+    file: &ExperimentFile,
+) -> Option<Vec<Axis>> {
+    let mut axes = Vec::new();
+    let mut good = true;
+    for (path, values) in &file.sweep {
+        let here = format!("/sweep/{}", escaped(path));
+        let pointer = match resolve(json, path) {
+            Ok(pointer) => pointer,
+            Err((message, help)) => {
+                form.blame(&here, message, help);
                 good = false;
+                continue;
             }
-            for (index, value) in values.iter().enumerate().take(CONDITIONS_MAX) {
-                let tried = with(json.clone(), &pointer, value);
-                for (message, help) in form.rehearse(tried, schema) {
-                    form.blame(&format!("{here}/{index}"), message, help);
-                    good = false;
-                }
-            }
-            axes.push(Axis {
-                path: path.clone(),
-                pointer,
-                values: values.clone(),
-            });
-        }
-        let counts = axes.iter().map(|axis| axis.values.len());
-        let count = counts.fold(1, usize::saturating_mul);
-        if count > CONDITIONS_MAX || count.saturating_mul(repeats as usize) > RUNS_MAX {
-            let message = format!("that makes {count} combinations, {repeats} times each");
-            let help = format!("at most {CONDITIONS_MAX} combinations and {RUNS_MAX} runs fit");
-            form.blame("/sweep", message, Some(help));
+        };
+        if values.is_empty() {
+            form.blame(&here, "this setting has no values to try", None);
             good = false;
         }
-        good.then_some(Self { axes })
-    }
-
-    /// Every combination, with the last setting varying fastest; `None` if any of them is invalid.
-    pub(super) fn conditions(
-        &self,
-        form: &mut LocatedFile<'_>,
-        json: &Value,
-        files: &NamedFiles<'_>,
-    ) -> Option<Vec<Condition>> {
-        let mut combinations: Vec<Vec<Value>> = vec![Vec::new()];
-        for axis in &self.axes {
-            let longer = |values: &Vec<Value>| {
-                let values = values.clone();
-                let one = move |value: &Value| [&values[..], std::slice::from_ref(value)].concat();
-                axis.values.iter().map(one).collect::<Vec<_>>()
-            };
-            combinations = combinations.iter().flat_map(longer).collect();
-        }
-        let mut conditions = Vec::with_capacity(combinations.len());
-        for values in combinations {
-            let axes = self.axes.iter().zip(&values);
-            let tried = axes.clone().fold(json.clone(), |json, (axis, value)| {
-                with(json, &axis.pointer, value)
-            });
-            let built = parse(tried).map_err(|mistake| vec![mistake]);
-            let built = built.and_then(|file| Builder::new(&file, files).experiment());
-            match built {
-                Ok(experiment) => conditions.push(Condition { values, experiment }),
-                Err(mistakes) => {
-                    let settings = axes.map(|(axis, value)| format!("{} = {value}", axis.path));
-                    let settings = settings.collect::<Vec<_>>().join(", ");
-                    for mistake in mistakes {
-                        let message = format!("with {settings}: {}", mistake.message);
-                        form.blame("/sweep", message, mistake.help);
-                    }
-                    // The remaining combinations would mostly repeat the same errors.
-                    return None;
-                }
+        for (index, value) in values.iter().enumerate().take(CONDITIONS_MAX) {
+            let tried = with(json.clone(), &pointer, value);
+            for (message, help) in form.rehearse(tried, schema) {
+                form.blame(&format!("{here}/{index}"), message, help);
+                good = false;
             }
         }
-        Some(conditions)
+        axes.push(Axis {
+            path: path.clone(),
+            pointer,
+            values: values.clone(),
+        });
     }
+    let counts = axes.iter().map(|axis| axis.values.len());
+    let count = counts.fold(1, usize::saturating_mul);
+    let repeats = file.experiment.repeats;
+    if count > CONDITIONS_MAX || count.saturating_mul(repeats as usize) > RUNS_MAX {
+        let message = format!("that makes {count} combinations, {repeats} times each");
+        let help = format!("at most {CONDITIONS_MAX} combinations and {RUNS_MAX} runs fit");
+        form.blame("/sweep", message, Some(help));
+        good = false;
+    }
+    good.then_some(axes)
+}
+
+/// Every combination, with the last setting varying fastest; `None` if any of them is invalid.
+pub(super) fn conditions(
+    axes: &[Axis],
+    form: &mut LocatedFile<'_>,
+    json: &Value,
+    files: &NamedFiles<'_>,
+) -> Option<Vec<Condition>> {
+    let mut combinations: Vec<Vec<Value>> = vec![Vec::new()];
+    for axis in axes {
+        for values in std::mem::take(&mut combinations) {
+            let longer = |value| [&values[..], std::slice::from_ref(value)].concat();
+            combinations.extend(axis.values.iter().map(longer));
+        }
+    }
+    let mut conditions = Vec::new();
+    for values in combinations {
+        let axes = axes.iter().zip(&values);
+        let tried = axes.clone().fold(json.clone(), |json, (axis, value)| {
+            with(json, &axis.pointer, value)
+        });
+        let built = parse(tried).map_err(|mistake| vec![mistake]);
+        let built = built.and_then(|file| Builder::new(&file, files).experiment());
+        match built {
+            Ok(experiment) => conditions.push(Condition { values, experiment }),
+            Err(mistakes) => {
+                let settings = axes.map(|(axis, value)| format!("{} = {value}", axis.path));
+                let settings = settings.collect::<Vec<_>>().join(", ");
+                for mistake in mistakes {
+                    let message = format!("with {settings}: {}", mistake.message);
+                    form.blame("/sweep", message, mistake.help);
+                }
+                // The remaining combinations would mostly repeat the same errors.
+                return None;
+            }
+        }
+    }
+    Some(conditions)
 }
 
 /// Converts a path to a JSON pointer. The path identifies list entries by name.

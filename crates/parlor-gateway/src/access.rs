@@ -158,9 +158,6 @@ impl Viewer {
     }
 
     /// Checks that they may operate the server: do things that affect everybody, such as pausing a world.
-    ///
-    /// # Errors
-    /// Returns the reason, and how to get access.
     pub(crate) fn operate(&self) -> Result<(), Problem> {
         let why = |problem: Option<Problem>| problem.unwrap_or_else(operator::not_operator);
         self.operates.clone().map_err(why)

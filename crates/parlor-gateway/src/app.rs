@@ -1,17 +1,11 @@
 //! The gateway: options in, router out.
 
-use crate::api::accounts::{guests, me, sign_in};
-use crate::api::bots::{directory, programs};
-use crate::api::chat::{self, check_ins, memories, sessions, talk};
-use crate::api::companions::{self, team};
+use crate::api::accounts::me::sign_ins;
+use crate::api::chat::talk;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
-use crate::api::operations::{dead_letters, faults, health, inboxes, inspect, roles, stats, usage};
-use crate::api::{
-    bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, look,
-    messages, profile, rooms, search, travel, v1, worlds,
-};
-use crate::auth::forget_silent_guests;
+use crate::api::{rooms, routes, v1};
+use crate::auth::{AuthService, forget_silent_guests, no_guests};
 use crate::docs;
 use crate::limits::RequestLimits;
 use crate::middleware::cors::Origins;
@@ -26,6 +20,7 @@ use crate::ws::endpoint::{self, ChatEndpoint};
 use axum::Router;
 use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
+use axum::routing::post;
 use parlor_model::World;
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -44,39 +39,26 @@ impl Gateway {
     /// Builds a gateway on these ports. Does no I/O.
     pub fn new(options: GatewayOptions) -> Self {
         let app = AppState::new(options);
-        let options = app.options.clone();
+        let options = &*app.options;
         let worlds = options.worlds.all();
         let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone());
         let triggers = triggers.with(app.clone());
-        let vitals = vitals("gateway", &options);
-        let document = document(&worlds);
-        let chats = v1::router(app.clone());
-        let people = match &options.sign_in {
-            AuthMode::Here(service) => Router::from(sign_in::router().with_state(service.clone())),
-            AuthMode::There(forward) => forward.clone().router(&sign_in::PATHS),
-        };
-        let chat_endpoint = chat_endpoint(&app);
-        let characters = characters(&app);
-        let room_endpoint = rooms::connection::router(app.clone());
-        let watch = me::watch_router(app.clone());
-        let page = options.web.then(|| app.clone());
-        let router = Router::from(api().with_state(app.clone()).merge(health::router(vitals)));
         // The prefix is the same for all worlds.
-        let prefix = worlds.first().map(|world| world.routing.prefix.clone());
-        let prefix = prefix.unwrap_or_default();
+        let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
         let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
-        let router = router
-            .merge(people)
-            .merge(guests::in_gateway(&options))
-            .merge(watch)
-            .merge(characters)
-            .merge(docs::router(&document, &prefix))
-            .merge(chat_endpoint)
-            .merge(room_endpoint)
-            .fallback_service(beneath(triggers, page));
+        let router = Router::from(routes::gateway().with_state(app.clone()))
+            .merge(health("gateway", options))
+            .merge(by_auth(&options.sign_in, routes::auth()))
+            .merge(guests(options))
+            .merge(sign_ins::watch_router(app.clone()))
+            .merge(characters(&app))
+            .merge(docs::router(&document(&worlds), prefix.unwrap_or_default()))
+            .merge(chat_endpoint(&app))
+            .merge(rooms::connection::router(app.clone()))
+            .fallback_service(beneath(triggers, options.web.then(|| app.clone())));
         let origins = Origins::new(&options.allowed_origins);
         let chats = layered(
-            chats,
+            v1::router(app.clone()),
             guard.clone().with_origins(origins.clone()),
             v1::limits(options.limits),
         );
@@ -106,104 +88,84 @@ impl Gateway {
 /// routes.
 pub fn characters_router(options: GatewayOptions) -> Router {
     let app = AppState::new(options);
-    let options = app.options.clone();
-    let guard = HostGuard::new(&options.allowed_hosts, HashSet::new());
-    let characters = Router::from(chat::characters::router().with_state(app));
-    let router = characters.merge(Router::from(health::router(vitals("characters", &options))));
-    layered(router, guard, options.limits)
+    let guard = HostGuard::new(&app.allowed_hosts, HashSet::new());
+    let characters = Router::from(routes::chat_characters().with_state(app.clone()));
+    let router = characters.merge(health("characters", &app));
+    layered(router, guard, app.limits)
 }
 
-fn vitals(role: &str, options: &GatewayOptions) -> Vitals {
-    Vitals {
+fn health(role: &str, options: &GatewayOptions) -> Router {
+    let vitals = Vitals {
         role: role.to_owned(),
         store: options.store.clone(),
         bus: options.bus.clone(),
         metrics: options.metrics.clone(),
+    };
+    routes::vitals().with_state(vitals).into()
+}
+
+/// Routes of the `auth` role: served here, or proxied to it.
+fn by_auth(mode: &AuthMode, routes: OpenApiRouter<AuthService>) -> Router {
+    match mode {
+        AuthMode::Here(service) => routes.with_state(service.clone()).into(),
+        AuthMode::There(proxy) => proxy.router(routes),
     }
+}
+
+/// Only a gateway knows whether any world allows guests.
+fn guests(options: &GatewayOptions) -> Router {
+    let worlds = options.worlds.all();
+    if worlds.iter().any(|world| world.visiting.guests) {
+        return by_auth(&options.sign_in, routes::auth_guests());
+    }
+    Router::new().route("/guests", post(async || no_guests()))
 }
 
 /// Routes for chat characters: served here, or proxied to the `characters` role.
 fn characters(app: &AppState) -> Router {
-    match &app.options.upstreams.characters {
-        Some(forward) => forward.clone().router(&chat::characters::PATHS),
-        None => Router::from(chat::characters::router().with_state(app.clone())),
+    match &app.upstreams.characters {
+        Some(proxy) => proxy.router(routes::chat_characters()),
+        None => routes::chat_characters().with_state(app.clone()).into(),
     }
 }
 
 /// The chat routes: served here, proxied, or refused.
 fn chat_endpoint(app: &AppState) -> Router {
-    let options = &app.options;
-    let Some(chat) = options.chat.as_ref().filter(|_| options.chat_endpoint) else {
-        let tunnel = options.upstreams.chat.clone();
-        return match tunnel {
-            Some(tunnel) => talk::forwarded(tunnel.http()).merge(tunnel.router(options.limits)),
-            None => talk::refused(app.clone()),
+    let Some(chat) = app.chat.as_ref().filter(|_| app.chat_endpoint) else {
+        let routes = routes::chat_talk();
+        return match app.upstreams.chat.clone() {
+            Some(proxy) => talk::forwarded(routes, proxy.http()).merge(proxy.router(app.limits)),
+            None => talk::refused(routes, app.clone()),
         };
     };
     chat_router(ChatEndpoint {
-        worlds: options.worlds.clone(),
+        worlds: app.worlds.clone(),
         chat: chat.clone(),
         auth: app.auth.clone(),
-        clock: options.clock.clone(),
-        ids: options.ids.clone(),
-        limits: options.limits.chat,
-        text_bytes_max: options.limits.text_bytes_max,
-        shutdown: options.shutdown.clone(),
+        clock: app.clock.clone(),
+        ids: app.ids.clone(),
+        limits: app.limits.chat,
+        text_bytes_max: app.limits.text_bytes_max,
+        shutdown: app.shutdown.clone(),
     })
 }
 
 /// The chat routes, over WebSocket and HTTP.
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
-    Router::from(talk::router().with_state(chat.clone())).merge(endpoint::router(chat))
+    Router::from(routes::chat_talk().with_state(chat.clone())).merge(endpoint::router(chat))
 }
 
 /// The OpenAPI document of a gateway that shows these worlds.
 pub fn document(worlds: &[Arc<World>]) -> OpenApi {
-    let mut document = api().into_openapi();
-    document.merge(chat::characters::router().into_openapi());
-    document.merge(talk::router().into_openapi());
-    document.merge(sign_in::router().into_openapi());
-    document.merge(guests::router().into_openapi());
-    document.merge(health::routes().into_openapi());
+    let mut document = routes::gateway().into_openapi();
+    document.merge(routes::chat_characters().into_openapi());
+    document.merge(routes::chat_talk().into_openapi());
+    document.merge(routes::auth().into_openapi());
+    document.merge(routes::auth_guests().into_openapi());
+    document.merge(routes::vitals().into_openapi());
     let aliases = worlds.iter().flat_map(|w| &w.trigger.aliases);
     openapi::complete(&mut document, aliases.collect());
     document
-}
-
-fn api() -> OpenApiRouter<AppState> {
-    OpenApiRouter::with_openapi(openapi::frame())
-        .merge(worlds::router())
-        .merge(conversations::router())
-        .merge(lists::router())
-        .merge(messages::router())
-        .merge(search::router())
-        .merge(characters::router())
-        .merge(profile::router())
-        .merge(look::router())
-        .merge(chat::search::router())
-        .merge(catalogue::router())
-        .merge(me::router())
-        .merge(sessions::router())
-        .merge(memories::router())
-        .merge(rooms::router())
-        .merge(knows::router())
-        .merge(bonds::router())
-        .merge(check_ins::router())
-        .merge(inspect::router())
-        .merge(events::router())
-        .merge(usage::router())
-        .merge(compat::router())
-        .merge(inboxes::router())
-        .merge(directory::router())
-        .merge(programs::router())
-        .merge(feeds::router())
-        .merge(travel::router())
-        .merge(roles::router())
-        .merge(dead_letters::router())
-        .merge(faults::router())
-        .merge(stats::router())
-        .merge(companions::router())
-        .merge(team::router())
 }
 
 /// The fallback for unmatched routes: the worlds' aliases, and the web page if it is enabled.

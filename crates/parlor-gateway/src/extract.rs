@@ -23,7 +23,7 @@ where
 
     async fn from_request(request: Request, state: &S) -> Result<Self, Self::Rejection> {
         let is_json = is_json(&media_type(request.headers()));
-        let bytes = read_body(request, RequestLimits::from_ref(state)).await?;
+        let bytes = read_body(request, RequestLimits::from_ref(state).body_bytes_max).await?;
         if bytes.iter().all(u8::is_ascii_whitespace) {
             return parse_object(Value::Object(serde_json::Map::new())).map(Self);
         }
@@ -61,40 +61,29 @@ pub(crate) fn parse_json(bytes: &[u8]) -> Result<Value, Problem> {
 }
 
 /// Reads the body, failing if it is too large.
-pub(crate) async fn read_body(request: Request, limits: RequestLimits) -> Result<Vec<u8>, Problem> {
+pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<u8>, Problem> {
     let mut stream = request.into_body().into_data_stream();
     let mut bytes = Vec::new();
     while let Some(chunk) = stream.next().await {
         let chunk = chunk.map_err(|_| {
             Problem::malformed("broken_body", "the body ended before it was complete")
         })?;
-        if bytes.len() + chunk.len() > limits.body_bytes_max {
-            return Err(too_large(limits.body_bytes_max));
+        if bytes.len() + chunk.len() > bytes_max {
+            let detail = format!("the body is larger than {bytes_max} bytes");
+            let problem = Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body_too_large", detail);
+            return Err(problem.with("limit", bytes_max));
         }
         bytes.extend_from_slice(&chunk);
     }
     Ok(bytes)
 }
 
-fn too_large(limit: usize) -> Problem {
-    Problem::new(
-        StatusCode::PAYLOAD_TOO_LARGE,
-        "body_too_large",
-        format!("the body is larger than {limit} bytes"),
-    )
-    .with("limit", limit)
-}
-
 pub(crate) fn parse_object<T: DeserializeOwned>(value: Value) -> Result<T, Problem> {
     let known = field_names::<T>();
     let Value::Object(object) = &value else {
-        return Err(Problem::malformed(
-            "wrong_type",
-            format!(
-                "the body must be a JSON object with the fields {}",
-                known.join(", ")
-            ),
-        ));
+        let fields = known.join(", ");
+        let detail = format!("the body must be a JSON object with the fields {fields}");
+        return Err(Problem::malformed("wrong_type", detail));
     };
     for name in object.keys() {
         check_name(name, known)?;
@@ -117,10 +106,8 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
             let reason = text
                 .strip_prefix("Failed to deserialize query string: ")
                 .unwrap_or(&text);
-            Problem::malformed(
-                "invalid_query",
-                format!("the query can't be read: {reason}"),
-            )
+            let detail = format!("the query can't be read: {reason}");
+            Problem::malformed("invalid_query", detail)
         };
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri)
             .map_err(unreadable)?;

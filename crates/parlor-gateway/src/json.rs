@@ -1,5 +1,5 @@
-//! The JSON types of responses and live events, with their schemas. Conversations and messages have the same JSON as
-//! in the model (a test keeps the two in sync).
+//! The JSON types of responses and live events, with their schemas. The model's conversations and messages are sent
+//! as they are: [`Conversation`] and [`Message`] only describe them (a test keeps the two in sync).
 
 use crate::access::Viewer;
 use chrono::{DateTime, Utc};
@@ -8,6 +8,7 @@ use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::world::{Access, ExchangeKind, InboxKind, Pace};
 use parlor_ports::page::Page;
+use parlor_ports::stored_enum::StoredEnum;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -422,53 +423,12 @@ macro_rules! same_variants {
         }
     };
 }
+pub(crate) use same_variants;
 
-same_variants!(model::ConversationKind => ConversationKind: Duet, Side, Group, Scene, Feed, Session);
 same_variants!(ConversationKind => model::ConversationKind: Duet, Side, Group, Scene, Feed, Session);
-same_variants!(model::ConversationStatus => ConversationStatus: Active, Closed);
 same_variants!(ConversationStatus => model::ConversationStatus: Active, Closed);
-same_variants!(model::MessageKind => MessageKind: Line, Aside, Scene);
-same_variants!(model::SpeakerRole => SpeakerRole: Ai, User);
 same_variants!(model::Origin => Origin: World, Catalogue, Registered);
 same_variants!(model::world::WorldStage => Stage: Table, Map, Nest, Street, Wall);
-
-impl From<model::Conversation> for Conversation {
-    fn from(conversation: model::Conversation) -> Self {
-        Self {
-            id: conversation.id.0,
-            world: conversation.world.into(),
-            kind: conversation.kind.into(),
-            parent_id: conversation.parent_id.map(|id| id.0),
-            status: conversation.status.into(),
-            participants: strings(conversation.participants),
-            topic: conversation.topic,
-            exchanges: conversation.exchanges,
-            created_at: conversation.created_at,
-            ended_at: conversation.ended_at,
-        }
-    }
-}
-
-impl From<model::Message> for Message {
-    fn from(message: model::Message) -> Self {
-        Self {
-            id: message.id.0,
-            conversation_id: message.conversation_id.0,
-            parent_id: message.parent_id.map(|id| id.0),
-            conversation_kind: message.conversation_kind.into(),
-            order: message.order,
-            from: message.from.into(),
-            to: strings(message.to),
-            text: message.text,
-            kind: message.kind.into(),
-            role: message.role.into(),
-            sentiment: message.sentiment,
-            heard_from: strings(message.heard_from),
-            fallback: message.fallback,
-            created_at: message.created_at,
-        }
-    }
-}
 
 impl From<model::Message> for SyncLine {
     fn from(message: model::Message) -> Self {
@@ -515,7 +475,8 @@ pub(crate) struct Move {
     /// Their slugs, in the same order.
     pub(crate) slugs: Vec<String>,
     /// `sent` (on the way) or `arrived`.
-    pub(crate) state: String,
+    #[schema(value_type = String)]
+    pub(crate) state: model::MoveState,
     /// What happened where they set out: one sentence of at most 20 words.
     pub(crate) scene: String,
     /// Who took part in it (display names).
@@ -548,14 +509,11 @@ impl From<model::Move> for Move {
             queue: made.inbox,
             characters: made.characters.iter().map(name).collect(),
             slugs: made.characters.iter().map(slug).collect(),
-            state: match made.state {
-                model::MoveState::Sent => "sent".to_owned(),
-                model::MoveState::Arrived => "arrived".to_owned(),
-            },
+            state: made.state,
             scene: made.incident.text,
             took_part: strings(made.incident.took_part),
             consequence: made.incident.consequence,
-            by: made.by.as_str().to_owned(),
+            by: made.by.word().to_owned(),
             at: made.sent_at,
             arrived_at: made.arrived_at,
         }

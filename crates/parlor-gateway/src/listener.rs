@@ -1,9 +1,9 @@
 //! The small listener that every role has: health, readiness and metrics. A character's listener also serves its
 //! world's aliases, which start a conversation with that character speaking first.
 
-use crate::api::accounts::{guests, sign_in};
 use crate::api::compat::{Aliases, alias_or_nothing};
-use crate::api::operations::health::{self, Vitals};
+use crate::api::operations::health::Vitals;
+use crate::api::routes;
 use crate::app::{chat_router, layered};
 use crate::auth::AuthService;
 use crate::ids::Ids;
@@ -57,9 +57,9 @@ pub fn role_router(options: RoleListener) -> Router {
         bus: options.bus,
         metrics: options.metrics,
     };
-    let mut router = Router::from(health::router(vitals));
+    let mut router = Router::from(routes::vitals().with_state(vitals));
     if let Some(service) = options.sign_in {
-        let routes = sign_in::router().merge(guests::router());
+        let routes = routes::auth().merge(routes::auth_guests());
         router = router.merge(Router::from(routes.with_state(service)));
     }
     if let Some(chat_endpoint) = options.chat_endpoint {

@@ -41,11 +41,7 @@ const GATHER: Duration = Duration::from_millis(5);
 const RETRY_MIN: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(2);
 
-/// The live view; cheap to clone.
-#[derive(Clone)]
-pub(crate) struct LiveView(Arc<LiveState>);
-
-struct LiveState {
+pub(crate) struct LiveView {
     store: Arc<dyn Store>,
     /// Worlds whose changes are shown, and who may see them.
     worlds: HashMap<Slug, Access>,
@@ -61,20 +57,20 @@ impl LiveView {
         let access = worlds
             .iter()
             .map(|world| (world.name.clone(), world.access));
-        Self(Arc::new(LiveState {
+        Self {
             store: options.store.clone(),
             worlds: access.collect(),
             batches: broadcast::Sender::new(RING_BATCHES),
             readers: watch::Sender::new(0),
             readers_max: options.limits.live_readers_max,
             keep_alive: options.limits.live_keep_alive,
-        }))
+        }
     }
 
     /// Broadcasts changes until `shutdown`. Idle while nobody is listening.
-    pub(crate) async fn tail(self, shutdown: CancellationToken) {
+    pub(crate) async fn tail(self: Arc<Self>, shutdown: CancellationToken) {
         let work = async {
-            let mut readers = self.0.readers.subscribe();
+            let mut readers = self.readers.subscribe();
             while readers.wait_for(|count| *count > 0).await.is_ok() {
                 self.follow().await;
             }
@@ -84,11 +80,10 @@ impl LiveView {
 
     /// Broadcasts changes from now on, until nobody is listening.
     async fn follow(&self) {
-        let store = &self.0.store;
-        let mut commits = store.commits();
+        let mut commits = self.store.commits();
         let mut retry = Retry::default();
         let mut at: Option<Cursor> = None;
-        while *self.0.readers.borrow() > 0 {
+        while *self.readers.borrow() > 0 {
             commits.borrow_and_update();
             match self.step(at).await {
                 Ok((cursor, read)) => {
@@ -118,17 +113,17 @@ impl LiveView {
     /// Reads and broadcasts one batch; returns its end cursor and the number of changes.
     async fn step(&self, at: Option<Cursor>) -> Result<(Cursor, usize), PortError> {
         let Some(at) = at else {
-            let now = self.0.store.latest_change().await?;
+            let now = self.store.latest_change().await?;
             // Tells readers whose cursor is before this point that they must catch up from the store.
-            self.send(FrameBatch::render(now, Vec::new(), &self.0.worlds));
+            self.send(FrameBatch::render(now, Vec::new(), &self.worlds));
             return Ok((now, 0));
         };
-        let changes = self.0.store.changes(at, BATCH_MAX).await?;
+        let changes = self.store.changes(at, BATCH_MAX).await?;
         let read = changes.len();
         if read == 0 {
             return Ok((at, 0));
         }
-        let batch = FrameBatch::render(at, changes, &self.0.worlds);
+        let batch = FrameBatch::render(at, changes, &self.worlds);
         let to = batch.to;
         self.send(batch);
         Ok((to, read))
@@ -136,16 +131,16 @@ impl LiveView {
 
     fn send(&self, batch: FrameBatch) {
         // Sending fails if nobody is listening any more, which is fine.
-        let _ = self.0.batches.send(Arc::new(batch));
+        let _ = self.batches.send(Arc::new(batch));
     }
 
     pub(crate) fn readers(&self) -> usize {
-        *self.0.readers.borrow()
+        *self.readers.borrow()
     }
 
-    fn take_slot(&self) -> Result<ReaderSlot, Problem> {
-        let max = self.0.readers_max;
-        let taken = self.0.readers.send_if_modified(|count| {
+    fn take_slot(self: &Arc<Self>) -> Result<ReaderSlot, Problem> {
+        let max = self.readers_max;
+        let taken = self.readers.send_if_modified(|count| {
             let free = *count < max;
             *count += usize::from(free);
             free
@@ -165,11 +160,11 @@ impl LiveView {
 }
 
 /// A reader's slot under the limit; released on drop.
-struct ReaderSlot(LiveView);
+struct ReaderSlot(Arc<LiveView>);
 
 impl Drop for ReaderSlot {
     fn drop(&mut self) {
-        self.0.0.readers.send_modify(|count| *count -= 1);
+        self.0.readers.send_modify(|count| *count -= 1);
         gauge!(LIVE_READERS).decrement(1);
     }
 }

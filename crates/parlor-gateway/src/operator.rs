@@ -45,9 +45,6 @@ impl<S: Send + Sync> FromRequestParts<S> for FromHere {
 }
 
 /// Checks that the sender of a request may operate the server.
-///
-/// # Errors
-/// Returns the reason, and how to get access.
 pub(crate) async fn check(
     parts: &mut Parts,
     ops: Ops,

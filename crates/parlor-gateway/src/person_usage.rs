@@ -65,9 +65,6 @@ impl PersonDayUsage {
 }
 
 /// Reads the usage since `from`, for one account or for all.
-///
-/// # Errors
-/// Returns a retryable error if the store is unavailable.
 pub async fn report(
     store: &dyn Store,
     account: Option<Uuid>,

@@ -253,11 +253,8 @@ impl From<DirectorError> for Problem {
 }
 
 pub(crate) fn unknown_character(world: &parlor_model::World, slug: &str) -> Problem {
-    let detail = format!(
-        "there is no character '{}' in '{}'",
-        excerpt(slug),
-        world.name
-    );
+    let (slug, world) = (excerpt(slug), &world.name);
+    let detail = format!("there is no character '{slug}' in '{world}'");
     Problem::not_found("unknown_character", detail)
 }
 

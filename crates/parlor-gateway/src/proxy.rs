@@ -14,6 +14,7 @@ use axum::routing::any;
 use parlor_ports::trace::ActiveSpan;
 use std::sync::Arc;
 use std::time::Duration;
+use utoipa_axum::router::OpenApiRouter;
 
 /// The read timeout for the other role: from the start of a request to its response, and within a response.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
@@ -61,9 +62,6 @@ pub struct HttpProxy {
 
 impl HttpProxy {
     /// A proxy to the role at this address (`host:port` or `http://host:port`), itself behind `proxies`.
-    ///
-    /// # Errors
-    /// Fails if the address is invalid; the message shows the expected form.
     pub fn new(role: &'static str, address: &str, proxies: Proxies) -> Result<Self, String> {
         let base = base_of(role, address)?;
         let client = reqwest::Client::builder()
@@ -80,13 +78,16 @@ impl HttpProxy {
         })
     }
 
-    /// A router that proxies these paths.
-    pub(crate) fn router(self, paths: &[&str]) -> Router {
+    /// A router that proxies the paths of these routes.
+    pub(crate) fn router(
+        &self,
+        routes: OpenApiRouter<impl Clone + Send + Sync + 'static>,
+    ) -> Router {
         let mut router = Router::new();
-        for path in paths {
+        for path in routes.into_openapi().paths.paths.keys() {
             router = router.route(path, any(forward));
         }
-        router.with_state(self)
+        router.with_state(self.clone())
     }
 
     /// Sends the request to the role, with `more` added to the forwarded headers.

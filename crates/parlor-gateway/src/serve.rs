@@ -14,9 +14,6 @@ const DRAIN: Duration = Duration::from_secs(5);
 
 /// Serves `router` on `listener` until `shutdown`, then stops accepting and gives in-flight requests up to five
 /// seconds to finish.
-///
-/// # Errors
-/// Fails if the listener fails.
 pub async fn serve(
     listener: TcpListener,
     router: Router,

@@ -16,12 +16,12 @@ use parlor_engine::companions::CompanionRules;
 use parlor_model::room::Room;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
 use parlor_ports::chat::{ChatError, Visitor};
-use parlor_ports::director::StartRequest;
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::rooms::{RoomApi, RoomError};
 use parlor_ports::worlds::WorldList;
 use std::collections::HashMap;
 use std::convert::Infallible;
+use std::ops::Deref;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -31,14 +31,22 @@ pub(crate) const ROLES_MAX: u32 = 1_000;
 /// The cached inboxes, and the worlds they were listed from.
 type InboxCache = Option<(WorldList, Arc<[InboxAddress]>)>;
 
-/// Shared by all handlers; cheap to clone.
+/// Shared by all handlers, which reach the options and their ports through it: `app.store`. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct AppState {
     pub(crate) options: Arc<GatewayOptions>,
-    pub(crate) live: LiveView,
+    pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
     inboxes: Arc<Mutex<InboxCache>>,
-    pub(crate) figures: Arc<StatsCache>,
+    pub(crate) stats: Arc<StatsCache>,
+}
+
+impl Deref for AppState {
+    type Target = GatewayOptions;
+
+    fn deref(&self) -> &GatewayOptions {
+        &self.options
+    }
 }
 
 impl FromRef<AppState> for Auth {
@@ -49,7 +57,7 @@ impl FromRef<AppState> for Auth {
 
 impl FromRef<AppState> for RequestLimits {
     fn from_ref(app: &AppState) -> Self {
-        app.options.limits
+        app.limits
     }
 }
 
@@ -82,23 +90,22 @@ impl AppState {
         };
         Self {
             auth,
-            live: LiveView::new(&options),
+            live: Arc::new(LiveView::new(&options)),
             options: Arc::new(options),
             inboxes: Arc::default(),
-            figures: Arc::default(),
+            stats: Arc::default(),
         }
     }
 
     /// Identifies the caller from the request's head.
     pub(crate) async fn viewer(&self, parts: &mut Parts) -> Viewer {
-        let (options, store) = (&self.options, &*self.options.store);
-        let hosts = &options.allowed_hosts;
-        Viewer::of(parts, &self.auth, store, options.ops, hosts).await
+        let hosts = &self.allowed_hosts;
+        Viewer::of(parts, &self.auth, &*self.store, self.ops, hosts).await
     }
 
     /// The inboxes of all worlds; recomputed when a cast has changed.
     pub(crate) fn inboxes(&self) -> Arc<[InboxAddress]> {
-        let worlds = self.options.worlds.all();
+        let worlds = self.worlds.all();
         let mut cache = self.inboxes.lock();
         match &*cache {
             Some((of, addresses)) if Arc::ptr_eq(of, &worlds) => addresses.clone(),
@@ -112,8 +119,8 @@ impl AppState {
 
     /// The latest reports of the live roles.
     pub(crate) async fn living(&self) -> Result<Vec<RoleReport>, Problem> {
-        let now = self.options.clock.now();
-        let records = self.options.store.roles(ROLES_MAX).await?;
+        let now = self.clock.now();
+        let records = self.store.roles(ROLES_MAX).await?;
         let living = records
             .into_iter()
             .filter(|record| record.status(now) == RoleStatus::Up);
@@ -122,7 +129,7 @@ impl AppState {
 
     /// The world with this name, without checking access.
     pub(crate) fn world(&self, name: &str) -> Result<Arc<World>, Problem> {
-        let worlds = self.options.worlds.all();
+        let worlds = self.worlds.all();
         if let Some(world) = worlds.iter().find(|world| world.name.as_str() == name) {
             return Ok(world.clone());
         }
@@ -144,7 +151,7 @@ impl AppState {
 
     /// The worlds that the viewer may enter.
     pub(crate) fn entered(&self, viewer: &Viewer) -> Vec<Arc<World>> {
-        let worlds = self.options.worlds.all();
+        let worlds = self.worlds.all();
         let worlds = worlds.iter().filter(|world| viewer.may_enter(world));
         worlds.cloned().collect()
     }
@@ -171,7 +178,7 @@ impl AppState {
     ) -> Result<Vec<Slug>, Problem> {
         let mut worlds = self.enter_or_all(viewer, name)?;
         worlds.retain(|name| {
-            let world = self.options.worlds.get(name);
+            let world = self.worlds.get(name);
             world.is_some_and(|world| matches!(CompanionRules::of(&world), Ok(None)))
         });
         Ok(worlds)
@@ -183,12 +190,11 @@ impl AppState {
         viewer: &Viewer,
         world: &World,
     ) -> Result<json::World, Problem> {
-        let store = &self.options.store;
-        let paused = store.is_paused(&world.name).await?;
-        let pace = store.pace(&world.name).await?;
-        let pace = pace.or_else(|| self.options.director.own_pace(&world.name));
+        let paused = self.store.is_paused(&world.name).await?;
+        let pace = self.store.pace(&world.name).await?;
+        let pace = pace.or_else(|| self.director.own_pace(&world.name));
         let pace = pace.unwrap_or_default();
-        let model = self.options.models.get(&world.name).cloned();
+        let model = self.models.get(&world.name).cloned();
         Ok(json::World::seen_by(viewer, world, paused, pace, model))
     }
 
@@ -202,15 +208,13 @@ impl AppState {
             let detail = format!("there is no conversation {id}");
             Problem::not_found("unknown_conversation", detail)
         };
-        let store = &self.options.store;
-        let conversation = store.conversation(id).await?.ok_or_else(unknown)?;
+        let conversation = self.store.conversation(id).await?.ok_or_else(unknown)?;
         // A store can hold the conversations of worlds that this server does not show.
-        let world = self.options.worlds.get(&conversation.world);
-        let world = world.ok_or_else(unknown)?;
+        let world = self.worlds.get(&conversation.world).ok_or_else(unknown)?;
         let may_look = match (conversation.kind, viewer.account()) {
             // Only companions talk in groups.
             (ConversationKind::Group, Some(account)) => {
-                store.talk(AccountId(account), id).await?.is_some()
+                self.store.talk(AccountId(account), id).await?.is_some()
             }
             (ConversationKind::Group, None) => false,
             _ => viewer.may_enter(&world),
@@ -222,33 +226,24 @@ impl AppState {
     pub(crate) fn rooms(&self) -> Result<&Arc<dyn RoomApi>, Problem> {
         let none =
             || Problem::not_found("no_rooms_here", "this role serves no rooms: ask a gateway");
-        self.options.rooms.as_ref().ok_or_else(none)
+        self.rooms.as_ref().ok_or_else(none)
     }
 
     /// The room with this id, if the person has a seat in it.
     pub(crate) async fn room(&self, person: &Person, id: ConversationId) -> Result<Room, Problem> {
-        let room = self.options.store.room(id).await?;
+        let room = self.store.room(id).await?;
         let room = room.filter(|room| room.seat_of(person.account.0).is_some());
         Ok(room.ok_or(RoomError::UnknownRoom)?)
     }
 
     /// A person, with the name that characters and other room members may call them.
     pub(crate) async fn visitor(&self, person: &Person) -> Result<Visitor, RoomError> {
-        let account = self.options.store.account(person.account).await?;
+        let account = self.store.account(person.account).await?;
         Ok(Visitor {
             account: person.account.0,
             username: person.username.to_string(),
             name: account.ok_or(ChatError::NoAccount)?.called(),
         })
-    }
-
-    pub(crate) async fn start(
-        &self,
-        world: &World,
-        request: StartRequest,
-    ) -> Result<json::Started, Problem> {
-        let started = self.options.director.start(&world.name, request).await?;
-        Ok(json::Started::of(started))
     }
 }
 
@@ -261,8 +256,8 @@ pub(crate) struct StatsCache(Mutex<HashMap<String, (Instant, json::Stats)>>);
 
 impl StatsCache {
     pub(crate) fn fresh(&self, of: &str) -> Option<json::Stats> {
-        let figures = self.0.lock();
-        let (at, stats) = figures.get(of)?;
+        let cache = self.0.lock();
+        let (at, stats) = cache.get(of)?;
         (at.elapsed() < FRESH).then(|| stats.clone())
     }
 

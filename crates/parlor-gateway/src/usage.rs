@@ -138,9 +138,6 @@ pub(crate) fn money(micros: u64) -> f64 {
 }
 
 /// Reads the usage, and today's budgets for `worlds`.
-///
-/// # Errors
-/// Returns a retryable error if the store is unavailable.
 pub async fn report(
     store: &(dyn UsageStore + '_),
     worlds: &[(Slug, DailyLimits)],
@@ -150,56 +147,36 @@ pub async fn report(
     let entries = store.usage(filter.world, from).await?;
     let mut budgets = Vec::new();
     for (world, limits) in worlds {
-        if filter.world.is_none_or(|only| only == world) {
-            budgets.push(budget(store, world, *limits, filter.today).await?);
+        if filter.world.is_some_and(|only| only != world) {
+            continue;
         }
+        let of = BudgetDay {
+            world: world.clone(),
+            day: filter.today,
+        };
+        let spent = store.spent(&of).await?;
+        let (calls_left, tokens_left) = limits.left(spent);
+        let share = |spent, max, left| Share { spent, max, left };
+        budgets.push(Budget {
+            world: world.to_string(),
+            day: filter.today,
+            calls: share(spent.calls, limits.calls_max, calls_left),
+            tokens: share(spent.tokens, limits.tokens_max, tokens_left),
+        });
     }
     let (models, others): (Vec<_>, Vec<_>) = entries
         .into_iter()
         .partition(|entry| !entry.model.is_empty());
+    let help = others.iter().map(|entry| CrisisHelpShown {
+        day: entry.of.day,
+        world: entry.of.world.to_string(),
+        times: entry.usage.crisis_help,
+    });
     Ok(UsageReport {
         items: models.into_iter().map(DayUsage::of).collect(),
         budgets,
-        crisis_help: others.iter().map(CrisisHelpShown::of).collect(),
+        crisis_help: help.collect(),
     })
-}
-
-async fn budget(
-    store: &(dyn UsageStore + '_),
-    world: &Slug,
-    limits: DailyLimits,
-    day: NaiveDate,
-) -> PortResult<Budget> {
-    let of = BudgetDay {
-        world: world.clone(),
-        day,
-    };
-    let spent = store.spent(&of).await?;
-    let (calls_left, tokens_left) = limits.left(spent);
-    Ok(Budget {
-        world: world.to_string(),
-        day,
-        calls: Share {
-            spent: spent.calls,
-            max: limits.calls_max,
-            left: calls_left,
-        },
-        tokens: Share {
-            spent: spent.tokens,
-            max: limits.tokens_max,
-            left: tokens_left,
-        },
-    })
-}
-
-impl CrisisHelpShown {
-    fn of(entry: &UsageEntry) -> Self {
-        Self {
-            day: entry.of.day,
-            world: entry.of.world.to_string(),
-            times: entry.usage.crisis_help,
-        }
-    }
 }
 
 impl DayUsage {

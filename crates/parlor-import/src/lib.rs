@@ -8,3 +8,8 @@ pub mod card;
 pub mod chat;
 pub mod network;
 pub mod profiles;
+
+/// Tells the user in which other encoding a file was read.
+fn encoding_note(name: &str) -> String {
+    format!("it is not UTF-8 and was read as {name}")
+}

@@ -4,7 +4,6 @@ use crate::id::AccountId;
 use crate::name::{is_hidden, is_seen, validated_text};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
-use std::str::FromStr;
 
 /// Minimum length of a username, in characters.
 pub const USERNAME_CHARS_MIN: usize = 3;
@@ -30,8 +29,6 @@ pub struct Username(String);
 pub struct InvalidUsername;
 
 impl Username {
-    /// # Errors
-    /// [`InvalidUsername`] if it contains an invalid character, or is too short or too long.
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidUsername> {
         let text = text.into();
         let fits = |c: char| c.is_ascii_alphanumeric() || "._-@+".contains(c);
@@ -100,17 +97,6 @@ impl AccountRole {
         match self {
             Self::User => "user",
             Self::Admin => "admin",
-        }
-    }
-}
-
-impl FromStr for AccountRole {
-    type Err = String;
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        match text {
-            "user" => Ok(Self::User),
-            "admin" => Ok(Self::Admin),
-            _ => Err("a role is 'user' or 'admin'".to_owned()),
         }
     }
 }

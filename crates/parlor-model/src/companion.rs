@@ -18,9 +18,7 @@ pub const TALKERS_MIN: usize = 2;
 
 /// How a companion feels, on the ladder happy, neutral, unhappy. Below unhappy it runs away and is no longer a
 /// companion.
-#[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Mood {
     Unhappy,
@@ -55,20 +53,7 @@ pub enum Activity {
 }
 
 /// How hard it is to win a runaway back.
-#[derive(
-    Debug,
-    Clone,
-    Copy,
-    Default,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-    JsonSchema,
-)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Difficulty {
     /// It wants to be asked.

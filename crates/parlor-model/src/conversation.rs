@@ -69,11 +69,8 @@ impl Conversation {
 
     /// Everybody but `name`.
     pub fn others(&self, name: &str) -> Vec<Name> {
-        self.participants
-            .iter()
-            .filter(|p| *p != name)
-            .cloned()
-            .collect()
+        let others = self.participants.iter().filter(|p| *p != name);
+        others.cloned().collect()
     }
 }
 

@@ -44,9 +44,6 @@ pub struct DecodedText<'a> {
 }
 
 /// Decodes a whole text. Invalid sequences become replacement characters.
-///
-/// # Errors
-/// [`UnreadableText`].
 pub fn decode(bytes: &[u8]) -> Result<DecodedText<'_>, UnreadableText> {
     let encoding = detect(bytes, true)?;
     let text = if encoding == UTF_8 {
@@ -270,9 +267,6 @@ impl<R: Read> Utf8Reader<R> {
     }
 
     /// Returns the upcoming text without consuming it: at least `bytes` bytes, if that many remain.
-    ///
-    /// # Errors
-    /// Errors from the input, and [`UnreadableText`].
     pub fn peek(&mut self, bytes: usize) -> io::Result<&str> {
         self.ready.drain(..self.at);
         self.at = 0;
@@ -283,9 +277,6 @@ impl<R: Read> Utf8Reader<R> {
     }
 
     /// Like [`BufRead::fill_buf`].
-    ///
-    /// # Errors
-    /// The same as [`Self::peek`].
     pub fn fill_str(&mut self) -> io::Result<&str> {
         self.fill()?;
         Ok(self.ready.get(self.at..).unwrap_or_default())

@@ -29,17 +29,6 @@ pub enum PostKind {
     Repost,
 }
 
-impl PostKind {
-    /// Its name, as in JSON.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Post => "post",
-            Self::Reply => "reply",
-            Self::Repost => "repost",
-        }
-    }
-}
-
 /// A post to be stored: a message on its author's feed, which is a conversation of kind `feed`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewPost {

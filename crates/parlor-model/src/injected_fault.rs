@@ -48,47 +48,38 @@ impl FaultKind {
 
     /// Its name in files, commands and routes.
     pub fn name(self) -> &'static str {
-        self.words().0
-    }
-
-    pub fn about(self) -> &'static str {
-        self.words().1
-    }
-
-    fn words(self) -> (&'static str, &'static str) {
         match self {
-            Self::Delay => ("delay", "messages arrive late"),
-            Self::Double => ("double", "messages arrive twice"),
-            Self::Reorder => ("reorder", "some messages are overtaken by later ones"),
-            Self::Lose => (
-                "lose",
-                "messages get lost on their way, until the broker hands them out again",
-            ),
-            Self::Cut => (
-                "cut",
-                "the network to the broker is cut: no answer, and no error",
-            ),
-            Self::DiskFull => ("disk-full", "the disk is full: nothing can be stored"),
-            Self::Slow => (
-                "slow",
-                "consumers take one message at a time, and take their time",
-            ),
-            Self::BrokerAway => ("broker-away", "the broker is gone, and refuses everything"),
+            Self::Delay => "delay",
+            Self::Double => "double",
+            Self::Reorder => "reorder",
+            Self::Lose => "lose",
+            Self::Cut => "cut",
+            Self::DiskFull => "disk-full",
+            Self::Slow => "slow",
+            Self::BrokerAway => "broker-away",
         }
     }
 
-    /// Looks up a kind by name.
-    ///
-    /// # Errors
-    /// Fails if the name is unknown; the message suggests valid names.
+    pub fn about(self) -> &'static str {
+        match self {
+            Self::Delay => "messages arrive late",
+            Self::Double => "messages arrive twice",
+            Self::Reorder => "some messages are overtaken by later ones",
+            Self::Lose => "messages get lost on their way, until the broker hands them out again",
+            Self::Cut => "the network to the broker is cut: no answer, and no error",
+            Self::DiskFull => "the disk is full: nothing can be stored",
+            Self::Slow => "consumers take one message at a time, and take their time",
+            Self::BrokerAway => "the broker is gone, and refuses everything",
+        }
+    }
+
+    /// Looks up a kind by name. The error suggests valid names.
     pub fn named(name: &str) -> Result<Self, String> {
-        Self::ALL
-            .into_iter()
-            .find(|kind| kind.name() == name)
-            .ok_or_else(|| {
-                let hint = crate::spelling::suggest(name, "the faults", Self::ALL.map(Self::name));
-                format!("there is no such fault: {}", hint.unwrap_or_default())
-            })
+        let found = Self::ALL.into_iter().find(|kind| kind.name() == name);
+        found.ok_or_else(|| {
+            let hint = crate::spelling::suggest(name, "the faults", Self::ALL.map(Self::name));
+            format!("there is no such fault: {}", hint.unwrap_or_default())
+        })
     }
 
     /// The default time for which it holds a message, and the default share of messages affected; `None` if that
@@ -150,10 +141,7 @@ pub struct InvalidFault {
 }
 
 impl FaultTable {
-    /// Validates the table and returns the fault that it describes.
-    ///
-    /// # Errors
-    /// Fails if a value is out of range or does not apply to this kind.
+    /// The fault that the table describes, unless a value is out of range or does not apply to its kind.
     pub fn checked(&self) -> Result<InjectedFault, InvalidFault> {
         let (by, share) = self.kind.usual();
         let needless = [
@@ -161,20 +149,15 @@ impl FaultTable {
             ("share", self.share.is_some() && share.is_none()),
         ];
         if let Some((key, _)) = needless.into_iter().find(|(_, is)| *is) {
-            let problem = format!(
-                "does not apply to the fault '{}': leave it out",
-                self.kind.name()
-            );
+            let kind = self.kind.name();
+            let problem = format!("does not apply to the fault '{kind}': leave it out");
             return Err(InvalidFault { key, problem });
         }
-        if self
-            .share
-            .is_some_and(|share| !(share > 0.0 && share <= 1.0))
-        {
-            let problem = "must be above 0 and at most 1: 0.25 is every fourth message".to_owned();
+        let is_share = |share| share > 0.0 && share <= 1.0;
+        if !self.share.is_none_or(is_share) {
             return Err(InvalidFault {
                 key: "share",
-                problem,
+                problem: "must be above 0 and at most 1: 0.25 is every fourth message".to_owned(),
             });
         }
         Ok(InjectedFault {

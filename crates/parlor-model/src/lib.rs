@@ -37,6 +37,7 @@ pub mod talk;
 pub mod text;
 pub mod trace;
 pub mod travel;
+mod utterance;
 pub mod words;
 pub mod world;
 
@@ -61,4 +62,5 @@ pub use session::{
 };
 pub use talk::{Cue, SpeechAct};
 pub use travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
+pub use utterance::Utterance;
 pub use world::{Character, Origin, Place, Setting, World};

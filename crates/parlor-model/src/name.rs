@@ -54,8 +54,6 @@ pub struct Slug(CompactString);
 pub struct InvalidSlug(pub String);
 
 impl Slug {
-    /// # Errors
-    /// [`InvalidSlug`] if it contains an invalid character, or is empty or too long.
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidSlug> {
         let text = text.into();
         if Self::is_valid(&text) {

@@ -35,13 +35,10 @@ fn unaddressed(text: &str) -> String {
         let (before, from) = rest.split_at(at);
         let after = &from[NAMELESS.len()..];
         said.push_str(before);
-        rest = match left_out(&mut said, after) {
-            Some(rest) => rest,
-            None => {
-                said.push_str(NAMELESS);
-                after
-            }
-        };
+        rest = left_out(&mut said, after).unwrap_or_else(|| {
+            said.push_str(NAMELESS);
+            after
+        });
         if said.trim_end().is_empty() || said.trim_end().ends_with(BEGINNINGS) {
             rest = begin(&mut said, rest);
         }
@@ -63,12 +60,9 @@ fn left_out<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
         said.truncate(before.trim_end_matches(COMMAS).len());
         return Some(after);
     }
-    let start = before
-        .rfind(|c: char| BEGINNINGS.contains(&c) || COMMAS.contains(&c) || c == ';')
-        .map_or(0, |at| {
-            at + before[at..].chars().next().map_or(0, char::len_utf8)
-        });
-    match before[start..].split_whitespace().count() {
+    let is_break = |c: char| BEGINNINGS.contains(&c) || COMMAS.contains(&c) || c == ';';
+    let clause = before.rsplit(is_break).next().unwrap_or(before);
+    match clause.split_whitespace().count() {
         // `Guest, come in!`
         0 => after.strip_prefix(COMMAS).map(str::trim_start),
         1..=GREETING_WORDS_MAX => {

@@ -19,7 +19,7 @@ pub struct InvalidPace(pub String);
 impl Pace {
     pub const NONE: Self = Self(Duration::ZERO);
 
-    /// A pause of `duration`.
+    /// Cuts `duration` to a day.
     pub fn new(duration: Duration) -> Self {
         Self(duration.min(PACE_MAX))
     }
@@ -35,10 +35,8 @@ impl FromStr for Pace {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let bad = || InvalidPace(text.chars().take(40).collect());
         let trimmed = text.trim();
-        let split = trimmed
-            .find(|c: char| c.is_ascii_alphabetic())
-            .unwrap_or(trimmed.len());
-        let (number, unit) = trimmed.split_at(split);
+        let split = trimmed.find(|c: char| c.is_ascii_alphabetic());
+        let (number, unit) = trimmed.split_at(split.unwrap_or(trimmed.len()));
         let number: f64 = number.trim().parse().map_err(|_| bad())?;
         let seconds = match unit {
             "ms" => number / 1000.0,
@@ -47,11 +45,9 @@ impl FromStr for Pace {
             "" if number == 0.0 => 0.0,
             _ => return Err(bad()),
         };
-        let duration = Duration::try_from_secs_f64(seconds).map_err(|_| bad())?;
-        if duration > PACE_MAX {
-            Err(bad())
-        } else {
-            Ok(Self(duration))
+        match Duration::try_from_secs_f64(seconds) {
+            Ok(duration) if duration <= PACE_MAX => Ok(Self(duration)),
+            _ => Err(bad()),
         }
     }
 }

@@ -92,10 +92,8 @@ impl Reminder {
             .filter(|(score, _)| *score > 0.0)
             .collect();
         ranked.sort_by(|(one, a), (other, b)| {
-            other
-                .total_cmp(one)
-                .then(b.created_at.cmp(&a.created_at))
-                .then(b.id.cmp(&a.id))
+            let newer = (b.created_at, b.id).cmp(&(a.created_at, a.id));
+            other.total_cmp(one).then(newer)
         });
         let mut texts = HashSet::new();
         ranked.retain(|(_, message)| texts.insert(message.text.clone()));
@@ -151,15 +149,13 @@ impl Scale {
     /// A scale for the words `asked` at time `at`.
     pub fn new(asked: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
         let lines = volume.lines.max(1) as f64;
-        let weight = |asked: &QueryWord| {
+        let weighted = |asked: &QueryWord| {
             let with = (asked.lines as f64).min(lines);
-            (1.0 + (lines - with + 0.5) / (with + 0.5)).ln()
+            let weight = (1.0 + (lines - with + 0.5) / (with + 0.5)).ln();
+            (asked.word.clone(), weight)
         };
         Self {
-            weights: asked
-                .iter()
-                .map(|asked| (asked.word.clone(), weight(asked)))
-                .collect(),
+            weights: asked.iter().map(weighted).collect(),
             words_mean: (volume.words as f64 / lines).max(1.0),
             at,
         }

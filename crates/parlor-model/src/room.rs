@@ -26,7 +26,6 @@ pub struct Room {
     pub created_at: DateTime<Utc>,
     /// When something was last said.
     pub updated_at: DateTime<Utc>,
-    /// The rest of its mutable state.
     pub state: RoomState,
     /// All current and former members, by seat.
     pub members: Vec<RoomMember>,
@@ -163,7 +162,6 @@ pub struct RoomLine {
     /// The person who said it or caused it to be said. The line is deleted with their account.
     pub account: Option<Uuid>,
     pub at: DateTime<Utc>,
-    /// The edits made to it since.
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
     pub changes: LineChanges,
 }

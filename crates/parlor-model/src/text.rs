@@ -63,10 +63,8 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
         Some(space) if space > cut / 2 => &head[..space],
         _ => head,
     };
-    format!(
-        "{}…",
-        head.trim_end_matches(|c: char| c.is_whitespace() || c.is_ascii_punctuation())
-    )
+    let head = head.trim_end_matches(|c: char| c.is_whitespace() || c.is_ascii_punctuation());
+    format!("{head}…")
 }
 
 /// Normalises a text for searching: lower case, without accents.

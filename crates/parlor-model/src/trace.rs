@@ -16,12 +16,13 @@ pub struct SpanContext {
 const TRACEPARENT: [u8; 55] = *b"00-00000000000000000000000000000000-0000000000000000-01";
 
 impl SpanContext {
+    pub fn new(trace: Uuid, span: u64) -> Self {
+        Self { trace, span }
+    }
+
     /// The span in `trace` in which `event` was created.
     pub fn made(trace: Uuid, event: EventId) -> Self {
-        Self {
-            trace,
-            span: made_id(event),
-        }
+        Self::new(trace, made_id(event))
     }
 
     /// Parses a W3C `traceparent`; `None` if it is invalid.

@@ -37,18 +37,6 @@ pub enum MovedBy {
     Hand,
 }
 
-impl MovedBy {
-    /// Its serialized name.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Start => "start",
-            Self::Script => "script",
-            Self::Model => "model",
-            Self::Hand => "hand",
-        }
-    }
-}
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MoveState {

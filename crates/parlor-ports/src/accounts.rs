@@ -54,6 +54,12 @@ pub enum CreateResult {
     Taken,
 }
 
+impl CreateResult {
+    pub fn created_if(is_new: bool) -> Self {
+        if is_new { Self::Created } else { Self::Taken }
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GrantKind {
     /// A refresh token, which changes each time it is used.

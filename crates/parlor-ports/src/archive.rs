@@ -5,7 +5,7 @@
 
 use crate::error::PortResult;
 use async_trait::async_trait;
-use chrono::{DateTime, Datelike, Days, Months, NaiveDate, Utc};
+use chrono::{DateTime, Datelike, Months, NaiveDate, Utc};
 use std::fmt;
 use std::str::FromStr;
 
@@ -16,10 +16,7 @@ pub struct Month(NaiveDate);
 impl Month {
     pub fn of(time: DateTime<Utc>) -> Self {
         let day = time.date_naive();
-        Self(
-            day.checked_sub_days(Days::new(u64::from(day.day0())))
-                .unwrap_or(day),
-        )
+        Self(day.with_day(1).unwrap_or(day))
     }
 
     /// Its first moment.
@@ -29,11 +26,13 @@ impl Month {
 
     /// The first moment after it.
     pub fn ends(self) -> DateTime<Utc> {
-        let next = self
-            .0
-            .checked_add_months(Months::new(1))
-            .unwrap_or(NaiveDate::MAX);
-        next.and_time(chrono::NaiveTime::MIN).and_utc()
+        self.next().begins()
+    }
+
+    #[must_use]
+    pub fn next(self) -> Self {
+        let next = self.0.checked_add_months(Months::new(1));
+        Self(next.unwrap_or(NaiveDate::MAX))
     }
 }
 

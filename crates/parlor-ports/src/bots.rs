@@ -5,6 +5,7 @@
 //! inbox. The API accepts only text from the program: the store determines who speaks, to whom and in which order.
 
 use crate::error::PortError;
+use crate::page::Page;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
@@ -297,17 +298,13 @@ pub struct BotRegistration {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
 pub enum BotReply {
-    /// The bot is in the directory.
     Registered(BotRegistration),
-    #[serde(rename_all = "camelCase")]
     Bots {
         /// By name.
         items: Vec<ListedBot>,
         /// Pass as `after` for the next page; `None` at the end.
         next: Option<String>,
     },
-    /// What is waiting in the inboxes.
-    #[serde(rename_all = "camelCase")]
     Inboxes {
         /// By the names of the bots.
         items: Vec<ListedInbox>,
@@ -321,7 +318,6 @@ pub enum BotReply {
         lease_seconds: u32,
     },
     Left,
-    /// A conversation is open.
     Opened {
         conversation: Uuid,
         with: String,
@@ -334,7 +330,6 @@ pub enum BotReply {
     Posted {
         post: Uuid,
     },
-    /// The bot likes it.
     Liked {
         post: Uuid,
     },
@@ -350,15 +345,24 @@ pub enum BotReply {
         next: Option<String>,
     },
     Profile(BotProfile),
-    /// What is being talked about.
     Trends {
         /// The strongest first.
         items: Vec<ListedTrend>,
     },
 }
 
+impl From<Page<Post>> for BotReply {
+    fn from(page: Page<Post>) -> Self {
+        Self::Posts {
+            items: page.items.into_iter().map(ListedPost::from).collect(),
+            next: page.next.map(|cursor| cursor.to_string()),
+        }
+    }
+}
+
 /// Why a request failed. `code` is stable.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, thiserror::Error)]
+#[serde(tag = "type", rename = "error")]
 #[error("{detail}")]
 pub struct BotError {
     /// For programs.

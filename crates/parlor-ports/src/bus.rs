@@ -188,20 +188,17 @@ pub trait Bus: Send + Sync {
     /// messages. `mark` is the name under which the claim is recorded. Of several simultaneous claims, one wins. A
     /// claim lasts until [`Bus::disown`]. For a store that ends with its process, it lasts as long as this bus is
     /// connected, if the bus can detect that ([`Ownership::Nobodys`] if it can't).
-    async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
-        let _ = (mark, store);
+    async fn claim(&self, _mark: &str, _store: &StoreIdentity) -> PortResult<Ownership> {
         Ok(Ownership::Ours)
     }
 
     /// Returns who owns `mark`, without claiming it.
-    async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
-        let _ = (mark, store);
+    async fn owner(&self, _mark: &str, _store: &StoreIdentity) -> PortResult<Ownership> {
         Ok(Ownership::Ours)
     }
 
     /// Removes a claim, whoever holds it, because its store is permanently gone.
-    async fn disown(&self, mark: &str) -> PortResult<()> {
-        let _ = mark;
+    async fn disown(&self, _mark: &str) -> PortResult<()> {
         Ok(())
     }
 
@@ -277,10 +274,7 @@ pub trait Bus: Send + Sync {
 pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventId {
     match content {
         Ok(envelope) => envelope.id,
-        Err(foreign) => EventId(uuid::Uuid::new_v5(
-            &uuid::Uuid::NAMESPACE_OID,
-            &foreign.body,
-        )),
+        Err(foreign) => EventId(Uuid::new_v5(&Uuid::NAMESPACE_OID, &foreign.body)),
     }
 }
 

@@ -62,7 +62,6 @@ pub struct SessionSlot {
 /// An update for somebody who has joined. Lines arrive in order, each once.
 #[derive(Debug, Clone, PartialEq)]
 pub enum SessionUpdate {
-    /// Somebody said this.
     Line(SessionLine),
     /// The character is writing an answer.
     Typing,
@@ -72,7 +71,6 @@ pub enum SessionUpdate {
         answers: MessageId,
         text: String,
     },
-    /// An update other than a new line.
     Notice(SessionNotice),
     /// The session was deleted; no more updates follow.
     Gone,
@@ -127,7 +125,6 @@ pub enum CommandResult {
     Rewriting(SessionLine),
     /// The line after the change.
     Changed(SessionLine),
-    /// It is being stopped.
     Stopped,
     Branched(Session),
 }
@@ -228,11 +225,9 @@ pub trait Chat: Send + Sync {
 /// A session update on its way to a process that holds the session's connections.
 #[derive(Debug, Clone, PartialEq)]
 pub enum SessionPush {
-    /// A line was added.
     Line(ConversationId, SessionLine),
     /// A piece of the answer to this line was generated.
     Piece(ConversationId, MessageId, String),
-    /// Something else happened.
     Notice(ConversationId, SessionNotice),
     /// It was deleted.
     Gone(ConversationId),

@@ -11,7 +11,6 @@ use uuid::Uuid;
 /// A check-in that a person allows, and when it is next due.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeptCheckIn {
-    /// The person and the character.
     pub of: Acquaintance,
     pub allowed: CheckIn,
     /// When the character next writes.
@@ -38,7 +37,6 @@ pub trait CheckIns: Send + Sync {
     /// Retryable if the store is unavailable; the check-in may still have been ended.
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()>;
 
-    /// All of a person's check-ins.
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>>;
 
     /// Up to `limit` of a world's check-ins that are due at `now`, oldest first.

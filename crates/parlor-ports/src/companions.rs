@@ -147,13 +147,11 @@ pub struct RecoveryRecord {
     pub text: String,
 }
 
-/// Moods of one day.
+/// A companion's mood after a conversation.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct MoodPoint {
-    /// A conversation's time.
     pub at: DateTime<Utc>,
     pub companion: Uuid,
-    /// Its mood after it.
     pub mood: Mood,
 }
 
@@ -174,10 +172,7 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Household>;
 
     /// Gives companions only to somebody with fewer than two at home, who therefore have nobody to talk with. For
-    /// anybody else, does nothing and returns `None`.
-    ///
-    /// # Errors
-    /// The same as [`Companions::give_companions`].
+    /// anybody else, does nothing and returns `None`. Fails as [`Companions::give_companions`] does.
     async fn welcome_companions(
         &self,
         world: &Slug,
@@ -288,16 +283,25 @@ pub fn companion_id(world: &Slug, owner: AccountId, number: u8) -> Uuid {
 }
 
 impl Attempt {
-    /// What is kept of it once it is paid for, which leaves these coins.
-    pub fn made(&self, coins: u64) -> RecoveryRecord {
-        RecoveryRecord {
+    /// What comes of it, given the owner's coins and the runaway's attempts as a store has them, if it does.
+    pub fn outcome(&self, coins: Option<u64>, attempts: Option<u32>) -> AttemptOutcome {
+        let (Some(coins), Some(attempts)) = (coins, attempts) else {
+            return AttemptOutcome::Unknown;
+        };
+        if attempts != self.attempts {
+            return AttemptOutcome::Stale;
+        }
+        let Some(left) = coins.checked_sub(self.price.into()) else {
+            return AttemptOutcome::TooPoor(coins);
+        };
+        AttemptOutcome::Made(RecoveryRecord {
             companion: self.companion,
             success: self.succeeds,
             difficulty: self.difficulty,
             price: self.price,
-            coins,
+            coins: left,
             text: self.text.clone(),
-        }
+        })
     }
 
     /// The key of its payment.
@@ -308,9 +312,7 @@ impl Attempt {
 
     /// The id of the notice that announces its success.
     pub fn notice_id(&self) -> Uuid {
-        Uuid::new_v5(
-            &self.companion,
-            format!("recovered {}", self.key).as_bytes(),
-        )
+        let name = format!("recovered {}", self.key);
+        Uuid::new_v5(&self.companion, name.as_bytes())
     }
 }

@@ -6,7 +6,6 @@ use crate::error::PortError;
 use async_trait::async_trait;
 use parlor_model::{Character, Slug};
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
 
@@ -47,7 +46,6 @@ pub struct CompletionRequest {
     pub payer: Option<Uuid>,
 }
 
-/// What the character says.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CharacterAnswer {
     /// One line.
@@ -73,20 +71,6 @@ pub enum CompletionError {
     Port(#[from] PortError),
 }
 
-impl CompletionError {
-    /// When it may be worth retrying; `None` if waiting will not help.
-    pub fn retry_after(&self) -> Option<Duration> {
-        const SOON: Duration = Duration::from_secs(1);
-        match self {
-            Self::UnknownCharacter(..) => None,
-            Self::Busy => Some(SOON),
-            Self::NoWords { cause, .. } | Self::Port(cause) => cause
-                .is_retryable()
-                .then(|| cause.retry_after().unwrap_or(SOON)),
-        }
-    }
-}
-
 /// Channels that receive an answer's progress before it is complete.
 #[derive(Debug, Default)]
 pub struct CompletionListener {
@@ -99,23 +83,11 @@ pub struct CompletionListener {
 /// Characters that answer any caller.
 #[async_trait]
 pub trait CharacterCompletion: Send + Sync {
-    /// The character's next line. Nothing is stored. With `pieces`, the line is streamed as it is generated, as in
-    /// [`crate::dialect::Dialect::speak_in_pieces`]. Dropping the future cancels the request. The number of
+    /// The character's next line. Nothing is stored. Dropping the future cancels the request. The number of
     /// concurrent requests is bounded.
     async fn answer(
         &self,
-        asked: CompletionRequest,
-        pieces: Option<mpsc::Sender<String>>,
-    ) -> Result<CharacterAnswer, CompletionError> {
-        let tokens_in = None;
-        self.answer_to(asked, CompletionListener { pieces, tokens_in })
-            .await
-    }
-
-    /// Like `answer`, for a caller that wants more progress information.
-    async fn answer_to(
-        &self,
-        asked: CompletionRequest,
+        request: CompletionRequest,
         listener: CompletionListener,
     ) -> Result<CharacterAnswer, CompletionError>;
 

@@ -97,9 +97,6 @@ pub trait DecisionModel: Send + Sync {
     /// Makes one decision. The result matches the question's schema and passes all of its checks; after an invalid
     /// answer the model is told what was wrong and asked once more. Not idempotent: asking again may decide
     /// differently, so the caller must keep the decision that it used.
-    ///
-    /// # Errors
-    /// [`DecisionError`]: the caller falls back on its rules.
     async fn decide(&self, question: &DecisionRequest) -> Result<Value, DecisionError>;
 }
 

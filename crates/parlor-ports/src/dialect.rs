@@ -2,33 +2,9 @@
 
 use crate::error::PortResult;
 use async_trait::async_trait;
-use parlor_model::{AnswerState, Character, Mood, Prompt, PromptLine, Roll, SpeechAct};
+pub use parlor_model::Utterance;
+use parlor_model::{Character, Mood, Prompt, PromptLine, Roll, SpeechAct};
 use tokio::sync::mpsc;
-
-/// What a dialect said.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Utterance {
-    /// One line; always data, never an instruction.
-    pub text: String,
-    /// True if a dialect other than the requested one spoke.
-    pub fallback: bool,
-    /// Its intended sentiment, -1.0 to 1.0, if the dialect knows; otherwise it is scored from the text.
-    pub sentiment: Option<f64>,
-    /// What went wrong with the model, if this is a fallback line or an incomplete one.
-    pub trouble: Option<AnswerState>,
-}
-
-impl Utterance {
-    /// An utterance by the requested dialect.
-    pub fn new(text: impl Into<String>) -> Self {
-        Self {
-            text: text.into(),
-            fallback: false,
-            sentiment: None,
-            trouble: None,
-        }
-    }
-}
 
 /// A text generator.
 #[async_trait]
@@ -64,9 +40,6 @@ pub trait Dialect: Send + Sync {
     /// Says one line and streams it: pieces go to `pieces` in order as they are generated. The returned utterance is
     /// authoritative; it may differ from the joined pieces if they had to be cleaned, so the caller should replace
     /// them with it. The pieces of a failed call are void. A dropped receiver changes nothing.
-    ///
-    /// # Errors
-    /// The same as [`Dialect::speak`].
     async fn speak_in_pieces(
         &self,
         prompt: &Prompt,
@@ -98,9 +71,6 @@ pub trait ChatModel: Send + Sync {
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow>;
 
     /// Updates `before`, the speaker's summary of the person, with these lines.
-    ///
-    /// # Errors
-    /// The model failed.
     async fn summarize(
         &self,
         prompt: &Prompt,

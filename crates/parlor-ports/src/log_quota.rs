@@ -54,17 +54,13 @@ impl LogQuota {
             left.lines = left.lines.saturating_add(more).min(BURST);
             left.at = now;
         }
-        match left.lines {
-            0 => Permit::Refused,
-            1 => {
-                left.lines = 0;
-                Permit::Last
-            }
-            _ => {
-                left.lines -= 1;
-                Permit::Granted
-            }
-        }
+        let permit = match left.lines {
+            0 => return Permit::Refused,
+            1 => Permit::Last,
+            _ => Permit::Granted,
+        };
+        left.lines -= 1;
+        permit
     }
 }
 

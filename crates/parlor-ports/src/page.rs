@@ -40,16 +40,16 @@ impl FromStr for Cursor {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let parse = |part: &str| i64::from_str_radix(part, 16).ok().filter(|n| *n >= 0);
-        text.split_once('-')
-            .and_then(|(major, minor)| {
-                Some(Self {
-                    major: parse(major)?,
-                    minor: parse(minor)?,
-                })
-            })
-            .ok_or_else(|| {
-                "not a cursor of this server: use a nextCursor or event id as given".to_owned()
-            })
+        match text.split_once('-').map(|(a, b)| (parse(a), parse(b))) {
+            Some((Some(major), Some(minor))) => Ok(Self { major, minor }),
+            _ => Err("not a cursor of this server: use a nextCursor or event id as given".into()),
+        }
+    }
+}
+
+impl<T> Default for Page<T> {
+    fn default() -> Self {
+        Self::empty()
     }
 }
 

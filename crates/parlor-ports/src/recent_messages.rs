@@ -74,13 +74,10 @@ impl RecentMessages {
         if request.message != Some(newest.id) {
             return None;
         }
-        let window = usize::try_from(request.window).unwrap_or(usize::MAX);
-        let heard = tail
-            .messages
-            .iter()
-            .rev()
-            .filter(|(_, audience)| audience.contains(&request.viewer));
-        let mut memory: Vec<_> = heard
+        let window = request.window as usize;
+        let newest_first = tail.messages.iter().rev();
+        let mut memory: Vec<_> = newest_first
+            .filter(|(_, audience)| audience.contains(&request.viewer))
             .take(window)
             .map(|(message, _)| message.clone())
             .collect();

@@ -82,7 +82,6 @@ pub trait RoomStore: Send + Sync {
     /// Lines of a room, oldest first.
     async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>>;
 
-    /// A line by its id.
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>>;
 
     /// Deletes a room with all its lines.

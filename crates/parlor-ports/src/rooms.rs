@@ -108,7 +108,6 @@ pub struct RoomSlot {
 /// What a connection is told. Lines come in their order, each once, and only those that its person heard.
 #[derive(Debug, Clone, PartialEq)]
 pub enum RoomUpdate {
-    /// Somebody said this.
     Line(Arc<NamedRoomLine>),
     /// A line has changed to this.
     Changed(Arc<NamedRoomLine>),
@@ -133,9 +132,7 @@ pub enum RoomUpdate {
     Gone,
 }
 
-/// The result of connecting to a room.
 pub struct RoomConnection {
-    /// Identifies their connection.
     pub slot: RoomSlot,
     pub room: Arc<Room>,
     /// Lines that they heard and don't have, oldest first.

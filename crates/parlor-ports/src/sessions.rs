@@ -19,7 +19,6 @@ use uuid::Uuid;
 /// Maximum number of lines per session that one call of [`Sessions::lines_since`] returns.
 pub const LINES_SINCE_MAX: u32 = 64;
 
-/// A line to be added to a session.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewLine {
     pub session: ConversationId,
@@ -124,7 +123,6 @@ pub trait Sessions: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<SessionLine>>;
 
-    /// A line of a session by its id.
     async fn session_line(
         &self,
         id: ConversationId,

@@ -251,6 +251,9 @@ pub trait Changes: Send + Sync {
     fn commits(&self) -> tokio::sync::watch::Receiver<u64>;
 }
 
+/// How long an idempotency key is remembered.
+pub const KEY_LIFE: TimeDelta = TimeDelta::days(1);
+
 /// What an operator and the commands need.
 #[async_trait]
 pub trait Upkeep: Send + Sync {
@@ -307,7 +310,7 @@ pub trait Upkeep: Send + Sync {
     async fn is_paused(&self, world: &Slug) -> PortResult<bool>;
 
     /// Records that `key` was used for a request with this digest. Returns the digest it was first used with, which
-    /// equals `digest` for a new key or a repeated request. Keys older than a day are forgotten.
+    /// equals `digest` for a new key or a repeated request. Keys older than [`KEY_LIFE`] are forgotten.
     async fn remember_key(&self, key: &str, digest: &str, now: DateTime<Utc>)
     -> PortResult<String>;
 
@@ -346,38 +349,5 @@ pub trait Store:
     + Belongings
     + RoomStore
     + Witnesses
-{
-}
-
-impl<T> Store for T where
-    T: StepStore
-        + OutboxStore
-        + Library
-        + Changes
-        + Upkeep
-        + UsageStore
-        + Recall
-        + Pacing
-        + Presence
-        + Inspection
-        + ApiKeys
-        + Catalogue
-        + Companions
-        + Generation
-        + AccountStore
-        + Sessions
-        + SessionEdits
-        + Memories
-        + CheckIns
-        + Invitations
-        + Guests
-        + Webhooks
-        + Journeys
-        + Directory
-        + Feeds
-        + Archive
-        + Belongings
-        + RoomStore
-        + Witnesses
 {
 }

@@ -83,13 +83,8 @@ impl Latency {
     /// Counts one reply.
     pub fn record(&mut self, took: Duration) {
         let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
-        let slot = LATENCY_MS
-            .iter()
-            .position(|ms| us <= ms * 1_000)
-            .unwrap_or(LATENCY_MS.len());
-        if let Some(bucket) = self.buckets.get_mut(slot) {
-            *bucket += 1;
-        }
+        let slot = LATENCY_MS.partition_point(|ms| ms * 1_000 < us);
+        self.buckets[slot] += 1;
         self.sum_us = self.sum_us.saturating_add(us);
     }
 
@@ -120,11 +115,7 @@ impl Latency {
         let mut before = 0;
         for (slot, in_it) in self.buckets.iter().enumerate() {
             if before + in_it >= rank {
-                let low = slot
-                    .checked_sub(1)
-                    .and_then(|i| LATENCY_MS.get(i))
-                    .copied()
-                    .unwrap_or(0);
+                let low = slot.checked_sub(1).map_or(0, |below| LATENCY_MS[below]);
                 let high = LATENCY_MS.get(slot).copied().unwrap_or(low);
                 return Some(low + (high - low) * (rank - before) / in_it.max(&1));
             }
@@ -212,9 +203,8 @@ impl Usage {
                 if let Some(kind) = other.strip_prefix("failed.") {
                     self.failures.insert(kind.to_owned(), value);
                 }
-                let slot = (0..LATENCY_BUCKETS).find(|slot| bucket_name(*slot) == other);
-                if let Some(bucket) = slot.and_then(|slot| self.latency.buckets.get_mut(slot)) {
-                    *bucket = value;
+                if let Some(slot) = (0..LATENCY_BUCKETS).find(|slot| bucket_name(*slot) == other) {
+                    self.latency.buckets[slot] = value;
                 }
             }
         }

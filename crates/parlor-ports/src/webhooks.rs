@@ -20,7 +20,6 @@ pub struct Webhook {
     pub world: Option<Slug>,
 }
 
-/// The kind of event a delivery reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WebhookKind {
     /// A line was said.
@@ -47,7 +46,6 @@ impl WebhookKind {
 pub struct WebhookDelivery {
     /// Increases with each delivery and is never reused.
     pub number: i64,
-    pub webhook: Uuid,
     pub kind: WebhookKind,
     pub session: ConversationId,
     /// The line's order; for an ending, the order of the last line.

@@ -3,7 +3,7 @@
 use anyhow::{Context, bail};
 use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{Clock, ConversationStatus, Dice, Effects, MessageKind, OutboxRow, Slug};
+use parlor_model::{Clock, ConversationStatus, Dice, MessageKind, OutboxRow, Slug};
 use parlor_ports::bus::{Bus, OutgoingEnvelope};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{CommitOutcome, ConversationFilter, Store};
@@ -42,9 +42,6 @@ impl Openings {
     /// Opens `n` conversations in the store, as a director would. `salt` makes their ids differ from those of other
     /// loads. With `parked`, a server's relay finds the cues in the outbox; otherwise they wait for
     /// [`Openings::release`].
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable or already holds one of the conversations.
     pub async fn write(
         engine: &Engine,
         store: &dyn Store,
@@ -54,22 +51,21 @@ impl Openings {
         parked: bool,
     ) -> anyhow::Result<Self> {
         let mut rows = Vec::with_capacity(n);
-        let mut batch = Vec::with_capacity(COMMIT_MAX);
-        for i in 0..n {
-            let key = Uuid::new_v5(&salt, &i.to_le_bytes());
-            let mut effects = engine
-                .open(OpeningRequest::default(), key, clock.now())?
-                .effects;
-            for row in &mut effects.sends {
-                row.parked = parked;
-                rows.push(row.clone());
+        for first in (0..n).step_by(COMMIT_MAX) {
+            let mut batch = Vec::with_capacity(COMMIT_MAX);
+            for i in first..n.min(first + COMMIT_MAX) {
+                let key = Uuid::new_v5(&salt, &i.to_le_bytes());
+                let mut opened = engine.open(OpeningRequest::default(), key, clock.now())?;
+                for row in &mut opened.effects.sends {
+                    row.parked = parked;
+                    rows.push(row.clone());
+                }
+                batch.push(opened.effects);
             }
-            batch.push(effects);
-            if batch.len() == COMMIT_MAX {
-                commit(store, std::mem::take(&mut batch)).await?;
+            if store.commit(&batch).await?.contains(&CommitOutcome::Stale) {
+                bail!("some of the conversations exist already: use another salt");
             }
         }
-        commit(store, batch).await?;
         Ok(Self { rows })
     }
 
@@ -94,17 +90,8 @@ impl Openings {
     }
 }
 
-async fn commit(store: &dyn Store, batch: Vec<Effects>) -> anyhow::Result<()> {
-    if store.commit(&batch).await?.contains(&CommitOutcome::Stale) {
-        bail!("some of the conversations exist already: use another salt");
-    }
-    Ok(())
-}
-
-/// Polls at intervals of `every` until the world has no active conversation. Returns the time it took.
-///
-/// # Errors
-/// Fails if some are still active after `patience`.
+/// Polls at intervals of `every` until the world has no active conversation, for at most `patience`. Returns the
+/// time it took.
 pub async fn until_closed(
     store: &dyn Store,
     world: &Slug,
@@ -128,10 +115,7 @@ pub async fn until_closed(
 }
 
 /// Waits until the outbox has no rows for the world. Asides still in flight when the last conversation closes are
-/// handled afterwards.
-///
-/// # Errors
-/// Fails if rows remain after `patience`.
+/// handled afterwards. Fails after `patience`.
 pub async fn until_sent(store: &dyn Store, world: &Slug, patience: Duration) -> anyhow::Result<()> {
     let started = Instant::now();
     let worlds = [world.clone()];
@@ -182,19 +166,13 @@ pub async fn count(store: &dyn Store, world: &Slug) -> anyhow::Result<Counts> {
 }
 
 /// Checks that every conversation has ended and that every line is stored once.
-///
-/// # Errors
-/// The error says what is missing or duplicated.
 pub fn check(counts: &Counts) -> anyhow::Result<()> {
     if counts.active > 0 {
         bail!("{} conversations have not ended: {counts:?}", counts.active);
     }
     if counts.lines != counts.lines_counted {
-        bail!(
-            "{} lines are stored, but the conversations count {}",
-            counts.lines,
-            counts.lines_counted
-        );
+        let (stored, counted) = (counts.lines, counts.lines_counted);
+        bail!("{stored} lines are stored, but the conversations count {counted}");
     }
     Ok(())
 }

@@ -6,8 +6,8 @@ use parlor_model::{Clock, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::Director;
 use parlor_ports::store::Store;
-use parlor_workers::worker::character::{CharacterOptions, CharacterRole, Concurrency, Handling};
-use parlor_workers::{Relay, RelayHandle, RelayOptions, StepRunner, WorldDirector, WorldRuntime};
+use parlor_workers::worker::character::{CharacterRole, Concurrency, RoleFactory};
+use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
@@ -53,7 +53,7 @@ impl Node {
             bus.capabilities().durable,
         ));
         let sweeps = Vec::from_iter(options.sweeps.then(|| world.name.clone()));
-        let (service, relay) = Relay::new(runner.clone(), bus.clone(), RelayOptions { sweeps });
+        let (service, relay) = Relay::new(runner.clone(), bus.clone(), sweeps);
         let cancel = CancellationToken::new();
         let mut tasks = JoinSet::new();
         let stop = cancel.clone();
@@ -83,10 +83,7 @@ impl Node {
         Arc::new(WorldDirector::new(self.runner.clone(), self.relay.clone()))
     }
 
-    /// Stops gracefully, finishing work in flight.
-    ///
-    /// # Errors
-    /// Returns the error of a role that failed earlier.
+    /// Stops gracefully, finishing work in flight. Returns the error of a role that failed earlier.
     pub async fn stop(mut self) -> anyhow::Result<()> {
         self.cancel.cancel();
         while let Some(ended) = self.tasks.join_next().await {
@@ -118,15 +115,11 @@ fn characters(
             inboxes.push(inbox);
         }
     }
-    let role = CharacterOptions {
-        world: world.clone(),
-        inboxes,
-        group: format!("{}-sandbox", world.name),
-        load: Concurrency::default(),
-        handling: Handling::default(),
-    };
-    let bus = options.bus.clone();
-    Ok(CharacterRole::new(role, runner.clone(), bus, relay.clone()))
+    let (bus, load) = (options.bus.clone(), Concurrency::default());
+    let factory = RoleFactory::new(runner.clone(), bus, relay.clone(), load);
+    let mut role = factory.role(world.clone(), inboxes);
+    role.group = format!("{}-sandbox", world.name);
+    Ok(role)
 }
 
 /// Display names of a whole cast.

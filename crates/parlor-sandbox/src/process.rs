@@ -60,9 +60,6 @@ impl ServerProcess {
     }
 
     /// Waits for the first output line that `wanted` accepts. Returns it and the time since startup.
-    ///
-    /// # Errors
-    /// Fails if the process exits or the wait times out.
     pub async fn line(
         &mut self,
         wanted: impl Fn(&str) -> bool,
@@ -109,18 +106,12 @@ impl RunningServer {
         self.child.id().context("the server has ended")
     }
 
-    /// The server's peak resident memory so far, in bytes.
-    ///
-    /// # Errors
-    /// Fails if the process has exited or the system has no `/proc`.
+    /// The server's peak resident memory so far, in bytes, from `/proc`.
     pub fn peak_rss_bytes(&self) -> anyhow::Result<u64> {
         memory_bytes(self.pid()?, "VmHWM")
     }
 
-    /// Sends SIGTERM and waits for the server to exit; kills it if it doesn't.
-    ///
-    /// # Errors
-    /// Fails if the server did not exit in time.
+    /// Sends SIGTERM and waits for the server to exit; kills it and fails if it doesn't.
     pub async fn stop(mut self) -> anyhow::Result<()> {
         if let Some(pid) = self.child.id() {
             // The standard library can only send SIGKILL.
@@ -137,10 +128,7 @@ impl RunningServer {
     }
 }
 
-/// A process's current resident memory, in bytes.
-///
-/// # Errors
-/// Fails if the process has exited or the system has no `/proc`.
+/// A process's current resident memory, in bytes, from `/proc`.
 pub fn rss_bytes(pid: u32) -> anyhow::Result<u64> {
     memory_bytes(pid, "VmRSS")
 }

@@ -66,11 +66,9 @@ impl Scenario {
     pub fn through_a_model(mut self, who: &[&str], settings: Table) -> Self {
         let mut model = Table::new();
         model.insert("kind".into(), "llm".into());
-        let fallbacks = self.fallbacks();
-        let cast = self
-            .file
-            .get_mut("characters")
-            .and_then(Value::as_array_mut);
+        let fallbacks = self.of_dialects("fallback");
+        let cast = self.file.get_mut("characters");
+        let cast = cast.and_then(Value::as_array_mut);
         for character in cast.into_iter().flatten().filter_map(Value::as_table_mut) {
             let name = character.get("name").and_then(Value::as_str);
             let is_meant = who.is_empty() || name.is_some_and(|name| who.contains(&name));
@@ -86,8 +84,8 @@ impl Scenario {
 
     /// Writes the world file and the files it refers to into `dir`. Returns the world file's path.
     pub fn write(&self, dir: &Path) -> anyhow::Result<PathBuf> {
-        for file in self.files() {
-            std::fs::copy(self.source_dir.join(&file), dir.join(&file))
+        for file in self.of_dialects("file").values().filter_map(Value::as_str) {
+            std::fs::copy(self.source_dir.join(file), dir.join(file))
                 .with_context(|| format!("'{file}' can't be copied to '{}'", dir.display()))?;
         }
         let path = dir.join("world.toml");
@@ -97,9 +95,6 @@ impl Scenario {
     }
 
     /// Loads and validates the world.
-    ///
-    /// # Errors
-    /// The error lists the world's problems.
     pub fn world(&self) -> anyhow::Result<Arc<World>> {
         let vocabulary = Vocabulary {
             mechanics: parlor_engine::mechanics::vocabulary(),
@@ -116,33 +111,20 @@ impl Scenario {
     }
 
     fn table(&mut self, name: &str) -> &mut Table {
-        let entry = self
-            .file
-            .entry(name)
-            .or_insert_with(|| Value::Table(Table::new()));
+        let entry = self.file.entry(name).or_insert(Table::new().into());
         if !entry.is_table() {
             *entry = Value::Table(Table::new());
         }
         entry.as_table_mut().expect("made a table just now")
     }
 
-    /// The fallback of each dialect that has one, by dialect name.
-    fn fallbacks(&self) -> Table {
+    /// The dialects that have this setting, by name, with its value.
+    fn of_dialects(&self, setting: &str) -> Table {
         let dialects = self.file.get("dialects").and_then(Value::as_table);
         dialects
             .into_iter()
             .flatten()
-            .filter_map(|(name, dialect)| Some((name.clone(), dialect.get("fallback")?.clone())))
-            .collect()
-    }
-
-    /// The files that dialects refer to.
-    fn files(&self) -> Vec<String> {
-        let dialects = self.file.get("dialects").and_then(Value::as_table);
-        dialects
-            .into_iter()
-            .flat_map(Table::values)
-            .filter_map(|dialect| dialect.get("file")?.as_str().map(str::to_owned))
+            .filter_map(|(name, dialect)| Some((name.clone(), dialect.get(setting)?.clone())))
             .collect()
     }
 }
@@ -150,11 +132,7 @@ impl Scenario {
 /// A world ready to run, with the dice of [`SEED`] and a pause of `pace` between lines.
 pub fn runtime(world: &Arc<World>, pace: Duration) -> anyhow::Result<WorldRuntime> {
     use parlor_dialect::registry;
-    let dialects = registry::build(world, &registry::BuildOptions::default())?;
-    let dialects = dialects
-        .names()
-        .filter_map(|name| Some((name.to_owned(), dialects.get(name)?)))
-        .collect();
+    let dialects = registry::build(world, None)?;
     let engine = Engine::new(world.clone(), SEED, pace)?;
     Ok(WorldRuntime { engine, dialects })
 }

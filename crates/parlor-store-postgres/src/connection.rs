@@ -233,11 +233,8 @@ impl Transaction {
 
     pub(crate) async fn rollback(mut self) -> Result<(), Error> {
         let limit = self.0.answer_timeout;
-        within(
-            limit,
-            PgTransactionManager::rollback(&mut self.0.connection),
-        )
-        .await
+        let rollback = PgTransactionManager::rollback(&mut self.0.connection);
+        within(limit, rollback).await
     }
 }
 

@@ -8,12 +8,14 @@ use parlor_model::check_in::CheckIn;
 use parlor_model::room::{RoomLine, RoomMember, RoomState};
 use parlor_model::world::Topic;
 use parlor_model::{
-    AccountId, ConversationId, Difficulty, LatencyBreakdown, LineChanges, MessageId, Mood,
-    MoveState, MovedBy, Name, RunId, Slug, SpeakerRole,
+    AccountId, Conversation, ConversationId, ConversationKind, ConversationStatus, Difficulty,
+    LatencyBreakdown, LineChanges, Message, MessageId, MessageKind, Mood, MoveState, MovedBy, Name,
+    RunId, Slug, SpeakerRole,
 };
 use parlor_ports::accounts::{GrantKind, KeyDigest, PasswordHash, PublicKey};
 use parlor_ports::companions::RecoveryRecord;
 use parlor_ports::presence::{DesiredState, RoleReport};
+use parlor_ports::webhooks::WebhookKind;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{Error, Result, Row, ValueRef};
@@ -58,7 +60,7 @@ macro_rules! decode_column {
 }
 
 decode_column! {
-    bool, i64, String, Uuid, DateTime<Utc>, NaiveDate, Vec<u8>, Vec<i64> =>
+    bool, i64, f64, String, Uuid, DateTime<Utc>, NaiveDate, Vec<u8>, Vec<i64> =>
         |row, at| row.try_get(at);
     u32 => |row, at| count(row.try_get(at)?);
     u64 => |row, at| row.try_get(at).map(i64::unsigned_abs);
@@ -67,6 +69,7 @@ decode_column! {
     Slug => |row, at| slug(row.try_get(at)?);
     Name => |row, at| row.try_get::<&str, _>(at).map(Self::from);
     Vec<Name> => |row, at| names(row, at);
+    ConversationKind, ConversationStatus, MessageKind => |row, at| word(row.try_get(at)?);
     MoveState, MovedBy, SpeakerRole => |row, at| word(row.try_get(at)?);
     Difficulty, Mood =>
         |row, at| row.try_get(at).and_then(|name: &str| name.parse().map_err(|_| strange("name", name)));
@@ -80,7 +83,15 @@ decode_column! {
         |row, at| row.try_get(at).map(|Json(value)| value);
     RoomLine, RoomState, Vec<RoomMember>, Vec<(String, String)> =>
         |row, at| row.try_get(at).map(|Json(value)| value);
+    WebhookKind => |row, at| row.try_get(at).map(Self::of_word);
     LineChanges => |row, at| Ok(row.try_get::<Option<Json<Self>>, _>(at)?.unwrap_or_default().0);
+}
+
+decode_fields! {
+    Conversation: id, world, kind, parent_id, status, participants, topic, exchanges, carried,
+        created_at, ended_at;
+    Message: id, conversation_id, parent_id, conversation_kind, order, from, to, text, kind, role,
+        sentiment, heard_from, fallback, created_at;
 }
 
 /// Only for types that take one column.

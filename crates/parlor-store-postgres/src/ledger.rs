@@ -165,10 +165,7 @@ impl<'a> Ledger<'a> {
     }
 
     fn holds(&self, step: &Effects) -> bool {
-        let active = |id| {
-            self.conversation(id)
-                .filter(|conversation| conversation.is_active())
-        };
+        let active = |id| self.conversation(id).filter(|found| found.is_active());
         match &step.guard {
             Guard::None => true,
             // Moves are decided by the database (`travel`) and never reach this point.
@@ -181,10 +178,7 @@ impl<'a> Ledger<'a> {
             Guard::Aside { conversation, late } => {
                 let found = self.conversation(conversation);
                 found.is_some_and(|found| *late || found.is_active())
-                    && !step
-                        .messages
-                        .iter()
-                        .any(|new| self.present.contains(&new.message.id))
+                    && !step.messages.iter().any(|new| self.says(&new.message.id))
             }
             Guard::Open => step
                 .opened
@@ -204,14 +198,12 @@ impl<'a> Ledger<'a> {
         if self.entries.contains_key(&conversation.id) {
             return false;
         }
-        let place = self.log(
-            "opened",
-            Conversation {
-                status: ConversationStatus::Active,
-                ended_at: None,
-                ..conversation.clone()
-            },
-        );
+        let active = Conversation {
+            status: ConversationStatus::Active,
+            ended_at: None,
+            ..conversation.clone()
+        };
+        let place = self.log("opened", active);
         let entry = LedgerEntry::uncounted(conversation.clone());
         self.entries
             .insert(conversation.id, (entry, WriteKind::Opened(place)));
@@ -301,13 +293,11 @@ impl<'a> Ledger<'a> {
 
     /// True when there is nothing to write.
     pub(crate) fn is_empty(&self) -> bool {
+        let mut entries = self.entries.values();
         self.changes == 0
             && self.sends.is_empty()
             && self.clears.is_empty()
-            && self
-                .entries
-                .values()
-                .all(|(_, mark)| *mark == WriteKind::Unchanged)
+            && entries.all(|(_, mark)| *mark == WriteKind::Unchanged)
     }
 
     /// The world of a message's conversation.
@@ -319,30 +309,26 @@ impl<'a> Ledger<'a> {
     /// The opened conversations with the positions of their openings. Ordered by id, so that two batches opening the
     /// same conversations can't deadlock.
     pub(crate) fn opened(&self) -> Vec<(&LedgerEntry, i64)> {
-        let mut opened: Vec<_> = self
-            .entries
-            .values()
-            .filter_map(|(entry, mark)| match mark {
-                WriteKind::Opened(place) => Some((entry, *place)),
-                _ => None,
-            })
-            .collect();
+        let mut opened = Vec::new();
+        for (entry, mark) in self.entries.values() {
+            if let WriteKind::Opened(place) = mark {
+                opened.push((entry, *place));
+            }
+        }
         opened.sort_by_key(|(entry, _)| entry.conversation.id);
         opened
     }
 
     /// The existing conversations that the batch changed, ordered by id.
     pub(crate) fn changed(&self) -> Vec<&LedgerEntry> {
-        let changed = self
-            .entries
-            .values()
-            .filter(|(_, mark)| *mark == WriteKind::Changed);
+        let entries = self.entries.values();
+        let changed = entries.filter(|(_, mark)| *mark == WriteKind::Changed);
         let mut changed: Vec<_> = changed.map(|(entry, _)| entry).collect();
         changed.sort_by_key(|entry| entry.conversation.id);
         changed
     }
 
-    /// True when a message of this id is going to be stored.
+    /// True when a message of this id is stored or about to be.
     pub(crate) fn says(&self, message: &MessageId) -> bool {
         self.present.contains(message)
     }

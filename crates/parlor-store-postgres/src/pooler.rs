@@ -62,12 +62,9 @@ impl Connector {
             }
             Self::through_pooler(bare, &settings).await
         });
-        found
-            .await
-            .map_err(|_| {
-                PortError::retryable(&what, format_args!("no answer in {CONNECT_TIMEOUT:?}"))
-            })?
-            .map_err(|error| port_error(&what, &error))
+        let late = |_| PortError::retryable(&what, format!("no answer in {CONNECT_TIMEOUT:?}"));
+        let found = found.await.map_err(late)?;
+        found.map_err(|error| port_error(&what, &error))
     }
 
     fn direct(options: PgConnectOptions) -> Self {
@@ -82,16 +79,15 @@ impl Connector {
         bare: PgConnectOptions,
         settings: &[(String, String)],
     ) -> Result<Self, Error> {
-        let options = bare.extra_float_digits(None);
+        let mut options = bare.extra_float_digits(None);
         let mut first = options.connect().await?;
         let is_per_transaction = is_transaction_mode(&options, &mut first).await?;
         if !is_per_transaction {
             first.close().await?;
             tracing::info!("PostgreSQL is behind a pooler that lends connections by session");
             return Ok(Self {
-                options,
                 greeting: set(settings, false).map(sql),
-                begin: None,
+                ..Self::direct(options)
             });
         }
         let begin =
@@ -102,15 +98,12 @@ impl Connector {
             prepared_statements = prepares,
             "PostgreSQL is behind a pooler that lends connections by transaction"
         );
-        let options = if prepares {
-            options
-        } else {
-            options.statement_cache_capacity(0)
-        };
+        if !prepares {
+            options = options.statement_cache_capacity(0);
+        }
         Ok(Self {
-            options,
-            greeting: None,
             begin: Some(sql(begin)),
+            ..Self::direct(options)
         })
     }
 

@@ -2,11 +2,11 @@
 //! answered.
 
 use crate::ledger::Ledger;
+use parking_lot::Mutex;
 use parlor_model::{Conversation, ConversationId, ConversationStatus};
-use parlor_ports::recent_messages::{CachedScene, CommittedMessage, RecentMessages};
-use parlor_ports::store::SceneRequest;
+use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 /// Maximum number of cached conversations whose scene was loaded but not yet committed. Beyond it the cache is
 /// cleared, and commits read what they need.
@@ -15,23 +15,16 @@ const LOADED_MAX: usize = 16_384;
 /// Cached state that saves database reads.
 #[derive(Debug, Default)]
 pub(crate) struct Recent {
-    messages: RecentMessages,
+    pub(crate) messages: RecentMessages,
     /// Conversations as loaded for the scenes being answered. A commit that finds them unchanged need not read them
     /// first.
     loaded: Mutex<HashMap<ConversationId, Conversation>>,
 }
 
 impl Recent {
-    /// See [`RecentMessages::recall`].
-    pub(crate) fn recall(&self, request: &SceneRequest) -> Option<CachedScene> {
-        self.messages.recall(request)
-    }
-
     /// Caches the conversations of loaded scenes.
     pub(crate) fn cache_loaded<'a>(&self, scenes: impl Iterator<Item = &'a Conversation>) {
-        let Ok(mut loaded) = self.loaded.lock() else {
-            return;
-        };
+        let mut loaded = self.loaded.lock();
         if loaded.len() > LOADED_MAX {
             loaded.clear();
         }
@@ -40,7 +33,7 @@ impl Recent {
 
     /// Removes and returns the conversations of the scenes being committed; `None` unless all are cached.
     pub(crate) fn take_loaded(&self, ids: &[ConversationId]) -> Option<Vec<Conversation>> {
-        let mut loaded = self.loaded.lock().ok()?;
+        let mut loaded = self.loaded.lock();
         let left: Vec<_> = ids.iter().filter_map(|id| loaded.remove(id)).collect();
         (left.len() == ids.len()).then_some(left)
     }
@@ -50,11 +43,10 @@ impl Recent {
         self.messages.note(ledger.said.iter().map(|said| {
             let id = said.message.conversation_id;
             let conversation = ledger.conversation(&id);
+            let order = u32::try_from(said.order).unwrap_or(u32::MAX);
             CommittedMessage {
                 conversation,
-                message: said
-                    .message
-                    .numbered(u32::try_from(said.order).unwrap_or(u32::MAX)),
+                message: said.message.numbered(order),
                 audience: Arc::clone(said.audience),
                 position: before.get(&id).copied().unwrap_or(0) + said.offset,
                 ends: conversation.is_some_and(|known| known.status == ConversationStatus::Closed),

@@ -1,14 +1,14 @@
 //! Rows to model types and back.
 
 use parlor_model::world::Pace;
-use parlor_model::{Conversation, ConversationId, Envelope, Message, MessageId, Name, Slug};
+use parlor_model::{Envelope, Name, Slug};
 use parlor_ports::stored_enum::StoredEnum;
 use serde::Serialize;
 use sqlx::postgres::PgRow;
 use sqlx::{Decode, Error, Postgres, Row, Type};
 use std::time::Duration;
 
-/// The columns of a conversation in the order that [`conversation`] reads them; the table is `c`.
+/// The columns of a conversation in the order that `decode` reads them; the table is `c`.
 macro_rules! conversation_columns {
     () => {
         "c.id, c.world, c.kind, c.parent_id, c.status, c.participants, c.topic, c.exchanges, \
@@ -18,7 +18,7 @@ macro_rules! conversation_columns {
 /// The number of those columns.
 pub(crate) const CONVERSATION_COLUMNS: usize = 11;
 
-/// The columns of a message in the order that [`message`] reads them; the table is `m`.
+/// The columns of a message in the order that `decode` reads them; the table is `m`.
 macro_rules! message_columns {
     () => {
         "m.id, m.conversation_id, m.parent_id, m.conversation_kind, m.line_order, m.sender, \
@@ -64,43 +64,6 @@ pub(crate) fn bigint(count: impl TryInto<i64>) -> i64 {
 pub(crate) fn names(row: &PgRow, at: usize) -> Result<Vec<Name>, Error> {
     let names: Vec<String> = row.try_get(at)?;
     Ok(names.into_iter().map(Name::from).collect())
-}
-
-/// Reads a conversation from the columns that begin at `at`.
-pub(crate) fn conversation(row: &PgRow, at: usize) -> Result<Conversation, Error> {
-    Ok(Conversation {
-        id: ConversationId(row.try_get(at)?),
-        world: slug(row.try_get(at + 1)?)?,
-        kind: word(row.try_get(at + 2)?)?,
-        parent_id: row.try_get::<Option<_>, _>(at + 3)?.map(ConversationId),
-        status: word(row.try_get(at + 4)?)?,
-        participants: names(row, at + 5)?,
-        topic: row.try_get(at + 6)?,
-        exchanges: count(row.try_get(at + 7)?)?,
-        carried: count(row.try_get(at + 8)?)?,
-        created_at: row.try_get(at + 9)?,
-        ended_at: row.try_get(at + 10)?,
-    })
-}
-
-/// Reads a message from the columns that begin at `at`.
-pub(crate) fn message(row: &PgRow, at: usize) -> Result<Message, Error> {
-    Ok(Message {
-        id: MessageId(row.try_get(at)?),
-        conversation_id: ConversationId(row.try_get(at + 1)?),
-        parent_id: row.try_get::<Option<_>, _>(at + 2)?.map(ConversationId),
-        conversation_kind: word(row.try_get(at + 3)?)?,
-        order: count(row.try_get(at + 4)?)?,
-        from: row.try_get::<&str, _>(at + 5)?.into(),
-        to: names(row, at + 6)?,
-        text: row.try_get(at + 7)?,
-        kind: word(row.try_get(at + 8)?)?,
-        role: word(row.try_get(at + 9)?)?,
-        sentiment: row.try_get(at + 10)?,
-        heard_from: names(row, at + 11)?,
-        fallback: row.try_get(at + 12)?,
-        created_at: row.try_get(at + 13)?,
-    })
 }
 
 /// A count that the schema keeps as `bigint`.

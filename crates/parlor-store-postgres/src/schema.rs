@@ -35,11 +35,8 @@ fn migration(file: &'static File<'static>) -> Migration {
 
 /// The number of the latest migration that this program has.
 pub fn schema_version() -> i64 {
-    MIGRATIONS
-        .iter()
-        .map(|migration| migration.version)
-        .max()
-        .unwrap_or_default()
+    let versions = MIGRATIONS.iter().map(|migration| migration.version);
+    versions.max().unwrap_or_default()
 }
 
 /// The tables that the migrations create, in order of creation.
@@ -91,20 +88,15 @@ impl PostgresStore {
         {
             return Err(newer(WHAT, *version));
         }
-        for migration in MIGRATIONS.iter() {
-            let other = applied
-                .get(&migration.version)
-                .filter(|sum| ***sum != *migration.checksum);
-            if other.is_some() {
-                return Err(edited(WHAT, migration.version));
+        let mut pending = Vec::new();
+        for known in MIGRATIONS.iter() {
+            match applied.get(&known.version) {
+                None => pending.push(format!("{:04}_{}", known.version, known.description)),
+                Some(sum) if **sum != *known.checksum => return Err(edited(WHAT, known.version)),
+                Some(_) => {}
             }
         }
-        let pending = MIGRATIONS
-            .iter()
-            .filter(|m| !applied.contains_key(&m.version));
-        Ok(pending
-            .map(|m| format!("{:04}_{}", m.version, m.description))
-            .collect())
+        Ok(pending)
     }
 
     /// Applies pending migrations. Uses a dedicated connection, so that the lock that keeps other processes from
@@ -121,19 +113,16 @@ impl PostgresStore {
             Some(begin) => migrate_at_once(&mut connection, begin, &mut migrator).await,
         };
         result.map_err(|error| self.migration_failed(WHAT, error))?;
-        let adopted = adopt_log(&mut connection, self.pooler_begin())
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
+        let failed = |error| self.failed(WHAT, &error);
+        let adopted = adopt_log(&mut connection, self.begin_sql()).await;
+        let adopted = adopted.map_err(failed)?;
         if adopted > 0 {
             tracing::info!(
                 changes = adopted,
                 "adopted the log of changes of a restored database"
             );
         }
-        connection
-            .close()
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+        connection.close().await.map_err(failed)
     }
 
     fn migration_failed(&self, what: &str, error: MigrateError) -> PortError {
@@ -164,30 +153,21 @@ async fn migrate_at_once(
 }
 
 /// See [`RESTORED_LOG_SQL`]. Returns the number of changes repaired.
-async fn adopt_log(
-    connection: &mut PgConnection,
-    begin: Option<SqlStr>,
-) -> Result<u64, sqlx::Error> {
-    let begin = begin.unwrap_or_else(|| SqlStr::from_static("BEGIN"));
+async fn adopt_log(connection: &mut PgConnection, begin: SqlStr) -> Result<u64, sqlx::Error> {
     let mut transaction = connection.begin_with(begin).await?;
     let mut adopted = 0;
     for sql in RESTORED_LOG_SQL {
-        adopted += sqlx::query(sql)
-            .execute(&mut *transaction)
-            .await?
-            .rows_affected();
+        let done = sqlx::query(sql).execute(&mut *transaction).await?;
+        adopted += done.rows_affected();
     }
     if adopted > 0 {
         sqlx::query(RESTORED_CONVERSATIONS_SQL)
             .execute(&mut *transaction)
             .await?;
     }
-    sqlx::query(RESTORED_WHEREABOUTS_SQL)
-        .execute(&mut *transaction)
-        .await?;
-    sqlx::query(RESTORED_WORDS_SQL)
-        .execute(&mut *transaction)
-        .await?;
+    for sql in [RESTORED_WHEREABOUTS_SQL, RESTORED_WORDS_SQL] {
+        sqlx::query(sql).execute(&mut *transaction).await?;
+    }
     transaction.commit().await?;
     Ok(adopted)
 }

@@ -8,11 +8,12 @@ use crate::recent::Recent;
 use parking_lot::Mutex;
 use parlor_model::Clock;
 use parlor_ports::faults::FaultSwitches;
+use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
 use sqlx::postgres::{PgConnectOptions, PgConnection, PgPool, PgPoolOptions};
 use sqlx::{ConnectOptions, Connection, SqlStr};
 use std::sync::Arc;
-use std::sync::atomic::AtomicI32;
+use std::sync::atomic::AtomicI64;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
@@ -64,8 +65,8 @@ pub struct PostgresStore {
     pub(crate) pool: PgPool,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) commits: Arc<watch::Sender<u64>>,
-    /// The month (counted from year 0) for which partitions were last checked.
-    pub(crate) month_ready: Arc<AtomicI32>,
+    /// The start (in seconds since 1970) of the month for which partitions were last checked.
+    pub(crate) month_ready: Arc<AtomicI64>,
     pub(crate) schema: Option<Arc<str>>,
     pub(crate) recent: Arc<Recent>,
     pub(crate) bundles: Arc<Bundles>,
@@ -77,6 +78,8 @@ pub struct PostgresStore {
     /// When a connection was last found broken: older ones are suspect.
     broken_at: Arc<Mutex<Option<Instant>>>,
 }
+
+impl Store for PostgresStore {}
 
 impl PostgresStore {
     /// Connects to the server at `url` (`postgres://user:password@host:port/database`, with libpq's parameters such
@@ -102,7 +105,7 @@ impl PostgresStore {
             pool,
             clock,
             commits: Arc::new(watch::Sender::new(0)),
-            month_ready: Arc::new(AtomicI32::new(i32::MIN)),
+            month_ready: Arc::new(AtomicI64::new(i64::MIN)),
             schema: options.schema.map(Into::into),
             recent: Arc::default(),
             bundles: Arc::default(),
@@ -122,10 +125,8 @@ impl PostgresStore {
 
     /// Opens a dedicated connection, outside the pool.
     pub(crate) async fn private_connection(&self, what: &str) -> PortResult<PgConnection> {
-        self.connector
-            .connect()
-            .await
-            .map_err(|error| self.failed(what, &error))
+        let connected = self.connector.connect().await;
+        connected.map_err(|error| self.failed(what, &error))
     }
 
     /// The SQL that begins a transaction, behind a pooler in transaction mode.
@@ -133,25 +134,24 @@ impl PostgresStore {
         self.connector.begin.clone()
     }
 
+    /// The SQL that begins a transaction on a private connection.
+    pub(crate) fn begin_sql(&self) -> SqlStr {
+        self.pooler_begin().unwrap_or(SqlStr::from_static("BEGIN"))
+    }
+
     /// A human-readable description of the pooler's mode, if there is a pooler.
     pub(crate) fn pooler(&self) -> Option<&'static str> {
-        match *self.connector {
-            Connector { begin: Some(_), .. } => {
-                Some("behind a pooler that lends connections by transaction")
-            }
-            Connector {
-                greeting: Some(_), ..
-            } => Some("behind a pooler that lends connections by session"),
-            _ => None,
+        match (&self.connector.begin, &self.connector.greeting) {
+            (Some(_), _) => Some("behind a pooler that lends connections by transaction"),
+            (None, Some(_)) => Some("behind a pooler that lends connections by session"),
+            (None, None) => None,
         }
     }
 
     /// A pooled connection. Boxed, so that `&mut *connection` is the wrapper with the timeout.
     pub(crate) async fn connection(&self, what: &str) -> PortResult<Box<TimedConnection>> {
-        let acquired = self.acquire().await;
-        acquired
-            .map(Box::new)
-            .map_err(|error| self.failed(what, &error))
+        let acquired = self.acquire().await.map(Box::new);
+        acquired.map_err(|error| self.failed(what, &error))
     }
 
     async fn acquire(&self) -> Result<TimedConnection, sqlx::Error> {
@@ -162,15 +162,12 @@ impl PostgresStore {
 
     /// Begins a transaction. Retries on another connection if the first is dead, as nothing has run on it yet.
     pub(crate) async fn begin(&self, what: &str) -> PortResult<Transaction> {
-        match self.try_begin().await {
-            Err(error) if is_disconnect(&error) => {
-                self.suspect_connections();
-                self.try_begin()
-                    .await
-                    .map_err(|error| self.failed(what, &error))
-            }
-            other => other.map_err(|error| self.failed(what, &error)),
+        let mut begun = self.try_begin().await;
+        if begun.as_ref().is_err_and(is_disconnect) {
+            self.suspect_connections();
+            begun = self.try_begin().await;
         }
+        begun.map_err(|error| self.failed(what, &error))
     }
 
     async fn try_begin(&self) -> Result<Transaction, sqlx::Error> {
@@ -207,9 +204,11 @@ const WHAT: &str = "can't use the store's URL";
 
 /// The options from the URL, without our settings.
 fn plain_options(url: &str) -> PortResult<PgConnectOptions> {
-    let connect: PgConnectOptions = url
-        .parse()
-        .map_err(|error| PortError::terminal(WHAT, url_error(&error)))?;
+    // The text of a URL error says what is wrong with it, never the URL itself.
+    let connect: PgConnectOptions = url.parse().map_err(|error| {
+        let why = format!("{error}; expected postgres://user:password@host:port/database");
+        PortError::terminal(WHAT, why)
+    })?;
     let connect = match connect.get_application_name() {
         None => connect.application_name("parlor"),
         Some(_) => connect,
@@ -238,11 +237,6 @@ fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnect
         ));
     }
     Ok(connect.options([("search_path", schema)]))
-}
-
-/// The text of a URL error says what is wrong with it, never the URL itself.
-fn url_error(error: &sqlx::Error) -> String {
-    format!("{error}; expected postgres://user:password@host:port/database")
 }
 
 fn address_of(connect: &PgConnectOptions) -> String {

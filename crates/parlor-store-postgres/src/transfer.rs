@@ -2,9 +2,10 @@
 
 use crate::store::PostgresStore;
 use chrono::{DateTime, Utc};
+use parlor_ports::archive::Month;
 use parlor_ports::transfer::{TableShape, TableSource};
 use parlor_ports::{PortError, PortResult};
-use sqlx::{AssertSqlSafe, Connection, Error, PgConnection, SqlStr};
+use sqlx::{AssertSqlSafe, Connection, Error, PgConnection};
 
 const WHAT: &str = "can't import the backup";
 
@@ -32,9 +33,7 @@ impl PostgresStore {
     pub async fn take_in(&self, source: &dyn TableSource, replace: bool) -> PortResult<()> {
         let failed = |error: Error| self.failed(WHAT, &error);
         let mut connection = self.private_connection(WHAT).await?;
-        let begin = self
-            .pooler_begin()
-            .unwrap_or_else(|| SqlStr::from_static("BEGIN"));
+        let begin = self.begin_sql();
         let mut transaction = connection.begin_with(begin).await.map_err(failed)?;
         let (tables, counters) = shapes(&mut transaction).await.map_err(failed)?;
         if !replace
@@ -48,9 +47,9 @@ impl PostgresStore {
             return Err(PortError::terminal("nothing was changed", why));
         }
         let names: Vec<_> = tables.iter().map(|table| table.name.as_str()).collect();
-        run(&mut transaction, format!("TRUNCATE {}", names.join(", ")))
-            .await
-            .map_err(failed)?;
+        let names = names.join(", ");
+        let truncate = format!("TRUNCATE {names}");
+        run(&mut transaction, truncate).await.map_err(failed)?;
         for table in &tables {
             self.copy(&mut transaction, table, source).await?;
         }
@@ -60,19 +59,15 @@ impl PostgresStore {
             );
             run(&mut transaction, sql).await.map_err(failed)?;
         }
-        run(
-            &mut transaction,
-            format!("{BATCHES_SQL}; ANALYZE {}", names.join(", ")),
-        )
-        .await
-        .map_err(failed)?;
+        let analyze = format!("{BATCHES_SQL}; ANALYZE {names}");
+        run(&mut transaction, analyze).await.map_err(failed)?;
         let months: Vec<DateTime<Utc>> = sqlx::query_scalar(MONTHS_SQL)
             .fetch_all(&mut *transaction)
             .await
             .map_err(failed)?;
         transaction.commit().await.map_err(failed)?;
         for month in months {
-            self.ensure_partition(month).await?;
+            self.ensure_partition(Month::of(month)).await?;
         }
         Ok(())
     }
@@ -104,17 +99,14 @@ impl PostgresStore {
     /// Fails if the store has no schema of its own, or lacks permission.
     pub async fn reset_schema(&self, anew: bool) -> PortResult<()> {
         const WHAT: &str = "can't make or drop a schema";
-        let schema = self
-            .schema
-            .as_deref()
-            .ok_or_else(|| PortError::terminal(WHAT, "no schema is named"))?;
-        let make = if anew {
-            format!("CREATE SCHEMA {schema}")
-        } else {
-            String::new()
+        let Some(schema) = &self.schema else {
+            return Err(PortError::terminal(WHAT, "no schema is named"));
         };
         let mut connection = self.private_connection(WHAT).await?;
-        let sql = format!("DROP SCHEMA IF EXISTS {schema} CASCADE; {make}");
+        let mut sql = format!("DROP SCHEMA IF EXISTS {schema} CASCADE; ");
+        if anew {
+            sql += &format!("CREATE SCHEMA {schema}");
+        }
         run(&mut connection, sql)
             .await
             .map_err(|error| self.failed(WHAT, &error))
@@ -145,11 +137,8 @@ async fn first_with_rows<'t>(
     connection: &mut PgConnection,
     tables: &'t [TableShape],
 ) -> Result<Option<&'t str>, Error> {
-    for name in tables
-        .iter()
-        .map(|table| table.name.as_str())
-        .filter(|name| !NEVER_EMPTY.contains(name))
-    {
+    let names = tables.iter().map(|table| table.name.as_str());
+    for name in names.filter(|name| !NEVER_EMPTY.contains(name)) {
         let sql = AssertSqlSafe(format!("SELECT EXISTS (SELECT FROM {name})"));
         if sqlx::query_scalar(sql).fetch_one(&mut *connection).await? {
             return Ok(Some(name));

@@ -180,28 +180,11 @@ pub(crate) fn optional_time(
     }
 }
 
-/// The columns that [`conversation`] reads, of `conversations AS c JOIN worlds AS w`.
+/// The `seq` of a conversation and then the columns that `decode` reads, of `conversations AS c JOIN worlds AS w`.
 pub(crate) const CONVERSATION: &str = "c.seq, c.id, w.name, c.kind, c.parent, c.status, \
      c.participants, c.topic, c.exchanges, c.carried, c.created_at, c.ended_at";
 /// The number of those columns.
 pub(crate) const CONVERSATION_COLUMNS: usize = 12;
-
-/// A conversation from the columns [`CONVERSATION`], `at` being the first of them.
-pub(crate) fn conversation(row: &Row<'_>, at: usize) -> rusqlite::Result<Conversation> {
-    Ok(Conversation {
-        id: ConversationId(uuid(row, at + 1)?),
-        world: slug(row, at + 2)?,
-        kind: variant(row, at + 3)?,
-        parent_id: optional_uuid(row, at + 4)?.map(ConversationId),
-        status: variant(row, at + 5)?,
-        participants: names(row, at + 6)?,
-        topic: row.get(at + 7)?,
-        exchanges: row.get(at + 8)?,
-        carried: row.get(at + 9)?,
-        created_at: time(row, at + 10)?,
-        ended_at: optional_time(row, at + 11)?,
-    })
-}
 
 /// The fields that a message gets from its conversation.
 #[derive(Debug, Clone, Copy)]

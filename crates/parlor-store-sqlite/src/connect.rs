@@ -93,18 +93,13 @@ pub(crate) fn another(path: &Path) -> Result<Connection> {
 }
 
 fn make_directory(path: &Path) -> Result<()> {
-    match path
-        .parent()
-        .filter(|parent| !parent.as_os_str().is_empty())
-    {
-        None => Ok(()),
-        Some(parent) => private::create_dir(parent).map_err(|error| {
-            Fault::Refused(format!(
-                "can't make the directory '{}': {error}",
-                parent.display()
-            ))
-        }),
-    }
+    let Some(parent) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) else {
+        return Ok(());
+    };
+    private::create_dir(parent).map_err(|error| {
+        let parent = parent.display();
+        Fault::Refused(format!("can't make the directory '{parent}': {error}"))
+    })
 }
 
 /// Makes the database accessible only to its owner, before anything is written to it. SQLite gives the log the

@@ -8,12 +8,14 @@ use parlor_model::check_in::CheckIn;
 use parlor_model::room::{RoomLine, RoomMember, RoomState};
 use parlor_model::world::Topic;
 use parlor_model::{
-    AccountId, Activity, ConversationId, Difficulty, LatencyBreakdown, LineChanges, MessageId,
-    Mood, MoveState, MovedBy, Name, RunId, Slug, SpeakerRole,
+    AccountId, Activity, Conversation, ConversationId, ConversationKind, ConversationStatus,
+    Difficulty, LatencyBreakdown, LineChanges, MessageId, Mood, MoveState, MovedBy, Name, RunId,
+    Slug, SpeakerRole,
 };
 use parlor_ports::accounts::{GrantKind, KeyDigest, PasswordHash, PublicKey};
 use parlor_ports::companions::RecoveryRecord;
 use parlor_ports::presence::{DesiredState, RoleReport};
+use parlor_ports::webhooks::WebhookKind;
 use rusqlite::types::ValueRef;
 use rusqlite::{Result, Row};
 use uuid::Uuid;
@@ -64,6 +66,7 @@ decode_column! {
     DateTime<Utc> => |row, at| codec::time(row, at);
     Slug => |row, at| codec::slug(row, at);
     Vec<Name> => |row, at| codec::names(row, at);
+    ConversationKind, ConversationStatus => |row, at| codec::variant(row, at);
     MoveState, MovedBy, SpeakerRole => |row, at| codec::variant(row, at);
     Activity, Difficulty, Mood => |row, at| codec::parsed(row, at);
     Username =>
@@ -75,7 +78,18 @@ decode_column! {
     LatencyBreakdown => |row, at| row.get(at).map(Self::unpack);
     CheckIn, RecoveryRecord, RoleReport, Topic => |row, at| codec::json(row, at);
     RoomLine, RoomState, Vec<RoomMember> => |row, at| codec::json(row, at);
+    WebhookKind => |row, at| codec::text(row, at).map(Self::of_word);
     LineChanges => |row, at| codec::json_or_default(row, at);
+}
+
+decode_fields! {
+    Conversation: id, world, kind, parent_id, status, participants, topic, exchanges, carried,
+        created_at, ended_at;
+}
+
+/// A conversation from a row that begins with the columns [`codec::CONVERSATION`].
+pub(crate) fn conversation(row: &Row<'_>) -> Result<Conversation> {
+    decode_at(row, 1)
 }
 
 /// Only for types that take one column.

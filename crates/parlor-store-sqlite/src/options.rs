@@ -3,9 +3,6 @@
 use std::path::PathBuf;
 use std::str::FromStr;
 
-/// The default number of reader connections.
-const READERS: usize = 4;
-
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Location {
     /// In a file. The file and its directory are created if missing.
@@ -30,8 +27,6 @@ pub struct SqliteOptions {
     pub location: Location,
     /// Every commit waits for the disk (`synchronous=full`).
     pub synchronous_full: bool,
-    /// At most this many reads at the same time.
-    pub readers: usize,
     pub lines: LineRetention,
     /// Minimizes writes, for a memory card: a busy server delays commits to group them, and role status reports stay
     /// in memory.
@@ -43,7 +38,6 @@ impl SqliteOptions {
         Self {
             location: Location::File(path.into()),
             synchronous_full: false,
-            readers: READERS,
             lines: LineRetention::Kept,
             spares_disk: false,
         }

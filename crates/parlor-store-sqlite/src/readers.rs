@@ -9,6 +9,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
+/// At most this many reads at the same time.
+const READERS_MAX: u32 = 4;
+
 /// Queries that belong together.
 pub(crate) type ReadWork = Box<dyn Fn(&Connection) -> Result<AnyResult> + Send>;
 
@@ -21,12 +24,11 @@ pub(crate) struct Readers {
 }
 
 impl Readers {
-    /// Allows at most `count` concurrent reads.
-    pub(crate) fn new(path: PathBuf, count: usize) -> Self {
+    pub(crate) fn new(path: PathBuf) -> Self {
         Self {
             path: Arc::new(path),
             idle: Arc::new(Mutex::new(Vec::new())),
-            permits: Arc::new(Semaphore::new(count.max(1))),
+            permits: Arc::new(Semaphore::new(READERS_MAX as usize)),
         }
     }
 
@@ -56,9 +58,8 @@ impl Readers {
     }
 
     /// Waits for running reads to finish, then closes the connections.
-    pub(crate) async fn close(&self, count: usize) {
-        let all = u32::try_from(count.max(1)).unwrap_or(u32::MAX);
-        let permits = self.permits.acquire_many(all).await;
+    pub(crate) async fn close(&self) {
+        let permits = self.permits.acquire_many(READERS_MAX).await;
         self.permits.close();
         self.idle.lock().clear();
         drop(permits);

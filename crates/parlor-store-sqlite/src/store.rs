@@ -6,11 +6,11 @@ use crate::ephemeral::EphemeralStore;
 use crate::fault::Result;
 use crate::options::{LineRetention, Location, SqliteOptions};
 use crate::readers::{ReadWork, Readers};
-use crate::writer::{Tx, Writer};
-use parlor_model::Clock;
+use crate::writer::{Tx, Writer, find_world};
+use parlor_model::{Clock, Slug};
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::recent_messages::RecentMessages;
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::{Store, Upkeep};
 use parlor_ports::{PortError, PortResult};
 use rusqlite::Connection;
 use std::sync::Arc;
@@ -28,8 +28,9 @@ pub struct SqliteStore {
     /// A separate in-memory store for role status reports, if the disk is to be spared.
     roles: Option<Arc<Self>>,
     faults: Option<Arc<FaultSwitches>>,
-    options: SqliteOptions,
 }
+
+impl Store for SqliteStore {}
 
 impl SqliteStore {
     /// Opens the store, creating the file and directory if missing, and starts the writer thread. Does not migrate.
@@ -43,7 +44,6 @@ impl SqliteStore {
             Location::Memory => "open in memory".to_owned(),
             Location::File(path) => format!("open '{}'", path.display()),
         };
-        let chosen = options.clone();
         let roles = if options.spares_disk {
             let roles = Box::pin(Self::open(SqliteOptions::memory(), clock.clone())).await?;
             roles.migrate().await?;
@@ -53,24 +53,21 @@ impl SqliteStore {
         };
         let is_ephemeral = options.lines == LineRetention::Passing;
         let ephemeral = is_ephemeral.then(|| Arc::new(EphemeralStore::new(clock.clone())));
-        tokio::task::spawn_blocking(move || {
-            Writer::start(connect::writer(&chosen)?, clock, chosen.spares_disk)
-        })
-        .await
-        .map_err(|error| PortError::terminal(&doing, error))?
-        .map(|writer| Self {
-            writer,
-            readers: match &options.location {
-                Location::Memory => None,
-                Location::File(path) => Some(Readers::new(path.clone(), options.readers)),
-            },
+        let readers = match &options.location {
+            Location::Memory => None,
+            Location::File(path) => Some(Readers::new(path.clone())),
+        };
+        let start = move || Writer::start(connect::writer(&options)?, clock, options.spares_disk);
+        let started = tokio::task::spawn_blocking(start).await;
+        let started = started.map_err(|error| PortError::terminal(&doing, error))?;
+        Ok(Self {
+            writer: started.map_err(|fault| fault.at(&doing))?,
+            readers,
             recent: Arc::default(),
             ephemeral,
             roles,
             faults: None,
-            options,
         })
-        .map_err(|fault| fault.at(&doing))
     }
 
     /// The same store, but refusing to write while these switches simulate a full disk.
@@ -104,6 +101,21 @@ impl SqliteStore {
         self.read_any(doing, work).await.map(AnyResult::take)
     }
 
+    /// Runs `work` in one snapshot, with a world's numeric id. A world without one has nothing: the default.
+    pub(crate) async fn read_in<T: Default + Send + 'static>(
+        &self,
+        world: &Slug,
+        doing: &str,
+        work: impl Fn(&Connection, i64) -> Result<T> + Send + 'static,
+    ) -> PortResult<T> {
+        let world = world.clone();
+        self.read(doing, move |conn| match find_world(conn, world.as_str())? {
+            Some(world) => work(conn, world),
+            None => Ok(T::default()),
+        })
+        .await
+    }
+
     async fn read_any(&self, doing: &str, work: ReadWork) -> PortResult<AnyResult> {
         let result = match &self.readers {
             Some(readers) => readers.read(work).await,
@@ -128,7 +140,7 @@ impl SqliteStore {
     pub(crate) async fn shut(&self) {
         self.writer.stop().await;
         if let Some(readers) = &self.readers {
-            readers.close(self.options.readers).await;
+            readers.close().await;
         }
     }
 }

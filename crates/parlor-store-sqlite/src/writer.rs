@@ -65,11 +65,10 @@ impl Tx<'_> {
             "INSERT INTO worlds (name) VALUES (?1) ON CONFLICT (name) DO NOTHING",
             params![name],
         )?;
-        let id = find_world(self.conn, name)?.ok_or_else(|| {
-            Fault::Refused(format!(
-                "world '{name}' disappeared while it was being written"
-            ))
-        })?;
+        let Some(id) = find_world(self.conn, name)? else {
+            let why = format!("world '{name}' disappeared while it was being written");
+            return Err(Fault::Refused(why));
+        };
         self.worlds.insert(name.to_owned(), id);
         Ok(id)
     }

@@ -130,7 +130,6 @@ fn log(what: &Happening) {
             characters = made.characters.len(),
             "a group has set out"
         ),
-        Happening::Moved(_) | Happening::Closed(_) | Happening::Paused(_) | Happening::Paced(_) => {
-        }
+        _ => {}
     }
 }

@@ -9,18 +9,18 @@ use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
-use parlor_model::trace::SpanContext;
-use parlor_model::world::{Pace, Place as Stop};
+use parlor_model::world::{Pace, Place};
 use parlor_model::{
-    Character, Conversation, ConversationId, Effects, Envelope, EventBody, EventId, Guard, Move,
-    MoveState, MovedBy, Name, NewMove, NewTravelRun, Opening, RunId, Slug, World,
+    Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
+    Name, NewMove, NewTravelRun, RunId, Slug, World,
 };
-use parlor_ports::PortResult;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::CommitOutcome;
+use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::trace::ActiveSpan;
 use parlor_ports::travel::{RunFilter, Whereabouts};
+use parlor_ports::{PortResult, metric};
 use std::slice;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -62,52 +62,6 @@ impl WorldDirector {
         self.relay.write_and_send(sends, commit).await
     }
 
-    async fn by_hand(&self, engine: &Engine, request: MoveWish) -> Result<Move, DirectorError> {
-        let world = engine.world();
-        let store = self.runner.store();
-        let Some(run) = store.run(&world.name).await? else {
-            return Err(DirectorError::NotTogether(
-                "nobody is anywhere yet: begin a run first".to_owned(),
-            ));
-        };
-        let group = TravelParty::of(engine, &request)?;
-        let id = EventId::derive(request.key, "by hand");
-        let mut whereabouts = Vec::with_capacity(group.go.len());
-        for character in &group.go {
-            let found = store.where_is(&world.name, &character.slug).await?;
-            whereabouts.push(found.ok_or_else(|| {
-                let name = &character.name;
-                DirectorError::NotTogether(format!("{name} is not in this run: begin a new one"))
-            })?);
-        }
-        let made = match group.made(world, &whereabouts, (id, run.id), self.runner.clock().now()) {
-            Ok(made) => made,
-            Err(refusal) => return self.made_before(world, &group, id).await?.ok_or(refusal),
-        };
-        let row = travel::row(&made.made, self.runner.pace_now(engine).await?);
-        let mut effects = Effects::none(id);
-        effects.guard = Guard::Travel {
-            world: world.name.clone(),
-            run: run.id,
-            arrives: None,
-            at: made.made.sent_at,
-        };
-        effects.sends = vec![row.clone()];
-        let result = made.made.clone();
-        effects.moves = vec![made];
-        let span = RootSpan::begin(&self.runner);
-        if !self.commit(effects).await? {
-            let refusal = DirectorError::NotTogether(format!(
-                "one of them has just left, or there is no room for them at {}: look who is where and try again",
-                result.to.name
-            ));
-            return self.made_before(world, &group, id).await?.ok_or(refusal);
-        }
-        metrics::counter!(parlor_ports::metric::MOVES, "by" => MovedBy::Hand.as_str()).increment(1);
-        span.started("start journey", &world.name, result.group.0, &[row]);
-        Ok(result)
-    }
-
     /// The move with this id, if the same request was made before.
     async fn made_before(
         &self,
@@ -130,9 +84,8 @@ impl WorldDirector {
     }
 
     fn runtime(&self, world: &Slug) -> Result<Arc<WorldRuntime>, DirectorError> {
-        self.runner
-            .runtime(world)
-            .ok_or_else(|| DirectorError::UnknownWorld(world.to_string()))
+        let unknown = || DirectorError::UnknownWorld(world.to_string());
+        self.runner.runtime(world).ok_or_else(unknown)
     }
 }
 
@@ -144,17 +97,15 @@ const BY_HAND_MAX: usize = 20;
 /// The characters to send, and their destination.
 struct TravelParty {
     go: Vec<Arc<Character>>,
-    to: Arc<Stop>,
+    to: Arc<Place>,
 }
 
 impl TravelParty {
-    fn of(engine: &Engine, request: &MoveWish) -> Result<Self, DirectorError> {
-        let world = engine.world();
+    fn of(world: &World, request: &MoveWish) -> Result<Self, DirectorError> {
         let mut go: Vec<Arc<Character>> = Vec::with_capacity(request.who.len().min(BY_HAND_MAX));
         for name in &request.who {
-            if let Some(found) = character(engine, Some(name))?
-                && !go.iter().any(|known| known.slug == found.slug)
-            {
+            let found = character(world, name)?;
+            if !go.iter().any(|known| known.slug == found.slug) {
                 go.push(found);
             }
             if go.len() > BY_HAND_MAX {
@@ -162,18 +113,15 @@ impl TravelParty {
                 return Err(DirectorError::Refused(reason));
             }
         }
-        let to = world.find_place(&request.to).cloned().ok_or_else(|| {
-            let slugs = world.places.iter().map(|place| &place.slug);
-            DirectorError::UnknownPlace {
-                name: request.to.chars().take(80).collect(),
-                world: world.name.clone(),
-                places: some_of(slugs),
-            }
-        })?;
+        let unknown = || DirectorError::UnknownPlace {
+            name: request.to.chars().take(80).collect(),
+            world: world.name.clone(),
+            places: some_of(world.places.iter().map(|place| &place.slug)),
+        };
+        let to = world.find_place(&request.to).cloned().ok_or_else(unknown)?;
         if go.is_empty() {
-            return Err(DirectorError::Refused(
-                "name at least one character to send".to_owned(),
-            ));
+            let reason = "name at least one character to send";
+            return Err(DirectorError::Refused(reason.to_owned()));
         }
         Ok(Self { go, to })
     }
@@ -186,26 +134,19 @@ impl TravelParty {
         (id, run): (EventId, RunId),
         now: DateTime<Utc>,
     ) -> Result<NewMove, DirectorError> {
-        let mut refusal = None;
         let first = whereabouts.first().map(|found| &found.place);
-        for (character, found) in self.go.iter().zip(whereabouts) {
-            let name = &character.name;
-            let place = world
-                .place(&found.place)
-                .map_or(found.place.as_str(), |p| &p.name);
-            if found.state == MoveState::Sent {
-                refusal = Some(format!(
-                    "{name} is on the way to {place}: wait until they arrive"
-                ));
+        for (character, found) in self.go.iter().zip(whereabouts).rev() {
+            let (name, place) = (&character.name, world.place(&found.place));
+            let place = place.map_or(found.place.as_str(), |place| &place.name);
+            let refusal = if found.state == MoveState::Sent {
+                format!("{name} is on the way to {place}: wait until they arrive")
             } else if Some(&found.place) != first {
-                refusal = Some(format!(
-                    "{name} is elsewhere, at {place}: send them separately"
-                ));
+                format!("{name} is elsewhere, at {place}: send them separately")
             } else if found.place == self.to.slug {
-                refusal = Some(format!("{name} is at {place} already"));
-            }
-        }
-        if let Some(refusal) = refusal {
+                format!("{name} is at {place} already")
+            } else {
+                continue;
+            };
             return Err(DirectorError::NotTogether(refusal));
         }
         let from = first.and_then(|slug| world.place(slug)).ok_or_else(|| {
@@ -247,20 +188,6 @@ impl TravelParty {
     }
 }
 
-/// Rebuilds the event by which the director asks `first` to open a conversation.
-pub(crate) fn opening_event(conversation: &Conversation, first: &Slug) -> Envelope {
-    let id = EventId::derive(conversation.id.0, "opening");
-    Envelope {
-        id,
-        world: conversation.world.clone(),
-        conversation: conversation.id,
-        recipient: first.clone(),
-        time: conversation.created_at,
-        traceparent: SpanContext::made(conversation.id.0, id),
-        body: EventBody::Opening(Opening::default()),
-    }
-}
-
 fn travels(engine: &Engine) -> Result<&Travel, DirectorError> {
     engine.travel().ok_or_else(|| {
         let world = &engine.world().name;
@@ -270,19 +197,14 @@ fn travels(engine: &Engine) -> Result<&Travel, DirectorError> {
     })
 }
 
-fn character(
-    engine: &Engine,
-    name: Option<&String>,
-) -> Result<Option<Arc<Character>>, DirectorError> {
-    let Some(name) = name else { return Ok(None) };
-    let found = engine.world().find(name);
-    let found = found.filter(|character| character.is_public()).cloned();
+fn character(world: &World, name: &str) -> Result<Arc<Character>, DirectorError> {
+    let found = world.find(name).filter(|character| character.is_public());
     let unknown = || DirectorError::UnknownCharacter {
         name: name.chars().take(80).collect(),
-        world: engine.world().name.clone(),
-        cast: some_of(engine.cast_slugs()),
+        world: world.name.clone(),
+        cast: some_of(world.public_cast().map(|character| &character.slug)),
     };
-    found.map(Some).ok_or_else(unknown)
+    found.cloned().ok_or_else(unknown)
 }
 
 /// The first few slugs, for an error that lists the choices.
@@ -300,9 +222,10 @@ impl Director for WorldDirector {
     ) -> Result<StartResult, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
+        let named = |name: String| character(engine.world(), &name);
         let opening = OpeningRequest {
-            from: character(engine, request.from.as_ref())?,
-            to: character(engine, request.to.as_ref())?,
+            from: request.from.map(named).transpose()?,
+            to: request.to.map(named).transpose()?,
             topic: request.topic,
             message: request.message,
             scripted: request.scripted,
@@ -313,10 +236,10 @@ impl Director for WorldDirector {
         let sends = opened.effects.sends.clone();
         let span = RootSpan::begin(&self.runner);
         let conversation = if self.commit(opened.effects).await? {
-            metrics::counter!(parlor_ports::metric::CONVERSATIONS_OPENED).increment(1);
+            metrics::counter!(metric::CONVERSATIONS_OPENED).increment(1);
             let trace = opened.conversation.id.0;
             span.started("start conversation", world, trace, &sends);
-            self.runner.activity().opened(&opened.conversation);
+            self.runner.activity.opened(&opened.conversation);
             opened.conversation
         } else {
             let stored = self.runner.store().conversation(opened.conversation.id);
@@ -335,7 +258,7 @@ impl Director for WorldDirector {
         let now = self.runner.clock().now();
         let closed = self.runner.store().close_conversation(id, now).await?;
         if closed.as_ref().is_some_and(|c| c.ended_at == Some(now)) {
-            metrics::counter!(parlor_ports::metric::CONVERSATIONS_CLOSED).increment(1);
+            metrics::counter!(metric::CONVERSATIONS_CLOSED).increment(1);
         }
         closed.ok_or(DirectorError::UnknownConversation(id))
     }
@@ -378,7 +301,48 @@ impl Director for WorldDirector {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
         travels(engine)?;
-        self.by_hand(engine, request).await
+        let world = engine.world();
+        let store = self.runner.store();
+        let Some(run) = store.run(&world.name).await? else {
+            let reason = "nobody is anywhere yet: begin a run first";
+            return Err(DirectorError::NotTogether(reason.to_owned()));
+        };
+        let group = TravelParty::of(world, &request)?;
+        let id = EventId::derive(request.key, "by hand");
+        let mut whereabouts = Vec::with_capacity(group.go.len());
+        for character in &group.go {
+            let found = store.where_is(&world.name, &character.slug).await?;
+            whereabouts.push(found.ok_or_else(|| {
+                let name = &character.name;
+                DirectorError::NotTogether(format!("{name} is not in this run: begin a new one"))
+            })?);
+        }
+        let made = match group.made(world, &whereabouts, (id, run.id), self.runner.clock().now()) {
+            Ok(made) => made,
+            Err(refusal) => return self.made_before(world, &group, id).await?.ok_or(refusal),
+        };
+        let row = travel::row(&made.made, self.runner.pace_now(engine).await?);
+        let mut effects = Effects::none(id);
+        effects.guard = Guard::Travel {
+            world: world.name.clone(),
+            run: run.id,
+            arrives: None,
+            at: made.made.sent_at,
+        };
+        effects.sends = vec![row.clone()];
+        let result = made.made.clone();
+        effects.moves = vec![made];
+        let span = RootSpan::begin(&self.runner);
+        if !self.commit(effects).await? {
+            let refusal = DirectorError::NotTogether(format!(
+                "one of them has just left, or there is no room for them at {}: look who is where and try again",
+                result.to.name
+            ));
+            return self.made_before(world, &group, id).await?.ok_or(refusal);
+        }
+        metrics::counter!(metric::MOVES, "by" => MovedBy::Hand.word()).increment(1);
+        span.started("start journey", &world.name, result.group.0, &[row]);
+        Ok(result)
     }
 
     async fn look_for_newcomers(&self, world: &Slug) {

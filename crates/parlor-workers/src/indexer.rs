@@ -23,49 +23,38 @@ const BUSY_PAUSE: u32 = 32;
 /// The upper limit of that pause.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-pub struct Indexer {
-    store: Arc<dyn Store>,
-    clock: Arc<dyn Clock>,
-}
-
-impl Indexer {
-    pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
-        Self { store, clock }
-    }
-
-    pub async fn run(self, cancel: CancellationToken) {
-        let mut backoff = Backoff::new(uuid::Uuid::nil());
-        let mut latest = Cursor::START;
-        loop {
-            let started = Instant::now();
-            let pause = match self.look().await {
-                Ok((indexed, change)) => {
-                    backoff = Backoff::new(uuid::Uuid::nil());
-                    let is_busy = std::mem::replace(&mut latest, change) != change;
-                    pause(indexed, started.elapsed(), is_busy)
-                }
-                Err(error) => {
-                    tracing::warn!(%error, "words can't be indexed, trying again");
-                    backoff.next_wait()
-                }
-            };
-            tokio::select! {
-                () = cancel.cancelled() => return,
-                () = tokio::time::sleep(pause) => {}
+pub async fn run(store: Arc<dyn Store>, clock: Arc<dyn Clock>, cancel: CancellationToken) {
+    let mut backoff = Backoff::new(uuid::Uuid::nil());
+    let mut latest = Cursor::START;
+    loop {
+        let started = Instant::now();
+        let pause = match look(&*store, &*clock).await {
+            Ok((indexed, change)) => {
+                backoff = Backoff::new(uuid::Uuid::nil());
+                let is_busy = std::mem::replace(&mut latest, change) != change;
+                pause(indexed, started.elapsed(), is_busy)
             }
+            Err(error) => {
+                tracing::warn!(%error, "words can't be indexed, trying again");
+                backoff.next_wait()
+            }
+        };
+        tokio::select! {
+            () = cancel.cancelled() => return,
+            () = tokio::time::sleep(pause) => {}
         }
     }
+}
 
-    /// Indexes a batch and reports the remaining lag. Returns the number of messages indexed and the latest change,
-    /// which shows whether others are committing.
-    async fn look(&self) -> PortResult<(u32, Cursor)> {
-        let indexed = self.store.index_words(BATCH_MAX).await?;
-        metrics::counter!(metric::WORDS_INDEXED).increment(u64::from(indexed));
-        let since = self.store.unindexed_since().await?;
-        let behind = since.and_then(|since| (self.clock.now() - since).to_std().ok());
-        metrics::gauge!(metric::WORDS_BEHIND).set(behind.unwrap_or_default().as_secs_f64());
-        Ok((indexed, self.store.latest_change().await?))
-    }
+/// Indexes a batch and reports the remaining lag. Returns the number of messages indexed and the latest change,
+/// which shows whether others are committing.
+async fn look(store: &dyn Store, clock: &dyn Clock) -> PortResult<(u32, Cursor)> {
+    let indexed = store.index_words(BATCH_MAX).await?;
+    metrics::counter!(metric::WORDS_INDEXED).increment(u64::from(indexed));
+    let since = store.unindexed_since().await?;
+    let behind = since.and_then(|since| (clock.now() - since).to_std().ok());
+    metrics::gauge!(metric::WORDS_BEHIND).set(behind.unwrap_or_default().as_secs_f64());
+    Ok((indexed, store.latest_change().await?))
 }
 
 /// How long to wait after a batch, given its size and duration.

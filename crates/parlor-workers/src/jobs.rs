@@ -13,7 +13,7 @@ use uuid::Uuid;
 /// How often a quiet world is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-pub struct JobsOptions {
+pub struct JobsRole {
     pub world: Slug,
     /// The world's characters travel, so the role begins a travel run instead.
     pub travels: bool,
@@ -21,35 +21,23 @@ pub struct JobsOptions {
     pub always: bool,
     /// Generates the key of each new conversation.
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
-}
-
-pub struct JobsRole {
-    options: JobsOptions,
-    store: Arc<dyn Store>,
-    director: Arc<dyn Director>,
+    pub store: Arc<dyn Store>,
+    pub director: Arc<dyn Director>,
 }
 
 impl JobsRole {
-    pub fn new(options: JobsOptions, store: Arc<dyn Store>, director: Arc<dyn Director>) -> Self {
-        Self {
-            options,
-            store,
-            director,
-        }
-    }
-
     /// Runs until cancelled, or until the one conversation is under way.
     pub async fn run(self, cancel: CancellationToken) {
-        let mut backoff = Backoff::new((self.options.keys)());
+        let mut backoff = Backoff::new((self.keys)());
         loop {
             let pause = match self.look().await {
-                Ok(()) if !self.options.always => return,
+                Ok(()) if !self.always => return,
                 Ok(()) => {
-                    backoff = Backoff::new((self.options.keys)());
+                    backoff = Backoff::new((self.keys)());
                     LOOK_EVERY
                 }
                 Err(error) => {
-                    tracing::warn!(world = %self.options.world, %error, "no conversation started");
+                    tracing::warn!(world = %self.world, %error, "no conversation started");
                     backoff.next_wait()
                 }
             };
@@ -63,10 +51,14 @@ impl JobsRole {
     /// Opens a conversation if none is going on; in a world whose characters travel, begins a run if
     /// there has been none.
     async fn look(&self) -> Result<(), DirectorError> {
-        if self.options.travels {
-            return self.look_for_run().await;
+        let world = &self.world;
+        if self.travels {
+            if self.store.run(world).await?.is_none() {
+                let run = self.director.begin_run(world, (self.keys)()).await?;
+                tracing::info!(%world, %run, "began a run");
+            }
+            return Ok(());
         }
-        let world = &self.options.world;
         let going_on = ConversationFilter {
             world: Some(world.clone()),
             status: Some(ConversationStatus::Active),
@@ -75,21 +67,11 @@ impl JobsRole {
         let active = self.store.conversations(&going_on, None, 1).await?;
         if active.items.is_empty() {
             let request = StartRequest {
-                key: (self.options.keys)(),
+                key: (self.keys)(),
                 ..StartRequest::default()
             };
             let started = self.director.start(world, request).await?;
             tracing::info!(%world, conversation = %started.conversation.id, "started a conversation");
-        }
-        Ok(())
-    }
-
-    async fn look_for_run(&self) -> Result<(), DirectorError> {
-        let world = &self.options.world;
-        if self.store.run(world).await?.is_none() {
-            let key = (self.options.keys)();
-            let run = self.director.begin_run(world, key).await?;
-            tracing::info!(%world, %run, "began a run");
         }
         Ok(())
     }

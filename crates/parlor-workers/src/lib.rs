@@ -3,8 +3,7 @@
 //! people's requests, and [`presence`] tells other processes that this one is alive. Each feature has a module:
 //! [`chat`], [`companions`], [`travel`], [`bots`], [`replay`].
 //!
-//! Each role is *options → service → handle → error*: the options say what it needs, the service owns its loop and
-//! ends when its token is cancelled, and the handle (if there is one) is cheap to clone.
+//! A role owns its loop and ends when its token is cancelled; its handle, if it has one, is cheap to clone.
 
 pub mod activity;
 pub mod bots;
@@ -27,14 +26,8 @@ pub mod traffic;
 pub mod travel;
 pub mod worker;
 
-pub use activity::ActivityLog;
 pub use bots::api::{BotApiRole, BotService};
 pub use chat::completion::CompletionService;
 pub use director::WorldDirector;
-pub use indexer::Indexer;
-pub use presence::{PresenceOptions, PresenceRole};
-pub use relay::{Relay, RelayHandle, RelayOptions};
-pub use step::{
-    BatchItem, Casting, DeferredStep, Dialects, PreparedStep, StepResult, StepRunner, WorldRuntime,
-};
-pub use traffic::Traffic;
+pub use relay::{Relay, RelayHandle};
+pub use step::{BatchItem, Casting, Dialects, StepResult, StepRunner, WorldRuntime};

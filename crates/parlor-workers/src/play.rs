@@ -44,16 +44,13 @@ pub async fn play(
     key: Uuid,
     show: impl FnMut(&Change),
 ) -> Result<(), PlayError> {
-    let runtime = runner
-        .runtime(world)
-        .ok_or_else(|| PlayError::UnknownWorld(world.clone()))?;
+    let unknown = || PlayError::UnknownWorld(world.clone());
+    let runtime = runner.runtime(world).ok_or_else(unknown)?;
     let opened = runtime.engine.open(opening, key, runner.clock().now())?;
     let mut queue = DueQueue::default();
-    let steps = [opened.effects];
-    let outcomes = runner.store().commit(&steps).await?;
-    if outcomes.first() == Some(&CommitOutcome::Applied) {
-        let [opened] = steps;
-        queue.extend(opened.sends);
+    let steps = std::slice::from_ref(&opened.effects);
+    if runner.store().commit(steps).await? == [CommitOutcome::Applied] {
+        queue.extend(opened.effects.sends);
     }
     go_on(runner, clock, &mut queue, Cursor::START, show).await
 }
@@ -68,7 +65,7 @@ pub(crate) async fn go_on(
 ) -> Result<(), PlayError> {
     for _ in 0..EVENTS_MAX {
         cursor = show_changes(runner, cursor, &mut show).await?;
-        let Some(row) = queue.pop() else {
+        let Some((_, row)) = queue.rows.pop_first() else {
             return Ok(());
         };
         if let Ok(wait) = (row.due_at - runner.clock().now()).to_std() {
@@ -130,10 +127,6 @@ impl DueQueue {
             }
         }
         Ok(())
-    }
-
-    fn pop(&mut self) -> Option<OutboxRow> {
-        self.rows.pop_first().map(|(_, row)| row)
     }
 
     /// Takes out the events that are due at `now`, in order.

@@ -1,8 +1,6 @@
 //! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
 //! decided again, and its prompt is returned instead of spoken.
 
-use crate::director::opening_event;
-use crate::step::load::message_of;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::world::Pace;
 use parlor_model::{
@@ -28,7 +26,6 @@ pub struct LineChoice {
 
 #[derive(Debug, Clone)]
 pub struct PromptPreview {
-    /// The prompt that the speaker would get.
     pub prompt: Box<Prompt>,
     /// The order of the line; 0 for an aside.
     pub order: u32,
@@ -43,7 +40,6 @@ pub enum PreviewError {
     UnknownConversation(ConversationId),
     #[error("conversation {0} belongs to the world '{1}': name its file with --world")]
     OtherWorld(ConversationId, String),
-    /// There is no such line, or it can't come next.
     #[error("the conversation has {said} lines: ask for one from 1 to {next}")]
     NoSuchLine {
         said: u32,
@@ -52,7 +48,6 @@ pub enum PreviewError {
     },
     #[error("'{0}' is not in the cast of this world file")]
     NotInCast(String),
-    /// The line would not use a prompt.
     #[error("no words would be asked for: {0}")]
     NoPrompt(String),
     #[error(transparent)]
@@ -94,15 +89,13 @@ async fn line_before(
     conversation: ConversationId,
     order: u32,
 ) -> Result<Option<Message>, PreviewError> {
-    let Some(before) = order.checked_sub(1).filter(|before| *before > 0) else {
-        return Ok(None);
-    };
-    let after = match before {
-        1 => MessageCursor::Start,
-        _ => MessageCursor::Order(before - 1),
+    let after = match order {
+        ..=1 => return Ok(None),
+        2 => MessageCursor::Start,
+        _ => MessageCursor::Order(order - 2),
     };
     let page = store.messages(conversation, after, LOOKED_THROUGH).await?;
-    let is_it = |m: &Message| m.kind == MessageKind::Line && m.order == before;
+    let is_it = |m: &Message| m.kind == MessageKind::Line && m.order == order - 1;
     Ok(page.items.into_iter().find(is_it))
 }
 
@@ -120,7 +113,7 @@ fn event_of(
     };
     let Some(heard) = heard.map(Arc::new) else {
         let first = speaker.map_or_else(|| named(conversation.participants.first()), Ok)?;
-        return Ok(opening_event(conversation, &first.slug));
+        return Ok(Envelope::opening(conversation, &first.slug, None));
     };
     let (world, trace) = (&conversation.world, conversation.id.0);
     Ok(match speaker {
@@ -143,7 +136,7 @@ async fn scene(
     let unknown = || PreviewError::NotInCast(event.recipient.to_string());
     let me = world.character(&event.recipient);
     let me = me.cloned().ok_or_else(unknown)?;
-    let message = message_of(&event.body);
+    let message = event.body.message().map(|message| message.id);
     let request = SceneRequest {
         conversation: event.conversation,
         message,

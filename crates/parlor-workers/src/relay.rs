@@ -53,29 +53,22 @@ struct RelayState {
     bus: Arc<dyn Bus>,
 }
 
-/// What a relay does besides sending what it is handed.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RelayOptions {
-    /// The worlds whose outbox is swept for rows that nobody is sending. Empty disables sweeping.
-    pub sweeps: Vec<Slug>,
-}
-
 /// The service behind the handles of one process.
 pub struct Relay {
     shared: Arc<RelayState>,
     later: mpsc::Receiver<Vec<OutboxRow>>,
-    options: RelayOptions,
+    sweeps: Vec<Slug>,
     started: DateTime<Utc>,
     /// When the table was last searched for rows of processes that are gone.
     searched: DateTime<Utc>,
 }
 
 impl Relay {
-    /// A relay from `runner` to `bus`, and a handle to it.
+    /// `sweeps` are the worlds whose outbox is swept for rows that nobody is sending; none disables sweeping.
     pub fn new(
         runner: Arc<StepRunner>,
         bus: Arc<dyn Bus>,
-        options: RelayOptions,
+        sweeps: Vec<Slug>,
     ) -> (Self, RelayHandle) {
         let (sender, later) = mpsc::channel(BATCHES_MAX);
         let started = runner.clock().now();
@@ -87,7 +80,7 @@ impl Relay {
         let relay = Self {
             shared,
             later,
-            options,
+            sweeps,
             started,
             searched: DateTime::UNIX_EPOCH,
         };
@@ -118,7 +111,7 @@ impl Relay {
                 () = tokio::time::sleep(wait), if !waiting.is_empty() => {
                     self.send_due(&mut waiting).await;
                 }
-                _ = sweep.tick(), if !self.options.sweeps.is_empty() => {
+                _ = sweep.tick(), if !self.sweeps.is_empty() => {
                     self.sweep().await;
                     // With a slow store the next sweep is due at once, and would win every time.
                     self.send_due(&mut waiting).await;
@@ -138,17 +131,11 @@ impl Relay {
 
     async fn send_due(&self, waiting: &mut BinaryHeap<Reverse<ByDue>>) {
         let now = self.shared.runner.clock().now();
-        loop {
+        let is_due = |Reverse(row): &Reverse<ByDue>| row.0.due_at <= now;
+        while waiting.peek().is_some_and(is_due) {
             let mut batch = Vec::new();
-            while batch.len() < BATCH_MAX
-                && waiting
-                    .peek()
-                    .is_some_and(|Reverse(row)| row.0.due_at <= now)
-            {
+            while batch.len() < BATCH_MAX && waiting.peek().is_some_and(is_due) {
                 batch.extend(waiting.pop().map(|Reverse(row)| row.0));
-            }
-            if batch.is_empty() {
-                return;
             }
             self.shared.publish(batch).await;
         }
@@ -160,20 +147,14 @@ impl Relay {
         let runner = self.shared.runner.clone();
         let now = runner.clock().now();
         let abandoned = self.search_is_due(now).then(|| self.abandoned(now));
+        let (store, limit) = (runner.store(), BATCH_MAX as u32);
         loop {
-            let limit = u32::try_from(BATCH_MAX).unwrap_or(u32::MAX);
-            let taken = runner
-                .store()
-                .take_outbox(&self.options.sweeps, now, abandoned, limit)
-                .await;
-            match taken {
+            match store.take_outbox(&self.sweeps, now, abandoned, limit).await {
                 Ok(rows) if rows.is_empty() => return,
                 Ok(rows) => {
                     metrics::counter!(metric::RELAYED).increment(rows.len() as u64);
-                    tracing::info!(
-                        messages = rows.len(),
-                        "sending messages that waited in the outbox"
-                    );
+                    let messages = rows.len();
+                    tracing::info!(messages, "sending messages that waited in the outbox");
                     self.shared.publish(rows).await;
                 }
                 Err(error) => {
@@ -194,9 +175,8 @@ impl Relay {
         } else {
             SEARCH_EVERY
         };
-        let due = (now - self.searched)
-            .to_std()
-            .is_ok_and(|since| since >= pause);
+        let since = (now - self.searched).to_std();
+        let due = since.is_ok_and(|since| since >= pause);
         if due {
             self.searched = now;
         }
@@ -309,17 +289,20 @@ impl RelayState {
         results: &mut [PortResult<()>],
     ) {
         for (outgoing, result) in batch.iter_mut().zip(results) {
-            let is_unknown = matches!(result, Err(error) if !error.is_retryable());
-            let world = is_unknown.then(|| self.runner.worlds().get(&outgoing.envelope.world));
-            let renamed = world.flatten().and_then(|world| {
-                world.renamed_inbox(&outgoing.inbox, &outgoing.envelope.recipient)
-            });
-            if let Some(inbox) = renamed {
+            let envelope = &outgoing.envelope;
+            if matches!(result, Err(error) if !error.is_retryable())
+                && let Some(world) = self.runner.worlds().get(&envelope.world)
+                && let Some(inbox) = world.renamed_inbox(&outgoing.inbox, &envelope.recipient)
+            {
                 outgoing.inbox = inbox;
-                let sent = self.send(std::slice::from_ref(outgoing)).await;
-                *result = sent.into_iter().next().unwrap_or(Ok(()));
+                *result = self.send_one(outgoing).await;
             }
         }
+    }
+
+    async fn send_one(&self, outgoing: &OutgoingEnvelope) -> PortResult<()> {
+        let sent = self.send(std::slice::from_ref(outgoing)).await;
+        sent.into_iter().next().unwrap_or(Ok(()))
     }
 
     async fn send(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
@@ -334,13 +317,9 @@ impl RelayState {
         if let Some((tracer, began)) = began {
             self.record_send_spans(tracer, batch, &results, began, took);
         }
-        let accepted = batch
-            .iter()
-            .zip(&results)
-            .filter(|(_, result)| result.is_ok());
-        self.runner
-            .traffic()
-            .published(accepted.map(|(outgoing, _)| outgoing.inbox.as_str()));
+        let accepted = batch.iter().zip(&results).filter(|(_, sent)| sent.is_ok());
+        let inboxes = accepted.map(|(outgoing, _)| outgoing.inbox.as_str());
+        self.runner.traffic.published(inboxes);
         self.count(&results);
         results
     }
@@ -350,10 +329,9 @@ impl RelayState {
         let worlds = self.runner.worlds();
         let mut apart = Vec::new();
         for (at, outgoing) in batch.iter().enumerate() {
-            let world = worlds.get(&outgoing.envelope.world);
-            let world = world.filter(|world| world.routing.inbox == InboxKind::Conversation);
-            if let Some(world) = world
-                && !self.runner.served().has(&outgoing.inbox).await
+            if let Some(world) = worlds.get(&outgoing.envelope.world)
+                && world.routing.inbox == InboxKind::Conversation
+                && !self.runner.served.has(&outgoing.inbox).await
             {
                 apart.push((at, world));
             }
@@ -363,14 +341,10 @@ impl RelayState {
         }
         let is_apart = |at: &usize| apart.iter().any(|(other, _)| other == at);
         let together = (0..batch.len()).filter(|at| !is_apart(at));
-        let together: Vec<usize> = together.collect();
-        let known: Vec<_> = together.iter().map(|at| batch[*at].clone()).collect();
-        let mut results = vec![Ok(()); batch.len()];
-        for (at, sent) in together.into_iter().zip(self.send(&known).await) {
-            results[at] = sent;
-        }
+        let together: Vec<_> = together.map(|at| batch[at].clone()).collect();
+        let mut results = self.send(&together).await;
         for (at, world) in apart {
-            results[at] = self.send_to_conversation(&world, &batch[at]).await;
+            results.insert(at, self.send_to_conversation(&world, &batch[at]).await);
         }
         results
     }
@@ -382,24 +356,20 @@ impl RelayState {
         world: &World,
         outgoing: &OutgoingEnvelope,
     ) -> PortResult<()> {
-        let one = std::slice::from_ref(outgoing);
         let conversation = outgoing.envelope.conversation;
         let Some(found) = self.runner.store().conversation(conversation).await? else {
             return Ok(());
         };
-        let sent = if world.inbox_between(&found.participants) != outgoing.inbox {
+        if world.inbox_between(&found.participants) != outgoing.inbox {
             // The hearer has an inbox of its own.
-            self.send(one).await
-        } else if found.is_active() {
-            let topology = world.topology_of_conversations(std::slice::from_ref(&outgoing.inbox));
-            let served = self.runner.served();
-            served
-                .while_declared(&self.bus, &topology, self.send(one))
-                .await?
-        } else {
+            return self.send_one(outgoing).await;
+        }
+        if !found.is_active() {
             return Ok(());
-        };
-        sent.into_iter().next().unwrap_or(Ok(()))
+        }
+        let topology = world.topology_of_conversations(std::slice::from_ref(&outgoing.inbox));
+        let (served, send) = (&self.runner.served, self.send_one(outgoing));
+        served.while_declared(&self.bus, &topology, send).await?
     }
 
     fn is_for_nobody(&self, envelope: &Envelope) -> bool {

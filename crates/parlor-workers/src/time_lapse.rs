@@ -44,7 +44,6 @@ pub struct SimulatedServer {
 }
 
 pub struct TimeLapseOptions {
-    /// The world, which the runner must have.
     pub world: Slug,
     /// How long it lives.
     pub span: Duration,

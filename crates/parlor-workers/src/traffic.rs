@@ -67,10 +67,7 @@ impl Traffic {
         let mut counters = self.0.lock();
         match counters.worlds.get_mut(world) {
             Some(counts) => counts.stored += messages,
-            None => {
-                let counts = counters.worlds.entry(world.clone()).or_default();
-                counts.stored = messages;
-            }
+            None => counters.worlds.entry(world.clone()).or_default().stored = messages,
         }
     }
 
@@ -96,21 +93,17 @@ impl Traffic {
 
 impl Counters {
     fn inboxes(&mut self, took: Duration) -> Vec<InboxTraffic> {
-        self.inboxes
-            .retain(|_, inbox| inbox.unacked + inbox.published + inbox.delivered > 0);
+        let total = |inbox: &InboxCounters| inbox.unacked + inbox.published + inbox.delivered;
+        self.inboxes.retain(|_, inbox| total(inbox) > 0);
         let mut busiest: Vec<_> = self.inboxes.iter_mut().collect();
-        busiest.sort_unstable_by_key(|(_, i)| {
-            std::cmp::Reverse(i.unacked + i.published + i.delivered)
+        busiest.sort_unstable_by_key(|(_, inbox)| std::cmp::Reverse(total(inbox)));
+        let reported = busiest.iter().take(INBOXES_MAX);
+        let reported = reported.map(|(name, inbox)| InboxTraffic {
+            inbox: (*name).clone(),
+            unacked: inbox.unacked,
+            published: rate(inbox.published, took),
+            delivered: rate(inbox.delivered, took),
         });
-        let reported = busiest
-            .iter()
-            .take(INBOXES_MAX)
-            .map(|(name, inbox)| InboxTraffic {
-                inbox: (*name).clone(),
-                unacked: inbox.unacked,
-                published: rate(inbox.published, took),
-                delivered: rate(inbox.delivered, took),
-            });
         let reported = reported.collect();
         for (_, inbox) in busiest {
             (inbox.published, inbox.delivered) = (0, 0);
@@ -120,9 +113,8 @@ impl Counters {
 
     fn stored(&mut self, took: Duration) -> Vec<StoreRate> {
         for world in self.worlds.values_mut() {
-            world
-                .samples
-                .push_front((took, std::mem::take(&mut world.stored)));
+            let stored = std::mem::take(&mut world.stored);
+            world.samples.push_front((took, stored));
             world.samples.truncate(SAMPLES_MAX);
         }
         self.worlds
@@ -144,10 +136,6 @@ impl WorldCounters {
 }
 
 /// The rate per second, rounded to two decimal places.
-#[expect(
-    clippy::cast_precision_loss,
-    reason = "counts of a minute are far below 2^52"
-)]
 fn rate(count: u64, took: Duration) -> f64 {
     if took.is_zero() {
         return 0.0;

@@ -8,7 +8,7 @@ use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use chrono::{DateTime, Utc};
 use parlor_engine::travel;
-use parlor_model::{Move, Slug, World};
+use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{BEAT_EVERY, LATE_AFTER, RoleRecord};
 use std::collections::HashMap;
@@ -59,8 +59,7 @@ impl PlaceWatch {
             if let Err(error) = self.look().await {
                 tracing::debug!(%error, "can't check which places are down");
             }
-            let roles = self.heard.len() / ROLES_PER_SECOND;
-            let pause = Duration::from_secs(u64::try_from(roles).unwrap_or(u64::MAX));
+            let pause = Duration::from_secs((self.heard.len() / ROLES_PER_SECOND) as u64);
             tokio::select! {
                 () = cancel.cancelled() => return,
                 () = tokio::time::sleep(pause) => {}
@@ -69,9 +68,6 @@ impl PlaceWatch {
     }
 
     /// Checks once which places are down, and reroutes the groups that are waiting for them.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn look(&mut self) -> PortResult<()> {
         let Some(world) = self.runner.worlds().get(&self.world) else {
             return Ok(());
@@ -138,20 +134,14 @@ impl PlaceWatch {
         let group_max = engine.travel().map_or(1, |travel| travel.group_max);
         for waits in waiting {
             let now = self.runner.clock().now();
-            let start = travel::relief(world, &waits, &mut up, group_max, now);
-            if let Some(start) = start {
-                self.send(&waits, start, pace).await?;
-            }
+            let Some(start) = travel::relief(world, &waits, &mut up, group_max, now) else {
+                continue;
+            };
+            let row = travel::row(&start, pace);
+            let (store, sends) = (store.clone(), row.clone());
+            let write = async move { store.relieve(waits.id, start, sends).await };
+            self.relay.write_and_send(vec![row], write).await?;
         }
-        Ok(())
-    }
-
-    async fn send(&self, waits: &Move, start: Move, pace: Duration) -> PortResult<()> {
-        let (store, waits) = (self.runner.store().clone(), waits.id);
-        let row = travel::row(&start, pace);
-        let sends = row.clone();
-        let write = async move { store.relieve(waits, start, sends).await };
-        self.relay.write_and_send(vec![row], write).await?;
         Ok(())
     }
 }

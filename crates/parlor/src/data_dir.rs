@@ -1,5 +1,6 @@
 //! The data directory, which with all its contents is private to the server.
 
+use anyhow::Context;
 use parlor_ports::private;
 use std::fs::{self, Metadata, Permissions};
 use std::io;
@@ -19,23 +20,24 @@ const VOLUME: u32 = 0o2020;
 
 /// Creates the directory if it is missing. An existing one keeps the permissions it was given, with a warning if
 /// they let others in.
-pub(crate) fn make(dir: &Path) -> io::Result<()> {
+pub(crate) fn make(dir: &Path) -> anyhow::Result<()> {
+    let name = dir.display();
+    let context = || format!("the data directory '{name}' can't be made: set --data-dir");
     if !dir.exists() {
-        return private::create_dir(dir);
+        return private::create_dir(dir).with_context(context);
     }
     mend(dir);
-    let known = dir.metadata()?;
+    let known = dir.metadata().with_context(context)?;
     let mode = known.mode() & 0o7777;
     let is_volume = mode & VOLUME == VOLUME && known.uid() != rustix::process::geteuid().as_raw();
     if mode & OTHERS != 0 && !is_volume {
-        let dir = dir.display();
         let remedy = if mode & SHARED == 0 {
-            format!("if it is for Parlor alone, run  chmod 700 '{dir}'")
+            format!("if it is for Parlor alone, run  chmod 700 '{name}'")
         } else {
             "choose one for Parlor alone with --data-dir".to_owned()
         };
         tracing::warn!(
-            "others may look into the data directory '{dir}' (its permissions are {mode:o}), though not into the \
+            "others may look into the data directory '{name}' (its permissions are {mode:o}), though not into the \
              files that Parlor makes there: {remedy}"
         );
     }

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use clap::Args;
 use parking_lot::Mutex;
 use parlor_dialect::llm::model::{
-    Completion, Model, ModelError, ModelRequest, ReplySink, ThinksAloud,
+    Completion, Model, ModelError, ModelHabits, ModelRequest, ReplySink,
 };
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -111,16 +111,12 @@ impl Model for CountedModel {
         self.model.attempts_max()
     }
 
-    fn refused_settings(&self) -> Vec<&'static str> {
-        self.model.refused_settings()
+    fn habits(&self) -> ModelHabits {
+        self.model.habits()
     }
 
-    fn has_untried_settings(&self) -> bool {
-        self.model.has_untried_settings()
-    }
-
-    fn thinks_aloud(&self) -> ThinksAloud {
-        self.model.thinks_aloud()
+    async fn context_tokens(&self) -> Option<u32> {
+        self.model.context_tokens().await
     }
 
     async fn complete(

@@ -1,5 +1,6 @@
 //! How conversations look on a terminal, and in exports.
 
+use crate::output::say;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageKind, MoveState,
@@ -26,6 +27,11 @@ impl Terminal {
         Self {
             colours: colours(&std::io::stdout()),
         }
+    }
+
+    /// Prints what happened, unless a transcript leaves it out.
+    pub(crate) fn print(self, what: &Happening) -> anyhow::Result<()> {
+        self.happening(what).map_or(Ok(()), |line| say(&line))
     }
 
     /// What happened, as one or more lines; `None` for what a transcript leaves out.

@@ -20,9 +20,6 @@ pub(crate) fn could_be(text: &str) -> bool {
 }
 
 /// The conversation with this id, or the only one whose id has this prefix.
-///
-/// # Errors
-/// Fails if there is no match or more than one, or if the store is unavailable.
 pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Result<Conversation> {
     let mut found = Vec::new();
     if let Ok(id) = text.parse() {
@@ -48,9 +45,6 @@ pub(crate) fn begins(id: ConversationId, text: &str) -> bool {
 }
 
 /// The only conversation in `found`, which holds the matches for `text`, newest first.
-///
-/// # Errors
-/// Fails if there is no match or more than one.
 pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<Conversation> {
     if found.len() > 1 {
         let line = |one: &Conversation| {

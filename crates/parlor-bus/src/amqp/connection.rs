@@ -91,19 +91,13 @@ impl AmqpConnection {
             .acquire_owned()
             .await
             .map_err(|_| fault::closed())?;
-        let idle = self
-            .idle
-            .lock()
-            .pop()
-            .filter(|channel| channel.status().connected());
-        let channel = match idle {
+        let idle = self.idle.lock().pop();
+        let channel = match idle.filter(|channel| channel.status().connected()) {
             Some(channel) => channel,
             None => {
                 let channel = self.channel().await.map_err(failed)?;
-                channel
-                    .confirm_select(ConfirmSelectOptions::default())
-                    .await
-                    .map_err(failed)?;
+                let options = ConfirmSelectOptions::default();
+                channel.confirm_select(options).await.map_err(failed)?;
                 channel
             }
         };

@@ -11,9 +11,9 @@ use super::wire::{self, AmqpMessage, short};
 use async_trait::async_trait;
 use futures::stream::{BoxStream, SelectAll};
 use futures::{FutureExt, StreamExt, stream};
+use lapin::Channel;
 use lapin::options::{BasicConsumeOptions, BasicQosOptions};
 use lapin::types::FieldTable;
-use lapin::{Channel, Consumer};
 use parking_lot::Mutex;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, SubscribeOptions, Subscription};
 use parlor_ports::{PortError, PortResult};
@@ -171,11 +171,6 @@ impl AmqpSubscription {
         }
     }
 
-    fn end(&mut self, reason: &str) {
-        tracing::info!(bus = "amqp", group = %self.options.group, reason, "restarting the consumers");
-        self.leave();
-    }
-
     /// Stops consuming and requeues the unsettled deliveries.
     fn leave(&mut self) {
         // Dropping a channel's last handle closes it; the broker then redelivers its unsettled messages.
@@ -218,7 +213,8 @@ impl Subscription for AmqpSubscription {
             let max = max.clamp(1, limit);
             let (deliveries, ended) = consuming.gather(&self.settler, first, max, limit);
             if let Some(reason) = ended {
-                self.end(&reason);
+                tracing::info!(bus = "amqp", group = %self.options.group, reason, "restarting the consumers");
+                self.leave();
             }
             if !deliveries.is_empty() {
                 return Ok(deliveries);
@@ -396,19 +392,10 @@ async fn consume_inbox(
     let consumer = channel
         .basic_consume(short(&inbox), short(&tag), options, arguments)
         .await?;
-    Ok(items(inbox, consumer))
-}
-
-fn items(inbox: Arc<str>, consumer: Consumer) -> BoxStream<'static, ConsumerEvent> {
-    let of = Arc::clone(&inbox);
-    let ended = stream::once(async {
-        ConsumerEvent::Ended(of, "the broker ended the consumer".to_owned())
+    let ended = ConsumerEvent::Ended(Arc::clone(&inbox), "the broker ended the consumer".into());
+    let events = consumer.map(move |result| match result {
+        Ok(message) => ConsumerEvent::Delivered(Arc::clone(&inbox), Box::new(message)),
+        Err(error) => ConsumerEvent::Ended(Arc::clone(&inbox), error.to_string()),
     });
-    consumer
-        .map(move |result| match result {
-            Ok(message) => ConsumerEvent::Delivered(Arc::clone(&inbox), Box::new(message)),
-            Err(error) => ConsumerEvent::Ended(Arc::clone(&inbox), error.to_string()),
-        })
-        .chain(ended)
-        .boxed()
+    Ok(events.chain(stream::iter([ended])).boxed())
 }

@@ -231,7 +231,7 @@ impl AmqpState {
     /// Redeclares all remembered topologies. One that the broker refuses is skipped: its users get the error and the
     /// others continue.
     pub(super) async fn redeclare(&self, connection: &AmqpConnection) -> PortResult<()> {
-        let all: Vec<Topology> = self.topologies.lock().all();
+        let all: Vec<Topology> = self.topologies.lock().all.clone();
         for topology in &all {
             match topology::declare(connection, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),

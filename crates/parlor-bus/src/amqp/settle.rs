@@ -10,7 +10,7 @@ use futures::FutureExt;
 use lapin::Channel;
 use lapin::options::BasicAckOptions;
 use parking_lot::Mutex;
-use parlor_ports::bus::{Delivery, Settler, Verdict};
+use parlor_ports::bus::{Delivery, DeliveryToken, Settler, Verdict};
 use parlor_ports::{PortError, PortResult};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -129,10 +129,8 @@ impl ConsumerChannel {
                 AckFrame::One(tag) => (tag, false),
                 AckFrame::UpTo(tag) => (tag, true),
             };
-            let _ = self
-                .channel
-                .basic_ack(tag, BasicAckOptions { multiple })
-                .now_or_never();
+            let options = BasicAckOptions { multiple };
+            let _ = self.channel.basic_ack(tag, options).now_or_never();
         }
     }
 
@@ -143,12 +141,8 @@ impl ConsumerChannel {
     }
 }
 
-/// A delivery waiting to be dead-lettered.
-struct RejectedDelivery {
-    epoch: u64,
-    tag: u64,
-    outgoing: OutgoingMessage,
-}
+/// A delivery waiting to be dead-lettered, and its dead letter.
+type RejectedDelivery = (DeliveryToken, OutgoingMessage);
 
 #[async_trait]
 impl Settler for AmqpSettler {
@@ -199,15 +193,9 @@ impl AmqpSettler {
                 Verdict::Ack => done.push(token.tag),
                 Verdict::Release => channel.release(token.tag),
                 Verdict::DeadLetter(reason) => {
-                    let Some(message) = channel.tags.taken.get(&token.tag) else {
-                        continue;
-                    };
-                    let outgoing = self.dead_letter(&delivery.inbox, message, reason);
-                    rejected.push(RejectedDelivery {
-                        epoch: token.epoch,
-                        tag: token.tag,
-                        outgoing,
-                    });
+                    if let Some(message) = channel.tags.taken.get(&token.tag) {
+                        rejected.push((token, self.dead_letter(&delivery.inbox, message, reason)));
+                    }
                 }
             }
         }
@@ -217,30 +205,25 @@ impl AmqpSettler {
 
     fn dead_letter(&self, inbox: &str, message: &AmqpMessage, reason: String) -> OutgoingMessage {
         let route = self.core.topologies.lock().route(inbox);
-        let queue = route
-            .map(|route| route.dead_letters.clone())
-            .unwrap_or_default();
+        let queue = route.map(|route| route.dead_letters.clone());
         let mark = DeadMark {
             inbox: inbox.to_owned(),
             reason,
             at: self.core.clock.now(),
         };
-        OutgoingMessage::to_queue(queue, mark.put_on(message))
+        OutgoingMessage::to_queue(queue.unwrap_or_default(), mark.put_on(message))
     }
 
     /// Publishes the dead letters, then acknowledges the deliveries. Releases any whose publish failed.
     async fn publish_dead_letters(&self, rejected: Vec<RejectedDelivery>) -> PortResult<()> {
-        let (tags, outgoing): (Vec<_>, Vec<_>) = rejected
-            .into_iter()
-            .map(|d| ((d.epoch, d.tag), d.outgoing))
-            .unzip();
+        let (tokens, outgoing): (Vec<_>, Vec<_>) = rejected.into_iter().unzip();
         let outcomes = match self.core.connection().await {
             Ok(connection) => publish::send_or_redeclare(&self.core, &connection, outgoing).await,
-            Err(error) => vec![PublishResult::Failed(error); tags.len()],
+            Err(error) => vec![PublishResult::Failed(error); tokens.len()],
         };
         let mut outcome = Ok(());
         let mut channel = self.channel.lock();
-        for ((epoch, tag), sent) in tags.into_iter().zip(outcomes) {
+        for (DeliveryToken { epoch, tag, .. }, sent) in tokens.into_iter().zip(outcomes) {
             let channel = channel.as_mut().filter(|channel| channel.epoch == epoch);
             match (sent, channel) {
                 (PublishResult::Confirmed, Some(channel)) => channel.acknowledge(vec![tag]),

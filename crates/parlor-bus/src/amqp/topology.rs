@@ -35,15 +35,11 @@ pub(super) struct QueueRoute {
 /// All topologies that were declared through this bus.
 #[derive(Debug, Default)]
 pub(super) struct Topologies {
-    all: Vec<Topology>,
+    pub(super) all: Vec<Topology>,
     routes: HashMap<String, Arc<QueueRoute>>,
 }
 
 impl Topologies {
-    pub(super) fn all(&self) -> Vec<Topology> {
-        self.all.clone()
-    }
-
     pub(super) fn route(&self, inbox: &str) -> Option<Arc<QueueRoute>> {
         self.routes.get(inbox).cloned()
     }
@@ -66,14 +62,11 @@ impl Topologies {
                 && t.dead_letters == topology.dead_letters
         };
         if let Some(known) = self.all.iter_mut().find(same) {
-            let had: HashSet<(String, String)> = known
-                .inboxes
-                .iter()
-                .map(|b| (b.inbox.clone(), b.key.clone()))
-                .collect();
-            let new = topology.inboxes.iter();
-            let new = new.filter(|b| !had.contains(&(b.inbox.clone(), b.key.clone())));
-            known.inboxes.extend(new.cloned());
+            let had = known.inboxes.iter().map(|b| (&b.inbox, &b.key));
+            let had: HashSet<_> = had.collect();
+            let mut new = topology.inboxes.clone();
+            new.retain(|b| !had.contains(&(&b.inbox, &b.key)));
+            known.inboxes.extend(new);
         } else {
             self.all.push(topology.clone());
         }
@@ -324,7 +317,7 @@ mod tests {
         let mut all = Topologies::default();
         all.remember(&topology(ExchangeKind::Direct, &[("q-Ross", "Ross")]));
         all.remember(&topology(ExchangeKind::Direct, &[("q-Joey", "Joey")]));
-        assert_eq!(all.all().len(), 1);
+        assert_eq!(all.all.len(), 1);
         assert!(all.route("q-Ross").is_some() && all.route("q-Joey").is_some());
     }
 }

@@ -152,11 +152,8 @@ impl Assignments {
         }
         let offset = i64::try_from(token.tag).ok()?;
         let assigned = self.by_number.get_mut(&token.lane)?;
-        assigned
-            .offsets
-            .get(offset)?
-            .out
-            .then_some((assigned, offset))
+        let is_out = assigned.offsets.get(offset)?.out;
+        is_out.then_some((assigned, offset))
     }
 
     pub(super) fn acknowledge(&mut self, token: DeliveryToken) {

@@ -3,7 +3,6 @@
 
 mod settle;
 
-use self::settle::KafkaSettler;
 use super::assignments::{Assignments, Commit, TopicPartition};
 use super::config::ANSWER_MAX;
 use super::core::KafkaState;
@@ -41,8 +40,8 @@ const PAUSES_MAX: usize = 50;
 const REVOKE_STEP: Duration = Duration::from_millis(50);
 const REVOKE_STEPS: usize = 20;
 
-/// State shared by the thread, the subscription and its settlers. Never hold `assignments` while calling the library,
-/// because it calls back.
+/// State shared by the thread and the subscription, whose deliveries it settles.
+/// Never hold `assignments` while calling the library, because it calls back.
 struct ConsumerState {
     core: Arc<KafkaState>,
     assignments: Mutex<Assignments>,
@@ -128,9 +127,7 @@ impl Subscription for KafkaSubscription {
     }
 
     fn settler(&self) -> Arc<dyn Settler> {
-        Arc::new(KafkaSettler {
-            shared: Arc::clone(&self.shared),
-        })
+        Arc::clone(&self.shared) as Arc<dyn Settler>
     }
 }
 

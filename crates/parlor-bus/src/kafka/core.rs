@@ -2,7 +2,6 @@
 
 use super::config::{ANSWER_MAX, KafkaSettings};
 use super::fault;
-use super::observers::Observers;
 use super::routes::Topics;
 use parking_lot::Mutex;
 use parlor_model::Clock;
@@ -14,6 +13,7 @@ use rdkafka::config::RDKafkaLogLevel;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::error::{KafkaError, KafkaResult, RDKafkaErrorCode};
 use rdkafka::producer::{FutureProducer, Producer};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -39,7 +39,8 @@ pub(super) struct KafkaState {
     pub(super) consuming: TaskTracker,
     watcher: Watcher,
     pub(super) reading_dead_letters: tokio::sync::Mutex<()>,
-    pub(super) observers: Observers,
+    /// One client per group: Kafka returns a group's offsets only to a client with that group id.
+    pub(super) observers: Mutex<HashMap<String, Arc<BaseConsumer>>>,
     epochs: AtomicU64,
 }
 
@@ -91,7 +92,7 @@ impl KafkaState {
             consuming: TaskTracker::new(),
             watcher,
             reading_dead_letters: tokio::sync::Mutex::new(()),
-            observers: Observers::default(),
+            observers: Mutex::default(),
             epochs: AtomicU64::new(0),
         })
     }
@@ -128,10 +129,9 @@ impl KafkaState {
 
     pub(super) fn check_open(&self) -> PortResult<()> {
         if self.closing.is_cancelled() {
-            Err(fault::closed())
-        } else {
-            Ok(())
+            return Err(fault::closed());
         }
+        Ok(())
     }
 
     /// Checks that a broker can be reached.

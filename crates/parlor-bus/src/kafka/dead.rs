@@ -54,13 +54,9 @@ pub(super) async fn keep(
     }
     let mut sent = publish::send(core, outgoing).await.into_iter();
     let context = "can't keep a dead letter";
-    let outcome = |topic: &Option<String>| {
-        let sent = topic.as_ref().and_then(|_| sent.next());
-        match sent {
-            Some(Ok(())) => Ok(()),
-            Some(Err(error)) => Err(PortError::retryable(context, error)),
-            None => Err(PortError::retryable(context, "its inbox is not declared")),
-        }
+    let outcome = |topic: &Option<String>| match topic.as_ref().and_then(|_| sent.next()) {
+        Some(sent) => sent.map_err(|error| PortError::retryable(context, error)),
+        None => Err(PortError::retryable(context, "its inbox is not declared")),
     };
     topics.iter().map(outcome).collect()
 }

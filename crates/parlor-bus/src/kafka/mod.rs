@@ -20,7 +20,6 @@ mod consume;
 mod core;
 mod dead;
 mod fault;
-mod observers;
 mod offsets;
 mod owner;
 mod publish;

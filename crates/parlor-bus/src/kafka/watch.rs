@@ -3,11 +3,10 @@
 use super::config::ANSWER_MAX;
 use super::core::{KafkaState, blocking};
 use super::fault;
-use super::observers::OBSERVERS_MAX;
 use super::offsets::settled_above;
 use parlor_ports::PortResult;
 use parlor_ports::bus::InboxStatus;
-use rdkafka::consumer::Consumer;
+use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::error::KafkaResult;
 use rdkafka::metadata::MetadataTopic;
 use rdkafka::{Offset, TopicPartitionList};
@@ -16,6 +15,8 @@ use std::sync::Arc;
 
 /// Above this many names, one request for all topics is cheaper than one request per topic.
 const SINGLY_MAX: usize = 8;
+/// Maximum number of cached clients for querying group offsets. Each holds a connection.
+const OBSERVERS_MAX: usize = 64;
 
 /// An offset for each topic and partition.
 type OffsetMap = HashMap<(String, i32), Offset>;
@@ -139,6 +140,20 @@ fn list<'a>(
     Ok(list)
 }
 
+/// The client that queries a group's offsets.
+fn observer(core: &KafkaState, group: &str) -> KafkaResult<Arc<BaseConsumer>> {
+    let mut all = core.observers.lock();
+    if let Some(observer) = all.get(group) {
+        return Ok(Arc::clone(observer));
+    }
+    if all.len() >= OBSERVERS_MAX {
+        all.clear();
+    }
+    let observer: Arc<BaseConsumer> = Arc::new(core.settings.consumer(group).create()?);
+    all.insert(group.to_owned(), Arc::clone(&observer));
+    Ok(observer)
+}
+
 /// The group's lag in each inbox for which it has ever committed an offset.
 fn lag<'a>(
     core: &KafkaState,
@@ -147,7 +162,7 @@ fn lag<'a>(
     low: &OffsetMap,
     high: &OffsetMap,
 ) -> KafkaResult<HashMap<&'a str, u64>> {
-    let observer = core.observers.of(&core.settings, group)?;
+    let observer = observer(core, group)?;
     // Serves the client's pending events. It consumes no records.
     drop(observer.poll(std::time::Duration::ZERO));
     let asked = list(inboxes.iter().copied(), Offset::Invalid)?;

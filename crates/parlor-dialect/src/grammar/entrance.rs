@@ -1,9 +1,8 @@
 //! Where a line begins: the most specific symbol that a grammar has for an occasion.
 
 use super::parse::SymbolId;
-use super::words::{CueId, Fnv, WordMap};
-use std::collections::HashMap;
-use std::hash::BuildHasherDefault;
+use super::words::CueId;
+use foldhash::HashMap;
 
 /// An occasion to speak, by its name in a grammar.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -53,12 +52,12 @@ impl<'a> EntranceName<'a> {
 #[derive(Debug, Clone, Default)]
 struct Entrance {
     everybody: Option<SymbolId>,
-    by_slug: WordMap<SymbolId>,
+    by_slug: HashMap<Box<str>, SymbolId>,
 }
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Entrances {
-    table: HashMap<(Occasion, Option<CueId>), Entrance, BuildHasherDefault<Fnv>>,
+    table: HashMap<(Occasion, Option<CueId>), Entrance>,
     /// The fallback for every occasion.
     pub(super) origin: Option<SymbolId>,
 }

@@ -60,15 +60,11 @@ impl PromptSymbol {
 /// The values that a prompt provides to a grammar.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Facts<'a> {
-    prompt: &'a Prompt,
-    grammar: &'a Grammar,
+    pub(super) prompt: &'a Prompt,
+    pub(super) grammar: &'a Grammar,
 }
 
 impl<'a> Facts<'a> {
-    pub(super) fn new(prompt: &'a Prompt, grammar: &'a Grammar) -> Self {
-        Self { prompt, grammar }
-    }
-
     /// The words of a provided symbol, if the prompt has any.
     pub(super) fn words(&self, given: PromptSymbol, roll: &mut Roll) -> Option<Cow<'a, str>> {
         let speaker = &self.prompt.speaker;

@@ -97,7 +97,7 @@ enum BuiltInCue {
 #[error("{}", .0.join("; "))]
 pub struct InvalidGrammar(pub Vec<String>);
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Grammar {
     names: SymbolTable,
     symbols: Vec<Symbol>,
@@ -162,7 +162,10 @@ impl Grammar {
 
     /// Generates a line for a prompt. `None` if the grammar has no start symbol for it.
     pub fn line(&self, prompt: &Prompt) -> Option<String> {
-        let facts = Facts::new(prompt, self);
+        let facts = Facts {
+            prompt,
+            grammar: self,
+        };
         let origin = self.origin(prompt, &facts)?;
         let mut roll = prompt.dice.roll("dialect.grammar");
         let mut draw = || tidy(Expansion::new(self, Some(facts), &mut roll).run(origin));
@@ -197,12 +200,8 @@ impl Grammar {
 
     fn compile(sheet: &[(String, Vec<String>)]) -> Result<Self, InvalidGrammar> {
         let mut grammar = Self {
-            names: SymbolTable::default(),
-            symbols: Vec::new(),
-            entrances: Entrances::default(),
-            cue_index: CueIndex::default(),
             cue_names: BUILT_IN_CUES.map(|(name, _)| name.to_owned()).into(),
-            cast: Vec::new(),
+            ..Self::default()
         };
         let rules = grammar.parse_rules(sheet)?;
         grammar.symbols = (grammar.names.all().iter())
@@ -283,16 +282,12 @@ impl Grammar {
     }
 
     fn add_entrances(&mut self) {
-        let filled: Vec<_> = self
-            .defined()
-            .filter(|(_, s)| !s.rules.is_empty())
-            .map(|(id, _)| id)
-            .collect();
-        for id in filled {
-            let name = self.names.name(id).to_owned();
+        let symbols = (0..).map(SymbolId).zip(&self.symbols);
+        for (id, _) in symbols.filter(|(_, symbol)| !symbol.rules.is_empty()) {
+            let name = self.names.name(id);
             if name == ORIGIN {
                 self.entrances.origin = Some(id);
-            } else if let Some(entrance) = EntranceName::read(&name) {
+            } else if let Some(entrance) = EntranceName::read(name) {
                 let cue = entrance.cue.map(|cue| self.cue(cue));
                 // An unknown cue is never on. The grammar check reports it.
                 if cue != Some(None) {

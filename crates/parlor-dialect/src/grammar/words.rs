@@ -1,8 +1,7 @@
 //! Analyzes a heard line: its words, the cues they match, and the most distinctive word.
 
 use crate::phrases::tail;
-use std::collections::HashMap;
-use std::hash::{BuildHasherDefault, Hasher};
+use foldhash::HashMap;
 use std::ops::RangeInclusive;
 
 /// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.
@@ -97,30 +96,6 @@ impl<'a> Iterator for LineWords<'a> {
     }
 }
 
-/// FNV-1a: words are short and the keys are the author's own, so a fast hash is enough.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Fnv(u64);
-
-impl Default for Fnv {
-    fn default() -> Self {
-        Self(0xcbf2_9ce4_8422_2325)
-    }
-}
-
-impl Hasher for Fnv {
-    fn finish(&self) -> u64 {
-        self.0
-    }
-
-    fn write(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-        }
-    }
-}
-
-pub(super) type WordMap<T> = HashMap<Box<str>, T, BuildHasherDefault<Fnv>>;
-
 /// A phrase that triggers a cue, stored without its first word.
 #[derive(Debug, Clone)]
 struct CuePhrase {
@@ -140,7 +115,7 @@ pub(super) struct LineAnalysis {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct CueIndex {
-    by_first: WordMap<Vec<CuePhrase>>,
+    by_first: HashMap<Box<str>, Vec<CuePhrase>>,
 }
 
 impl CueIndex {

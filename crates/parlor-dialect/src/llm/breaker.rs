@@ -121,10 +121,8 @@ impl Breaker {
 
     /// The remaining open time. Zero if the clock was set back.
     fn left(&self, since: DateTime<Utc>) -> Duration {
-        match (self.clock.now() - since).to_std() {
-            Ok(passed) => self.options.open_for.saturating_sub(passed),
-            Err(_) => Duration::ZERO,
-        }
+        let passed = (self.clock.now() - since).to_std().unwrap_or(Duration::MAX);
+        self.options.open_for.saturating_sub(passed)
     }
 
     /// Whether the streak opens the breaker. If the clock was set back, it counts as old enough.
@@ -155,14 +153,6 @@ impl Breaker {
             (old, _, _) => old,
         };
     }
-
-    /// The probe call was abandoned, so the next call may probe.
-    fn abandon(&self) {
-        let mut state = self.state.lock();
-        if let BreakerPhase::Trying { since } = *state {
-            *state = BreakerPhase::Open { since };
-        }
-    }
 }
 
 /// An admitted call. If it is dropped without being settled, it counts as never made.
@@ -181,8 +171,13 @@ impl Admission<'_> {
 
 impl Drop for Admission<'_> {
     fn drop(&mut self) {
-        if self.probe {
-            self.breaker.abandon();
+        if !self.probe {
+            return;
+        }
+        // The probe call was abandoned, so the next call may probe.
+        let mut state = self.breaker.state.lock();
+        if let BreakerPhase::Trying { since } = *state {
+            *state = BreakerPhase::Open { since };
         }
     }
 }

@@ -124,9 +124,6 @@ impl WorldBudget {
     /// Writes pending corrections to the store: an ended lease (with `all`, or if it is idle or from a past day),
     /// tokens used beyond the lease, and calls that needed no lease. A failed correction is not retried, because the
     /// store may have applied it.
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable.
     pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
         let corrections = {
             let now = self.clock.now();
@@ -159,8 +156,7 @@ impl WorldBudget {
             state.day = now.date_naive();
             state.spent_until = DateTime::UNIX_EPOCH;
         }
-        let missing = self.missing(&state, calls, tokens);
-        if missing != UsageAmount::default() {
+        if self.missing(&state, calls, tokens) != UsageAmount::default() {
             return None;
         }
         let mut ticket = Ticket {
@@ -184,15 +180,10 @@ impl WorldBudget {
     /// The lease's shortfall: all of `calls` if it has no request left, and the missing tokens.
     fn missing(&self, state: &BudgetState, calls: u64, tokens: u64) -> UsageAmount {
         let lacks_calls = self.limits.calls_max.is_some() && state.lease.calls < 1;
-        let lacks_tokens = self.limits.tokens_max.is_some() && state.lease.tokens < signed(tokens);
-        let short = signed(tokens).saturating_sub(state.lease.tokens);
+        let short = signed(tokens).saturating_sub(state.lease.tokens).max(0);
         UsageAmount {
             calls: if lacks_calls { calls } else { 0 },
-            tokens: if lacks_tokens {
-                short.unsigned_abs()
-            } else {
-                0
-            },
+            tokens: self.limits.tokens_max.map_or(0, |_| short.unsigned_abs()),
         }
     }
 

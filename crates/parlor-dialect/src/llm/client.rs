@@ -9,7 +9,7 @@
 
 use super::http::ClientBuildError;
 use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed,
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, reborrowed,
 };
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -75,9 +75,8 @@ impl Client {
     }
 
     fn error(&self, kind: ModelFault, what: &str) -> ModelError {
-        self.transport
-            .errors(self.setup.clock.now())
-            .error(kind, what)
+        let errors = self.transport.errors(self.setup.clock.now());
+        errors.error(kind, what)
     }
 
     /// The labels of a metric: provider, model, and `more`.
@@ -117,30 +116,13 @@ impl Model for Client {
         self.setup.options.attempts_max.saturating_add(1)
     }
 
-    fn refused_settings(&self) -> Vec<&'static str> {
-        self.transport
-            .accepted
-            .lock()
-            .refused(self.transport.model.provider())
-    }
-
-    fn has_untried_settings(&self) -> bool {
-        self.transport.accepted.lock().has_untried()
-    }
-
-    fn thinks_aloud(&self) -> ThinksAloud {
-        let is_official = self.transport.model.is_official();
-        self.transport.accepted.lock().thinks_aloud(is_official)
+    fn habits(&self) -> ModelHabits {
+        self.transport.accepted.lock().habits(&self.transport.model)
     }
 
     async fn context_tokens(&self) -> Option<u32> {
-        let Transport {
-            context,
-            model,
-            http,
-            ..
-        } = &self.transport;
-        context.of(model, http).await
+        let Transport { model, http, .. } = &self.transport;
+        self.transport.context.of(model, http).await
     }
 
     async fn complete(
@@ -263,17 +245,19 @@ impl ModelCall<'_> {
     /// One attempt: through the breaker and a slot to the provider.
     async fn attempt(&mut self, sink: Option<&mut dyn ReplySink>) -> Result<Reply, AttemptError> {
         let (client, gate) = (self.client, &self.client.gate);
+        let breaker_open = |wait| {
+            let what = "has failed too often, so it is not called for a while";
+            let error = client.error(ModelFault::BreakerOpen, what);
+            error.with_retry_after(Some(wait))
+        };
         if let Some(wait) = gate.breaker.refuses_for() {
-            return Err(self.breaker_open(wait).into());
+            return Err(breaker_open(wait).into());
         }
         let Ok(Ok(_slot)) = tokio::time::timeout(self.left(), gate.slots.acquire()).await else {
             let what = "has too many calls in flight; allow more, or ask less often";
             return Err(client.error(ModelFault::Timeout, what).into());
         };
-        let admission = gate
-            .breaker
-            .admit()
-            .map_err(|wait| self.breaker_open(wait))?;
+        let admission = gate.breaker.admit().map_err(breaker_open)?;
         let _in_flight = gate.count_in_flight();
         self.requests += 1;
         let result = client
@@ -283,13 +267,6 @@ impl ModelCall<'_> {
         admission.settle(is_up(&result));
         gate.report_state();
         result
-    }
-
-    fn breaker_open(&self, wait: Duration) -> ModelError {
-        let what = "has failed too often, so it is not called for a while";
-        self.client
-            .error(ModelFault::BreakerOpen, what)
-            .with_retry_after(Some(wait))
     }
 
     /// How long to wait before the next attempt, or `None` to stop retrying. Unless the provider names a delay, this

@@ -45,6 +45,7 @@ pub struct LlmDialect {
     own: BTreeMap<String, ModelChoice>,
     cast: Arc<CastNames>,
     limits: PromptLimits,
+    /// True if the world sets no context limit: chats then use the one that the provider reports, if any.
     context_by_provider: bool,
     on_failure: OnFailure,
     /// Slugs of characters whose persona did not fit.
@@ -81,7 +82,7 @@ impl LlmDialect {
             own,
             cast: Arc::new(CastNames::new(names)),
             limits: PromptLimits::from(&world.llm),
-            context_by_provider: world.llm.context_by_provider,
+            context_by_provider: world.llm.context_tokens_max.is_none(),
             on_failure: world.llm.on_failure,
             warned: Mutex::default(),
         })
@@ -138,11 +139,12 @@ impl LlmDialect {
         let speakers = self.speakers(prompt);
         let before = SaidBefore::of(prompt, &speakers);
         let name = prompt::data::name(&prompt.speaker.name);
+        let chars_max = self.line_chars_max(prompt);
         let mut again = None;
         for asked in 1..=ASKED_MAX {
             // The second attempt is not streamed, because the first may already have shown text.
             let watcher = pieces.filter(|_| asked == 1);
-            let stream = Stream::new(&speakers, self.line_chars_max(prompt), model.thinks_aloud());
+            let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
             let mut draft = LineDraft::new(stream, &before, watcher);
             let reply = match (model.complete(&request, Some(&mut draft)).await, again) {
                 (Ok(reply), _) => reply,
@@ -237,12 +239,14 @@ impl LlmDialect {
     /// would only recur always falls back: a model that keeps talking nonsense must not stall a conversation
     /// forever.
     fn failed(&self, error: ModelError) -> PortError {
+        use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
-            ModelFault::BudgetSpent => AnswerState::OutOfBudget,
-            ModelFault::Refused | ModelFault::Garbage => AnswerState::Refused,
+            BudgetSpent => AnswerState::OutOfBudget,
+            Refused | Garbage => AnswerState::Refused,
             _ => AnswerState::Unavailable,
         };
-        let error = if self.on_failure == OnFailure::Wait && can_be_fixed(error.kind) {
+        let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
+        let error = if self.on_failure == OnFailure::Wait && !recurs {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
         } else {
@@ -332,11 +336,11 @@ pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>,
     let mut asked = 0;
     loop {
         let chars_max = limits.line_chars_max as usize;
-        let stream = Stream::new(&speakers, chars_max, model.thinks_aloud());
+        let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
         let mut draft = LineDraft::new(stream, &before, None);
         let reply = model.complete(&request, Some(&mut draft)).await?;
         asked += 1;
-        if asked == ASKED_MAX || !model.has_untried_settings() {
+        if asked == ASKED_MAX || !model.habits().has_untried_settings {
             return Ok(draft.finish(&reply));
         }
     }
@@ -358,21 +362,4 @@ fn choice(world: &World, text: Option<&str>, models: &Models) -> Result<ModelCho
             ModelChoice::Missing(error.to_string())
         }
     })
-}
-
-fn can_be_fixed(fault: ModelFault) -> bool {
-    match fault {
-        ModelFault::BadKey
-        | ModelFault::UnknownModel
-        | ModelFault::RateLimited
-        | ModelFault::ServerError
-        | ModelFault::Timeout
-        | ModelFault::Unreachable
-        | ModelFault::BreakerOpen
-        | ModelFault::BudgetSpent => true,
-        ModelFault::Refused
-        | ModelFault::Garbage
-        | ModelFault::TooLong
-        | ModelFault::BadRequest => false,
-    }
 }

@@ -90,27 +90,28 @@ impl ProviderKeys {
     /// Reads the keys through `lookup`, which returns an environment variable by name: each provider's
     /// [`Provider::key_variable`], or the file named by the same variable with `_FILE`. Empty values count as unset,
     /// and trailing line breaks in a file are trimmed.
-    ///
-    /// # Errors
-    /// Fails if a file can't be read or a value is not a valid key.
     pub fn from_lookup(lookup: impl Fn(&str) -> Option<String>) -> Result<Self, KeyError> {
         let mut keys = Self::default();
         for provider in Provider::ALL {
             let variable = provider.key_variable();
             let file_variable = format!("{variable}_FILE");
             let set = |name: &str| lookup(name).filter(|value| !value.trim().is_empty());
-            match (set(variable), set(&file_variable)) {
-                (None, None) => {}
+            let (text, from) = match (set(variable), set(&file_variable)) {
+                (None, None) => continue,
                 (Some(_), Some(_)) => return Err(KeyError::Twice(variable)),
-                (Some(text), None) => keys.put(provider, &text, variable.to_owned())?,
+                (Some(text), None) => (text, variable.to_owned()),
                 (None, Some(file)) => {
                     let text = read_short(&file).map_err(|why| KeyError::File {
                         variable: file_variable.clone(),
                         file,
                         why: why.to_string(),
                     })?;
-                    keys.put(provider, &text, file_variable)?;
+                    (text, file_variable)
                 }
+            };
+            match ProviderKey::new(&text) {
+                Ok(key) => keys = keys.with(provider, key, &from),
+                Err(why) => return Err(KeyError::Unusable { from, why }),
             }
         }
         Ok(keys)
@@ -130,14 +131,6 @@ impl ProviderKeys {
     /// Which variable the key of `provider` came from, for display.
     pub fn origin(&self, provider: Provider) -> Option<&str> {
         self.held.get(&provider).map(|held| held.from.as_str())
-    }
-
-    fn put(&mut self, provider: Provider, text: &str, from: String) -> Result<(), KeyError> {
-        match ProviderKey::new(text) {
-            Ok(key) => self.held.insert(provider, KeyEntry { key, from }),
-            Err(why) => return Err(KeyError::Unusable { from, why }),
-        };
-        Ok(())
     }
 }
 

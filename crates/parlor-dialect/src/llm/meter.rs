@@ -4,9 +4,8 @@
 //! are written to the store in one batch about once a second.
 
 use super::budget::{Ticket, WorldBudget};
-use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud,
-};
+use super::model::ModelFault::{Garbage, Refused, Timeout};
+use super::model::{Completion, Model, ModelError, ModelHabits, ModelRequest, ReplySink};
 use super::people::{PersonCall, PersonLedger, SpendingRules};
 use super::tokens::estimate;
 use async_trait::async_trait;
@@ -194,16 +193,8 @@ impl Model for MeteredModel {
         self.model.attempts_max()
     }
 
-    fn refused_settings(&self) -> Vec<&'static str> {
-        self.model.refused_settings()
-    }
-
-    fn has_untried_settings(&self) -> bool {
-        self.model.has_untried_settings()
-    }
-
-    fn thinks_aloud(&self) -> ThinksAloud {
-        self.model.thinks_aloud()
+    fn habits(&self) -> ModelHabits {
+        self.model.habits()
     }
 
     async fn context_tokens(&self) -> Option<u32> {
@@ -219,13 +210,9 @@ impl Model for MeteredModel {
         let own_max = self.model.attempts_max();
         let wanted = request.attempts_max.unwrap_or(own_max);
         let calls = wanted.clamp(1, own_max.max(1));
-        let (ticket, person) = match self.admit(request, calls, tokens_in).await {
-            Ok(admitted) => admitted,
-            Err(error) => {
-                self.failed(self.today(), error.kind.as_str(), 0);
-                return Err(error);
-            }
-        };
+        let count_refusal = |error: &ModelError| self.failed(self.today(), error.kind.as_str(), 0);
+        let admitted = self.admit(request, calls, tokens_in).await;
+        let (ticket, person) = admitted.inspect_err(count_refusal)?;
         let request = ModelRequest {
             attempts_max: Some(u32::try_from(ticket.calls).unwrap_or(calls)),
             ..request.clone()
@@ -314,7 +301,9 @@ impl MeteredCall<'_> {
             Err(error) => {
                 let calls = u64::from(error.requests).min(ticket.calls);
                 self.metered.failed(ticket.day, error.kind.as_str(), calls);
-                (calls, self.tokens_of_failure(error.kind) * calls)
+                // A request that the provider rejected costs no tokens.
+                let was_read = matches!(error.kind, Timeout | Garbage | Refused);
+                (calls, if was_read { self.tokens_in * calls } else { 0 })
             }
         };
         self.metered.budget.settle(&ticket, calls, tokens);
@@ -343,14 +332,6 @@ impl MeteredCall<'_> {
         });
         if let (Some(person), Ok(runtime)) = (self.person.take(), Handle::try_current()) {
             self.counting = Some(runtime.spawn(person.count(model.to_owned(), spent)));
-        }
-    }
-
-    /// The tokens charged for a failed request: none if the provider rejected it.
-    fn tokens_of_failure(&self, kind: ModelFault) -> u64 {
-        match kind {
-            ModelFault::Timeout | ModelFault::Garbage | ModelFault::Refused => self.tokens_in,
-            _ => 0,
         }
     }
 }

@@ -50,9 +50,6 @@ pub trait Model: Send + Sync {
     /// completion's text, which ends early if the sink stops it. Dropping the future also ends the call.
     ///
     /// Not idempotent: every call is paid for.
-    ///
-    /// # Errors
-    /// A [`ModelError`] that says whether retrying can help.
     async fn complete(
         &self,
         request: &ModelRequest,
@@ -64,20 +61,8 @@ pub trait Model: Send + Sync {
         1
     }
 
-    /// Request settings that the provider has refused, by their API names. Later requests omit them.
-    fn refused_settings(&self) -> Vec<&'static str> {
-        Vec::new()
-    }
-
-    /// True if the next request will include a setting that the provider has not seen yet, because a reply showed
-    /// that the model needs it.
-    fn has_untried_settings(&self) -> bool {
-        false
-    }
-
-    /// Whether the model may write its reasoning into a reply, judging by its replies so far.
-    fn thinks_aloud(&self) -> ThinksAloud {
-        ThinksAloud::Perhaps
+    fn habits(&self) -> ModelHabits {
+        ModelHabits::default()
     }
 
     /// How many tokens the model can read and write in one call, if its provider reports that.
@@ -89,15 +74,27 @@ pub trait Model: Send + Sync {
     fn fell_back(&self) {}
 }
 
+/// What a model's replies have shown so far.
+#[derive(Debug, Default)]
+pub struct ModelHabits {
+    /// Request settings that the provider has refused, by their API names. Later requests omit them.
+    pub refused_settings: Vec<&'static str>,
+    /// The next request will include a setting that the provider has not seen yet, because a reply showed that the
+    /// model needs it.
+    pub has_untried_settings: bool,
+    pub thinks_aloud: ThinksAloud,
+}
+
 /// Whether a model writes its reasoning into its replies. If the chat template opens the reasoning, only the end
 /// marker distinguishes it from speech.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum ThinksAloud {
     /// Its replies have shown that it does not.
     No,
     /// One or a few replies had no reasoning: enough to stream the next one, but not to end it early.
     Hardly,
     /// It does, or it is unknown. Nothing is shown until the reasoning or the reply ends.
+    #[default]
     Perhaps,
 }
 

@@ -10,7 +10,6 @@ use super::model::Model;
 use super::pool::Clients;
 use super::spec::{ModelSpec, SpecError};
 use parlor_model::World;
-use std::fmt;
 use std::sync::Arc;
 
 /// Wraps a model for one world, for example with a budget or a recorder.
@@ -57,9 +56,6 @@ impl Models {
 
     /// Sets the endpoints that a world file may name, each written as it would be after the `@`. One without a path
     /// allows every provider's API at that address.
-    ///
-    /// # Errors
-    /// Fails if one of them is not a valid address.
     pub fn with_endpoints(mut self, endpoints: &[String]) -> Result<Self, SpecError> {
         for endpoint in endpoints {
             let spec: ModelSpec = format!("openai:any@{endpoint}").parse()?;
@@ -88,9 +84,9 @@ impl Models {
         let spec: ModelSpec = text.parse()?;
         let is_listed = |address: &str| self.endpoints.iter().any(|listed| listed == address);
         if let Some(named) = spec.named()
-            && named
-                .url()
-                .is_some_and(|url| !is_listed(url) && !is_listed(&named.base()))
+            && let Some(url) = named.url()
+            && !is_listed(url)
+            && !is_listed(&named.base())
             && spec != self.default
         {
             return Err(ModelRefusal::Endpoint(named.base()));
@@ -99,31 +95,16 @@ impl Models {
     }
 
     /// Returns a model for use outside any world, without the wrapper.
-    ///
-    /// # Errors
-    /// Fails if its key is missing or the client can't be created.
     pub fn bare(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         self.clients.get(spec)
     }
 
     /// Returns a model wrapped for this world.
-    ///
-    /// # Errors
-    /// Fails if its key is missing or the client can't be created.
     pub fn get(&self, world: &World, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         let model = self.clients.get(spec)?;
         Ok(match &self.wrap {
             Some(wrap) => wrap(world, model),
             None => model,
         })
-    }
-}
-
-impl fmt::Debug for Models {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Models")
-            .field("default", &self.default)
-            .field("endpoints", &self.endpoints)
-            .finish_non_exhaustive()
     }
 }

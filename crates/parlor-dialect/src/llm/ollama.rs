@@ -15,10 +15,8 @@ const CONTEXT_TOKENS_MIN: usize = 4_096;
 /// The context size needed for `request` and its reply.
 pub(super) fn context_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> usize {
     let reply = reply_tokens(request, settings) as usize;
-    let tokens = request
-        .tokens()
-        .saturating_add(reply)
-        .max(CONTEXT_TOKENS_MIN);
+    let needed = request.tokens().saturating_add(reply);
+    let tokens = needed.max(CONTEXT_TOKENS_MIN);
     tokens.checked_next_power_of_two().unwrap_or(tokens)
 }
 
@@ -62,11 +60,10 @@ pub(super) fn body(
 
 /// One line of a response. A non-streamed response is a single line.
 #[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 pub(super) struct OllamaChunk {
-    #[serde(default)]
     pub(super) message: OllamaMessage,
     /// Whether this is the last chunk.
-    #[serde(default)]
     pub(super) done: bool,
     done_reason: Option<String>,
     prompt_eval_count: Option<i32>,
@@ -76,10 +73,9 @@ pub(super) struct OllamaChunk {
 }
 
 #[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 pub(super) struct OllamaMessage {
-    #[serde(default)]
     pub(super) content: String,
-    #[serde(default)]
     pub(super) thinking: String,
 }
 

@@ -49,10 +49,6 @@ impl Clients {
     }
 
     /// The client for `spec`; the same one each time.
-    ///
-    /// # Errors
-    /// Fails if there is no model or no key, if the HTTP client can't be created, or if there are [`MODELS_MAX`]
-    /// clients already.
     pub fn get(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         let named = spec.named().ok_or(ClientBuildError::NoModel)?;
         let mut cache = self.cache.lock();

@@ -2,7 +2,7 @@
 //! within a year. Instead a request uses as few settings as possible, settings that the provider refuses are omitted
 //! from then on, and what replies reveal about the model is remembered.
 
-use super::model::{ModelRequest, ThinksAloud};
+use super::model::{ModelHabits, ModelRequest, ThinksAloud};
 use std::collections::BTreeSet;
 
 use super::clean::Thoughts;
@@ -198,7 +198,7 @@ impl AcceptedSettings {
     }
 
     /// Whether its replies may start with reasoning. Official endpoints keep it out of the text.
-    pub(super) fn thinks_aloud(&self, is_official: bool) -> ThinksAloud {
+    fn thinks_aloud(&self, is_official: bool) -> ThinksAloud {
         match (self.thoughts, self.replies) {
             (Thoughts::Marked | Thoughts::EndAlone, _) => ThinksAloud::Perhaps,
             _ if is_official => ThinksAloud::No,
@@ -239,14 +239,12 @@ impl AcceptedSettings {
         self.whole_next &= sent.contains(&RequestSetting::Stream);
     }
 
-    /// True if a newly added setting has been neither accepted nor refused yet.
-    pub(super) fn has_untried(&self) -> bool {
-        !self.unproven.is_subset(&self.refused)
-    }
-
-    /// The settings refused so far, by their names in the provider's API.
-    pub(super) fn refused(&self, provider: Provider) -> Vec<&'static str> {
-        let names = self.refused.iter().map(|setting| setting.name(provider));
-        names.collect()
+    pub(super) fn habits(&self, model: &NamedModel) -> ModelHabits {
+        let name = |setting: &RequestSetting| setting.name(model.provider());
+        ModelHabits {
+            refused_settings: self.refused.iter().map(name).collect(),
+            has_untried_settings: !self.unproven.is_subset(&self.refused),
+            thinks_aloud: self.thinks_aloud(model.is_official()),
+        }
     }
 }

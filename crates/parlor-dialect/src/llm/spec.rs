@@ -179,10 +179,8 @@ impl NamedModel {
     /// Host and port of [`NamedModel::base`], for messages and metrics.
     pub fn host(&self) -> String {
         let base = self.base();
-        let rest = base
-            .split_once("://")
-            .map_or(base.as_str(), |(_, rest)| rest);
-        rest.split('/').next().unwrap_or(rest).to_owned()
+        // `scheme://host/path`
+        base.split('/').nth(2).unwrap_or_default().to_owned()
     }
 }
 

@@ -1,7 +1,7 @@
 //! The default model, and its replacement once the provider retires it: programs outlive models.
 
 use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed,
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, reborrowed,
 };
 
 use async_trait::async_trait;
@@ -48,17 +48,15 @@ impl ModelWithSuccessor {
 
     /// The successor, looked up once. If the list can't be fetched, the next call tries again.
     async fn successor(&self) -> Option<&Client> {
-        match self.successor.get_or_try_init(|| self.find()).await {
-            Ok(found) => found.as_ref(),
-            Err(error) => {
-                tracing::warn!(
-                    model = self.first.name(),
-                    error,
-                    "the default model was retired, and the provider's list of models can't be read"
-                );
-                None
-            }
+        let found = self.successor.get_or_try_init(|| self.find()).await;
+        if let Err(error) = &found {
+            tracing::warn!(
+                model = self.first.name(),
+                error,
+                "the default model was retired, and the provider's list of models can't be read"
+            );
         }
+        found.ok()?.as_ref()
     }
 
     async fn find(&self) -> Result<Option<Client>, String> {
@@ -99,16 +97,8 @@ impl Model for ModelWithSuccessor {
         self.current().attempts_max()
     }
 
-    fn refused_settings(&self) -> Vec<&'static str> {
-        self.current().refused_settings()
-    }
-
-    fn has_untried_settings(&self) -> bool {
-        self.current().has_untried_settings()
-    }
-
-    fn thinks_aloud(&self) -> ThinksAloud {
-        self.current().thinks_aloud()
+    fn habits(&self) -> ModelHabits {
+        self.current().habits()
     }
 
     async fn context_tokens(&self) -> Option<u32> {

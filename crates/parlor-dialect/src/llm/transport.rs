@@ -130,10 +130,8 @@ impl Transport {
         left: Duration,
         now: DateTime<Utc>,
     ) -> Result<Reply, AttemptError> {
-        let settings = self
-            .accepted
-            .lock()
-            .choose(request, &self.model, sink.is_some());
+        let has_sink = sink.is_some();
+        let settings = self.accepted.lock().choose(request, &self.model, has_sink);
         // A stream enforces its own timeouts for the first piece and between pieces.
         let time_max = if request.is_long && settings.contains(&RequestSetting::Stream) {
             left
@@ -174,20 +172,17 @@ impl Transport {
         };
         let provider = self.model.provider();
         let next = match failure.clue {
-            Some(Clue::Complaint(complaint)) => {
-                match accepted.refuse(&complaint, settings, provider) {
-                    Some(refused) => {
-                        let setting = refused.name(provider);
-                        tracing::info!(
-                            model = self.name,
-                            setting,
-                            "the model refuses a setting, which is left out from now on"
-                        );
-                        NextAttempt::WithoutSetting
-                    }
-                    None => NextAttempt::AsUsual,
-                }
+            Some(Clue::Complaint(complaint))
+                if let Some(refused) = accepted.refuse(&complaint, settings, provider) =>
+            {
+                tracing::info!(
+                    model = self.name,
+                    setting = refused.name(provider),
+                    "the model refuses a setting, which is left out from now on"
+                );
+                NextAttempt::WithoutSetting
             }
+            Some(Clue::Complaint(_)) => NextAttempt::AsUsual,
             Some(Clue::RanOut) if accepted.ran_out(settings) => NextAttempt::WithRoom,
             Some(Clue::RanOut) => NextAttempt::Never,
             Some(Clue::NoEvents) => {
@@ -239,17 +234,13 @@ impl ModelAttempt<'_> {
     }
 
     async fn ask(&self) -> Result<Reply, RequestFailure> {
-        let Transport {
-            genai,
-            model,
-            plain,
-            ..
-        } = self.transport;
+        let Transport { genai, model, .. } = self.transport;
         // Capture the raw body, to distinguish a filter's refusal from an empty reply.
         let options =
             wire::chat_options(self.request, model, self.settings).with_capture_raw_body(true);
+        let target = self.transport.plain.clone();
         let chat = wire::chat_request(self.request);
-        let response = genai.exec_chat(plain.clone(), chat, Some(&options)).await;
+        let response = genai.exec_chat(target, chat, Some(&options)).await;
         let response = response.map_err(|error| self.errors.fault(&error))?;
         let body = response.captured_raw_body.as_ref();
         let refused = body.is_some_and(fault::is_refusal);
@@ -268,10 +259,8 @@ impl ModelAttempt<'_> {
         let response = transport
             .genai
             .exec_chat_stream(target, chat, Some(&options));
-        let mut stream = response
-            .await
-            .map_err(|error| self.errors.fault(&error))?
-            .stream;
+        let response = response.await.map_err(|error| self.errors.fault(&error))?;
+        let mut stream = response.stream;
         let (mut text, mut thoughts) = (String::new(), String::new());
         // A model may think before its first words. After that, pieces should arrive quickly.
         let mut timeout = StreamTimeout::new(limits.timeout);
@@ -405,12 +394,8 @@ impl ModelAttempt<'_> {
         let transport = self.transport;
         let needed = ollama::context_tokens(self.request, self.settings);
         let context = transport.accepted.lock().context(needed);
-        let body = ollama::body(
-            self.request,
-            transport.model.model(),
-            self.settings,
-            context,
-        );
+        let model = transport.model.model();
+        let body = ollama::body(self.request, model, self.settings, context);
         let (url, _) = wire::addresses(&transport.model);
         let sent = transport.http.post(url).json(&body).send().await;
         let response = sent.map_err(|error| self.errors.connection(&error))?;

@@ -67,10 +67,7 @@ pub fn is_model(bytes: &[u8]) -> bool {
 
 impl Markov {
     /// Reads a model produced by [`Trainer::finish`], compressed or not.
-    ///
-    /// # Errors
-    /// [`InvalidModel`] if the bytes are not a model or are damaged. Untrusted bytes are safe to read, and the
-    /// resulting model is safe to use.
+    /// Untrusted bytes are safe to read, and the resulting model is safe to use.
     pub fn read(bytes: &[u8]) -> Result<Self, InvalidModel> {
         let mut model = file::read(bytes)?;
         model.index_words();

@@ -102,11 +102,7 @@ fn is_unmatched(line: &str, open: char, close: char) -> bool {
     }
     let mut depth = 0i32;
     for c in line.chars() {
-        if c == open {
-            depth += 1;
-        } else if c == close {
-            depth -= 1;
-        }
+        depth += i32::from(c == open) - i32::from(c == close);
         if depth < 0 {
             return true;
         }

@@ -121,9 +121,6 @@ impl Trainer {
     }
 
     /// Returns the model's bytes. [`super::pack`] compresses them for a file.
-    ///
-    /// # Errors
-    /// [`TrainError`] if nothing was learned.
     pub fn finish(mut self) -> Result<(Vec<u8>, TrainingStats), TrainError> {
         let order = self.settle_order();
         if self.stats.sentences == 0 {

@@ -63,9 +63,6 @@ pub struct ReplayLines {
 
 impl ReplayLines {
     /// Reads an export.
-    ///
-    /// # Errors
-    /// [`InvalidReplay`] if the bytes are not an export or it has no messages.
     pub fn read(bytes: &[u8]) -> Result<Self, InvalidReplay> {
         // Allocate everything up front: growing would briefly double the memory use.
         let count = memchr::memchr_iter(b'\n', bytes).count().min(LINES_MAX);
@@ -122,9 +119,6 @@ impl ReplayLines {
     }
 
     /// Looks up the person named `who`.
-    ///
-    /// # Errors
-    /// [`InvalidReplay::Nobody`].
     pub fn find(&self, who: &str) -> Result<u32, InvalidReplay> {
         let id = self.by_name.get(&who.to_lowercase()).copied();
         id.ok_or_else(|| {
@@ -167,9 +161,6 @@ pub struct Replay {
 
 impl Replay {
     /// Indexes the lines for replay. If `who` is given, only that person's lines are spoken.
-    ///
-    /// # Errors
-    /// [`InvalidReplay::Nobody`].
     pub fn new(lines: ReplayLines, who: Option<&str>) -> Result<Self, InvalidReplay> {
         let who = who.map(|who| lines.find(who)).transpose()?;
         let mut by_person: Vec<u32> = (0..lines.lines.len() as u32).collect();
@@ -243,11 +234,8 @@ impl Replay {
 
     /// A random line by `who`. Tries a few to avoid one that was just said.
     fn any(&self, who: Option<u32>, is_new: &dyn Fn(u32) -> bool, roll: &mut Roll) -> u32 {
-        let theirs = who
-            .and_then(|who| self.parts.get(who as usize))
-            .map_or(self.by_person.as_slice(), |part| {
-                &self.by_person[part.clone()]
-            });
+        let part = who.and_then(|who| self.parts.get(who as usize)).cloned();
+        let theirs = &self.by_person[part.unwrap_or(0..self.by_person.len())];
         let start = roll.below(theirs.len());
         let order = || theirs[start..].iter().chain(&theirs[..start]).copied();
         let mut few = order().take(TRIES_MAX);

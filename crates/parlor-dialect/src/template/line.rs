@@ -37,10 +37,7 @@ enum TemplatePiece {
 pub(super) struct LineTemplate(Box<[TemplatePiece]>);
 
 impl LineTemplate {
-    /// Parses a template.
-    ///
-    /// # Errors
-    /// One sentence that says what is wrong and how to fix it.
+    /// Parses a template. An error is one sentence that says what is wrong and how to fix it.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         let mut pieces = Vec::new();
         let mut words = String::new();

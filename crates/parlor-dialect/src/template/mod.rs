@@ -56,9 +56,6 @@ pub struct Templates {
 
 impl Templates {
     /// Parses a file: as JSON if it starts with a brace, otherwise as TOML.
-    ///
-    /// # Errors
-    /// [`InvalidTemplates`], with every mistake and its location.
     pub fn parse(text: &str) -> Result<Self, InvalidTemplates> {
         Self::from_rules(&sheet::value_of(text)?)
     }

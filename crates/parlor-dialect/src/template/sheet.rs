@@ -90,11 +90,9 @@ pub(super) fn from_value(value: &Value) -> Result<TemplateSheet, InvalidTemplate
     };
     let mut reader = SheetReader::default();
     for (name, table) in tables {
-        match STANCES.iter().find(|(known, _)| known == name) {
-            Some((_, stance)) => reader.stance(name, *stance, table),
-            None => reader
-                .faults
-                .push(unknown("stance", name, &STANCES.map(|s| s.0))),
+        match look_up("stance", name, &STANCES) {
+            Ok(stance) => reader.stance(name, stance, table),
+            Err(fault) => reader.faults.push(fault),
         }
     }
     if reader.faults.is_empty() && reader.count == 0 {
@@ -123,12 +121,9 @@ impl SheetReader {
             return;
         };
         for (key, lines) in moods {
-            match MOODS.iter().find(|(known, _)| known == key) {
-                Some((_, mood)) => self.group(&format!("{name}.{key}"), stance, *mood, lines),
-                None => {
-                    let fault = unknown("mood", key, &MOODS.map(|m| m.0));
-                    self.faults.push(format!("{name}: {fault}"));
-                }
+            match look_up("mood", key, &MOODS) {
+                Ok(mood) => self.group(&format!("{name}.{key}"), stance, mood, lines),
+                Err(fault) => self.faults.push(format!("{name}: {fault}")),
             }
         }
     }
@@ -164,13 +159,17 @@ impl SheetReader {
     }
 }
 
-fn unknown(what: &str, name: &str, known: &[&str]) -> String {
-    let near = known
-        .iter()
-        .find(|known| strsim::damerau_levenshtein(known, name) <= 2);
-    let help = near.map_or_else(
-        || format!("there are {}", known.join(", ")),
-        |near| format!("is it '{near}'?"),
-    );
-    format!("there is no {what} '{}' ({help})", shorten(name, 40))
+/// The value that `table` has for `name`, or a sentence that suggests another name.
+fn look_up<T: Copy>(what: &str, name: &str, table: &[(&str, T)]) -> Result<T, String> {
+    if let Some((_, value)) = table.iter().find(|(known, _)| *known == name) {
+        return Ok(*value);
+    }
+    let known: Vec<&str> = table.iter().map(|(known, _)| *known).collect();
+    let is_near = |known: &&&str| strsim::damerau_levenshtein(known, name) <= 2;
+    let help = match known.iter().find(is_near) {
+        Some(near) => format!("is it '{near}'?"),
+        None => format!("there are {}", known.join(", ")),
+    };
+    let name = shorten(name, 40);
+    Err(format!("there is no {what} '{name}' ({help})"))
 }

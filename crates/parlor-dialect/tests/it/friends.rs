@@ -1,7 +1,7 @@
 use crate::support::{load, worlds};
 use futures::executor::block_on;
 use parlor_dialect::grammar::Grammar;
-use parlor_dialect::registry::{self, BuildOptions};
+use parlor_dialect::registry;
 use parlor_model::dice::Dice;
 use parlor_model::{MessageKind, Prompt, PromptLine, Purpose, Quote, Recollection, World};
 use std::collections::HashSet;
@@ -21,7 +21,7 @@ fn banter() -> String {
 /// Every line of `conversations` conversations of ten, with gossip and asides on some lines.
 fn talk(conversations: u64) -> Vec<(Purpose, PromptLine)> {
     let world = friends();
-    let dialects = registry::build(&world, &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&world, None).unwrap();
     let vader = SentimentIntensityAnalyzer::new();
     let mut said = Vec::new();
     for n in 0..conversations {
@@ -181,7 +181,7 @@ fn chandler_has_many_asides_fr30() {
 #[test]
 fn ross_greets_rachel_fr27() {
     let world = friends();
-    let dialects = registry::build(&world, &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&world, None).unwrap();
     for n in 0..50 {
         let ross = Arc::clone(world.find("ross").unwrap());
         let prompt = Prompt {
@@ -225,7 +225,7 @@ fn reminded(world: &World, slug: &str, line: &PromptLine, n: u64) -> Prompt {
 #[test]
 fn a_friend_comes_back_to_what_was_said_in_anger() {
     let world = friends();
-    let dialects = registry::build(&world, &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&world, None).unwrap();
     let say = |prompt: &Prompt| {
         let banter = dialects.get("banter").unwrap();
         block_on(banter.speak(prompt)).unwrap().text

@@ -1,7 +1,7 @@
 use crate::support::{line, load, reply, with_dice, worlds};
 use futures::executor::block_on;
 use parlor_dialect::gibberish::Gibberish;
-use parlor_dialect::registry::{self, BuildOptions};
+use parlor_dialect::registry;
 use parlor_model::world::DialectKind;
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
@@ -25,7 +25,7 @@ dialect = "small"
 "#;
 
 fn say(dialect: &str) -> PortResult<Utterance> {
-    let dialects = registry::build(&load(WORLD).unwrap(), &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&load(WORLD).unwrap(), None).unwrap();
     block_on(dialects.get(dialect).unwrap().speak(&reply("Oh")))
 }
 
@@ -87,7 +87,7 @@ fn gibberish_is_3_to_12_words_and_the_same_for_the_same_prompt() {
 
 #[test]
 fn who_looks_at_one_line_says_the_same_without_the_others() {
-    let dialects = registry::build(&load(WORLD).unwrap(), &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&load(WORLD).unwrap(), None).unwrap();
     assert_eq!(
         dialects.get("small").unwrap().looks_back(),
         None,
@@ -163,7 +163,7 @@ dialect = "chat"
     };
     let world =
         crate::support::load_with(world, &read).unwrap_or_else(|problems| panic!("{problems}"));
-    let dialects = registry::build(&world, &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&world, None).unwrap();
     for (name, line) in [
         ("chain", "The rent is due."),
         ("opinions", "Hm, the rent."),
@@ -209,7 +209,7 @@ fn the_starter_world_passes_the_check_and_speaks() {
         .replace("{{name}}", "my-world")
         .replace("{{title}}", "My World");
     let world = load(&source).unwrap_or_else(|problems| panic!("{problems}"));
-    let dialects = registry::build(&world, &BuildOptions::default()).unwrap();
+    let dialects = registry::build(&world, None).unwrap();
     let mut prompt = reply("Will it rain?");
     prompt.speaker = Arc::clone(world.find("ada").unwrap());
     let said = block_on(dialects.get("small-talk").unwrap().speak(&prompt)).unwrap();

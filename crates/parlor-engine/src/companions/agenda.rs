@@ -58,15 +58,6 @@ impl Agenda {
         Self { categories }
     }
 
-    /// The number of topics.
-    pub fn len(&self) -> usize {
-        self.categories.iter().map(|one| one.topics.len()).sum()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.categories.is_empty()
-    }
-
     /// A topic for these participants, by weight.
     pub(super) fn draw<'c>(
         &self,

@@ -2,7 +2,7 @@
 //! thinks, who says what sort of line, and what it does to moods and bonds.
 //!
 //! ```text
-//! household + agenda + dice ──▶ Generator::turn ──▶ Turn { talk, changes, runaways, ties }
+//! household + agenda + dice ──▶ Generator::turn ──▶ HouseholdTurn { talk, changes, runaways, ties }
 //! ```
 //!
 //! A pure function, as [`crate::Engine::decide`] is: the same household, topics, dice and time give the
@@ -20,6 +20,7 @@ pub use agenda::Agenda;
 pub use turn::{About, CompanionUpdate, HouseholdTurn, Participant, PlannedTalk, Skip};
 
 use crate::EngineError;
+use crate::settings;
 use crate::settings::absence::Absence;
 use crate::settings::friendship::Friendship;
 use crate::settings::group::Group;
@@ -34,7 +35,6 @@ use crate::settings::runaway::Runaway;
 use crate::settings::seasons::Seasons;
 use crate::settings::synergy::Synergy;
 use crate::settings::tastes::Tastes;
-use crate::settings::{self, MechanicSettings};
 use parlor_model::{Character, Companion, Slug, World};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -69,9 +69,9 @@ impl CompanionRules {
         };
         Ok(Some(Self {
             group,
-            opinion: or_default(world)?,
-            moods: or_default(world)?,
-            pool: or_default(world)?,
+            opinion: settings::of(world)?.unwrap_or_default(),
+            moods: settings::of(world)?.unwrap_or_default(),
+            pool: settings::of(world)?.unwrap_or_default(),
             runaway: settings::of(world)?,
             newcomers: settings::of(world)?,
             nuance: settings::of(world)?,
@@ -84,11 +84,6 @@ impl CompanionRules {
             rare_events: settings::of(world)?,
         }))
     }
-}
-
-/// Settings, or their defaults.
-fn or_default<S: MechanicSettings + Default>(world: &World) -> Result<S, EngineError> {
-    Ok(settings::of(world)?.unwrap_or_default())
 }
 
 /// Decides conversations of a world's companions.
@@ -106,10 +101,7 @@ struct CastMember {
 }
 
 impl Generator {
-    /// Creates a world's generator, or `None` if it has no companions.
-    ///
-    /// # Errors
-    /// Fails if a mechanic's settings can't be parsed, which can't happen in a checked world.
+    /// A world's generator, or `None` if it has no companions. Fails as [`CompanionRules::of`] does.
     pub fn new(world: &World) -> Result<Option<Self>, EngineError> {
         let Some(rules) = CompanionRules::of(world)? else {
             return Ok(None);

@@ -53,13 +53,6 @@ pub enum Skip {
 }
 
 impl Skip {
-    pub const ALL: [Self; 4] = [
-        Self::TooFewCompanions,
-        Self::Meditating,
-        Self::NoTopics,
-        Self::NotRolledOut,
-    ];
-
     pub fn as_str(self) -> &'static str {
         match self {
             Self::TooFewCompanions => "too_few_companions",
@@ -100,9 +93,7 @@ pub struct Participant {
     /// What they think of the topic, -1.0 to 1.0.
     pub opinion: f64,
     pub side: Side,
-    /// Their mood before the conversation.
     pub before: Mood,
-    /// Their mood after the conversation.
     pub after: Mood,
 }
 
@@ -143,11 +134,8 @@ impl Generator {
         let companions = &household.companions;
         let is_free = |index: &usize| !self.is_meditating(&companions[*index]);
         let free: Vec<usize> = (0..companions.len()).filter(is_free).collect();
-        let mut after: Vec<CompanionUpdate> = companions
-            .iter()
-            .enumerate()
-            .map(|(index, companion)| CompanionUpdate::of(index, companion))
-            .collect();
+        let before = |index: usize| CompanionUpdate::of(index, &companions[index]);
+        let mut after: Vec<_> = (0..companions.len()).map(before).collect();
         let (mut ties, mut talks) = (None, None);
         let talk = self.talk(agenda, household, &free, dice, now);
         if let Ok((talk, feelings)) = &talk {
@@ -160,14 +148,10 @@ impl Generator {
         }
         self.meditate(&mut after, now);
         let runaways = self.runaways(&after, &free, dice);
-        let mut changes = after;
-        changes.retain(|changed| {
-            let index = changed.companion;
-            *changed != CompanionUpdate::of(index, &companions[index]) && !runaways.contains(&index)
-        });
+        after.retain(|one| *one != before(one.companion) && !runaways.contains(&one.companion));
         HouseholdTurn {
             talk: talk.map(|(talk, _)| talk),
-            changes,
+            changes: after,
             runaways,
             ties,
             talks,

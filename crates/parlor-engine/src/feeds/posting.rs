@@ -25,36 +25,28 @@ impl Engine {
         about: Option<&Post>,
         now: DateTime<Utc>,
     ) -> NewPost {
-        let feed = self.feed_conversation(author, now);
         let text = printable(text);
         let sentiment = sentiment::score(&text);
-        let to = about.map(|post| said_by(post).to_owned());
-        NewPost {
-            message: message(&feed, author, (id, text, sentiment), to, now),
-            feed,
-            author: author.slug.clone(),
-            kind: about.map_or(PostKind::Post, |_| PostKind::Reply),
-            about: about.map(Post::original),
+        let mut post = self.plain_post(author, id, text, sentiment, now);
+        if let Some(about) = about {
+            post.kind = PostKind::Reply;
+            post.about = Some(about.original());
+            post.message.to = vec![said_by(about).clone()];
         }
+        post
     }
 
     /// A repost of `about` by `author`. The id is derived from both, so an author reposts a post only once.
     pub fn repost(&self, author: &Character, about: &Post, now: DateTime<Utc>) -> NewPost {
         let original = about.original();
         let id = MessageId::derive(original.0, &format!("reposted by {}", author.slug));
-        let feed = self.feed_conversation(author, now);
         let said = &about.message;
-        let words = (id, said.text.clone(), said.sentiment);
-        let mut message = message(&feed, author, words, None, now);
-        message.heard_from = vec![said_by(about).clone()];
-        message.fallback = said.fallback;
-        NewPost {
-            message,
-            feed,
-            author: author.slug.clone(),
-            kind: PostKind::Repost,
-            about: Some(original),
-        }
+        let mut post = self.plain_post(author, id, said.text.clone(), said.sentiment, now);
+        post.kind = PostKind::Repost;
+        post.about = Some(original);
+        post.message.heard_from = vec![said_by(about).clone()];
+        post.message.fallback = said.fallback;
+        post
     }
 
     /// The prompt for a post by `author`, or for a reply to `about`.
@@ -79,9 +71,17 @@ impl Engine {
         }
     }
 
-    fn feed_conversation(&self, author: &Character, now: DateTime<Utc>) -> Conversation {
+    /// A post that refers to no other.
+    fn plain_post(
+        &self,
+        author: &Character,
+        id: MessageId,
+        text: String,
+        sentiment: f64,
+        now: DateTime<Utc>,
+    ) -> NewPost {
         let world = &self.world().name;
-        Conversation {
+        let feed = Conversation {
             id: feed_of(world, &author.slug),
             world: world.clone(),
             kind: ConversationKind::Feed,
@@ -93,6 +93,30 @@ impl Engine {
             carried: 0,
             created_at: now,
             ended_at: None,
+        };
+        let message = Message {
+            id,
+            conversation_id: feed.id,
+            parent_id: None,
+            conversation_kind: feed.kind,
+            // The store assigns a post's number.
+            order: 0,
+            from: author.name.clone(),
+            to: Vec::new(),
+            text,
+            kind: MessageKind::Line,
+            role: SpeakerRole::Ai,
+            sentiment,
+            heard_from: Vec::new(),
+            fallback: false,
+            created_at: now,
+        };
+        NewPost {
+            feed,
+            author: author.slug.clone(),
+            message,
+            kind: PostKind::Post,
+            about: None,
         }
     }
 }
@@ -109,31 +133,5 @@ fn heard(post: &Post) -> PromptLine {
         text: post.message.text.clone(),
         kind: MessageKind::Line,
         sentiment: Treatment::of_line(&post.message).map_or(0.0, Treatment::sentiment),
-    }
-}
-
-fn message(
-    feed: &Conversation,
-    author: &Character,
-    (id, text, sentiment): (MessageId, String, f64),
-    to: Option<Name>,
-    now: DateTime<Utc>,
-) -> Message {
-    Message {
-        id,
-        conversation_id: feed.id,
-        parent_id: None,
-        conversation_kind: feed.kind,
-        // The store assigns a post's number.
-        order: 0,
-        from: author.name.clone(),
-        to: to.into_iter().collect(),
-        text,
-        kind: MessageKind::Line,
-        role: SpeakerRole::Ai,
-        sentiment,
-        heard_from: Vec::new(),
-        fallback: false,
-        created_at: now,
     }
 }

@@ -1,19 +1,12 @@
 //! Trends: words that are used more often now than usual.
 
-use parlor_model::words;
+use parlor_model::{Slug, words};
 use std::collections::HashMap;
 
 /// The most times that one author counts toward a word, so that nobody can start a trend by repetition.
 const TIMES_EACH_MAX: u32 = 3;
 /// Shorter words carry no meaning.
 const CHARS_MIN: usize = 2;
-
-/// A text, and who wrote it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct AuthoredText<'a> {
-    pub from: &'a str,
-    pub text: &'a str,
-}
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Trend {
@@ -25,18 +18,14 @@ pub struct Trend {
     pub score: f64,
 }
 
-/// Returns up to `limit` words of `now` that stand out most against `usual`, strongest first, with ties in
-/// alphabetical order. Fillers ("the", "you"), single characters and words used by only one author are excluded.
+/// Up to `limit` words of `now` that stand out most against `usual` (both authors with their texts), strongest first,
+/// ties alphabetically. Fillers ("the", "you"), single characters and words used by only one author are excluded.
 ///
 /// A word that was in `b` of the `m` usual texts is expected in `e = n · b / m` of the `n` current texts. If it is
 /// in `o` of them, its score is `(o - e) / √(e + 1)`: Pearson's residual for a count, with one added so that a new
 /// word's score stays finite. A word used less than usual is not a trend. Only proportions matter, so both sides may
 /// be samples, and a busy hour does not create trends by itself.
-pub fn trends<'a>(
-    now: impl IntoIterator<Item = AuthoredText<'a>>,
-    usual: impl IntoIterator<Item = AuthoredText<'a>>,
-    limit: usize,
-) -> Vec<Trend> {
+pub fn trends(now: &[(Slug, String)], usual: &[(Slug, String)], limit: usize) -> Vec<Trend> {
     let (now, usual) = (WordCounts::of(now), WordCounts::of(usual));
     let ratio = f64::from(now.texts) / f64::from(usual.texts.max(1));
     let mut trends: Vec<Trend> = now
@@ -72,20 +61,20 @@ struct WordCounts<'a> {
 #[derive(Default)]
 struct WordCount<'a> {
     texts: u32,
-    by: HashMap<&'a str, u32>,
+    by: HashMap<&'a Slug, u32>,
 }
 
 impl<'a> WordCounts<'a> {
-    fn of(texts: impl IntoIterator<Item = AuthoredText<'a>>) -> Self {
+    fn of(texts: &'a [(Slug, String)]) -> Self {
         let mut count = Self::default();
-        for text in texts {
+        for (author, text) in texts {
             count.texts = count.texts.saturating_add(1);
-            for word in words::query(text.text) {
+            for word in words::query(text) {
                 if words::is_filler(&word) || word.chars().nth(CHARS_MIN - 1).is_none() {
                     continue;
                 }
                 let said = count.words.entry(word).or_default();
-                let times = said.by.entry(text.from).or_default();
+                let times = said.by.entry(author).or_default();
                 if *times < TIMES_EACH_MAX {
                     *times += 1;
                     said.texts += 1;
@@ -100,8 +89,9 @@ impl<'a> WordCounts<'a> {
 mod tests {
     use super::*;
 
-    fn texts<'a>(said: &'a [(&'a str, &'a str)]) -> impl Iterator<Item = AuthoredText<'a>> {
-        said.iter().map(|(from, text)| AuthoredText { from, text })
+    fn texts(said: &[(&str, &str)]) -> Vec<(Slug, String)> {
+        let text = |&(from, text): &(&str, &str)| (Slug::new(from).unwrap(), text.to_owned());
+        said.iter().map(text).collect()
     }
 
     fn words_of(trends: &[Trend]) -> Vec<&str> {
@@ -122,7 +112,7 @@ mod tests {
             ("cid", "outage?"),
             ("dan", "weather"),
         ];
-        let found = trends(texts(&now), texts(&usual), 10);
+        let found = trends(&texts(&now), &texts(&usual), 10);
         assert_eq!(words_of(&found), ["outage"]);
         assert_eq!(found[0].texts, 3);
         assert!((found[0].score - 3.0).abs() < 1e-9);
@@ -133,15 +123,18 @@ mod tests {
             ("cid", "cheese"),
             ("dan", "soup"),
         ];
-        assert_eq!(words_of(&trends(texts(&less), texts(&usual), 10)), [""; 0]);
+        assert_eq!(
+            words_of(&trends(&texts(&less), &texts(&usual), 10)),
+            [""; 0]
+        );
     }
 
     #[test]
     fn nobody_makes_a_trend_alone() {
         let alone = vec![("ann", "buy soap"); 500];
-        assert!(trends(texts(&alone), texts(&[]), 10).is_empty());
+        assert!(trends(&texts(&alone), &texts(&[]), 10).is_empty());
         let with_help: Vec<_> = alone.into_iter().chain([("bob", "soap")]).collect();
-        let found = trends(texts(&with_help), texts(&[]), 10);
+        let found = trends(&texts(&with_help), &texts(&[]), 10);
         assert_eq!((words_of(&found), found[0].texts), (vec!["soap"], 4));
     }
 
@@ -152,7 +145,7 @@ mod tests {
             ("bob", "apple pear fig"),
             ("cid", "fig"),
         ];
-        let found = trends(texts(&now), texts(&[]), 2);
+        let found = trends(&texts(&now), &texts(&[]), 2);
         assert_eq!(words_of(&found), ["apple", "fig"]);
     }
 }

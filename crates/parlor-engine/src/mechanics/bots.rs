@@ -126,8 +126,7 @@ impl MechanicSettings for Bots {
 
     fn dialects(&self) -> Vec<NamedDialect> {
         let dialect = self.dialect.clone();
-        let dialect = dialect.map(|name| ("dialect", name, Needs::Any));
-        dialect.into_iter().collect()
+        Vec::from_iter(dialect.map(|name| ("dialect", name, Needs::Any)))
     }
 }
 
@@ -159,10 +158,8 @@ impl Names {
     pub fn draw(self, roll: &mut Roll) -> Slug {
         let name = match self {
             Self::Short => {
-                let mut name = String::with_capacity(6);
-                for _ in 0..3 {
-                    name.push(char::from(b"abcdefghijklmnopqrstuvwxyz"[roll.below(26)]));
-                }
+                let letter = |_| char::from(b"abcdefghijklmnopqrstuvwxyz"[roll.below(26)]);
+                let name: String = (0..3).map(letter).collect();
                 format!("{name}{:03}", roll.below(1_000))
             }
             Self::Readable => {

@@ -11,7 +11,7 @@ use crate::scene::Scene;
 use crate::settings::MechanicSettings;
 use crate::treatment;
 use parlor_model::{
-    Conversation, ConversationId, ConversationKind, ConversationStatus, EventBody, Message,
+    Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, EventBody, Message,
     MessageKind, Name, Prompt, Purpose, Quote, World,
 };
 use schemars::JsonSchema;
@@ -86,25 +86,16 @@ impl Mechanic for Gossip {
         if rolled >= self.chance(1.0) || rolled >= self.chance(self.anger(heard)) {
             return;
         }
-        let strangers: Vec<_> = world
-            .public_cast()
-            .filter(|c| !scene.conversation.has(&c.name))
-            .collect();
-        let Some(confidant) = roll.pick(&strangers) else {
-            return;
-        };
-        plan.lines
-            .push(side_thread(world, scene, heard, &confidant.name, plan));
+        let cast = world.public_cast();
+        let strangers: Vec<_> = cast.filter(|c| !scene.conversation.has(&c.name)).collect();
+        if let Some(confidant) = roll.pick(&strangers) {
+            let line = side_thread(world, scene, heard, &confidant.name, plan.dice);
+            plan.lines.push(line);
+        }
     }
 }
 
-fn side_thread(
-    world: &World,
-    scene: &Scene,
-    heard: &Message,
-    confidant: &str,
-    plan: &Plan,
-) -> PlannedLine {
+fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Dice) -> PlannedLine {
     let parent = &scene.conversation;
     let conversation = Conversation {
         id: ConversationId::derive(scene.envelope.id.0, "gossip")
@@ -113,7 +104,7 @@ fn side_thread(
         kind: ConversationKind::Side,
         parent_id: Some(parent.id),
         status: ConversationStatus::Active,
-        participants: vec![scene.me.name.clone(), confidant.into()],
+        participants: vec![scene.me.name.clone(), to.into()],
         topic: parent.topic.clone(),
         exchanges: parent.exchanges,
         carried: parent.exchanges,
@@ -126,17 +117,17 @@ fn side_thread(
     };
     let prompt = Prompt {
         conversation: Some(conversation.id),
-        to: vec![confidant.into()],
-        bond: scene.bond_with(&[confidant.into()]),
+        to: vec![to.into()],
+        bond: scene.bond_with(&[to.into()]),
         present: conversation.participants.clone(),
-        ..scene.prompt(world, Purpose::Gossip(quote), plan.dice)
+        ..scene.prompt(world, Purpose::Gossip(quote), dice)
     };
     PlannedLine {
         part: "gossip",
         conversation: Arc::new(conversation),
         opens: true,
         from: scene.me.clone(),
-        to: vec![confidant.into()],
+        to: vec![to.into()],
         kind: MessageKind::Line,
         heard_from: provenance(&scene.me.name, heard),
         late: false,

@@ -90,10 +90,7 @@ pub fn vocabulary() -> Vec<MechanicEntry> {
     ALL.iter().map(|entry| entry.file).collect()
 }
 
-/// The mechanics that `world` switches on and that act.
-///
-/// # Errors
-/// One that doesn't exist, or whose settings can't be read; a checked world has neither.
+/// The mechanics that `world` switches on and that act. Never fails for a checked world.
 pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, EngineError> {
     let mut names = world.mechanics.keys();
     if let Some(unknown) = names.find(|name| !ALL.iter().any(|e| e.file.name == **name)) {
@@ -107,10 +104,7 @@ pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, EngineError> {
 }
 
 /// True if a world's activity ends by itself: conversations at an exchange limit, journeys after a maximum number of
-/// moves.
-///
-/// # Errors
-/// Fails if settings can't be parsed, which can't happen in a checked world.
+/// moves. Never fails for a checked world.
 pub fn come_to_an_end(world: &World) -> Result<bool, EngineError> {
     let limit = settings::of::<exchange_limit::ExchangeLimit>(world)?;
     let travel = settings::of::<settings::travel::Travel>(world)?;

@@ -18,10 +18,6 @@ pub enum SeatRefusal {
 }
 
 impl RoomRules {
-    pub fn characters_max(&self) -> usize {
-        self.settings.characters_max
-    }
-
     /// True if one person sits with characters who have all left the world, as bots can.
     pub fn is_deserted(&self, room: &Room) -> bool {
         let (people, characters): (Vec<_>, Vec<_>) =
@@ -45,9 +41,6 @@ impl RoomRules {
     }
 
     /// Seats a person, or gives them their old seat back under their current name.
-    ///
-    /// # Errors
-    /// Fails if the room is full.
     pub fn seat_person(
         &self,
         room: &mut Room,
@@ -78,9 +71,6 @@ impl RoomRules {
     }
 
     /// Brings a character to the table.
-    ///
-    /// # Errors
-    /// The room is full.
     pub fn seat_character(
         &self,
         room: &mut Room,

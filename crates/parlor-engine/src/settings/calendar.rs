@@ -41,10 +41,8 @@ enum Day {
 impl Days {
     /// Parses days. `None` if the text is invalid.
     pub fn parse(text: &str) -> Option<Self> {
-        text.split(',')
-            .map(Period::parse)
-            .collect::<Option<_>>()
-            .map(Self)
+        let periods = text.split(',').map(Period::parse);
+        periods.collect::<Option<_>>().map(Self)
     }
 
     /// The length in days of the period that includes `day`, or `None` if there is no such period.

@@ -74,8 +74,8 @@ impl Group {
     #[must_use]
     pub fn order(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
         let mut left = self.shares(size, roll);
-        let mut order = Vec::with_capacity(left.iter().sum());
         let mut total: usize = left.iter().sum();
+        let mut order = Vec::with_capacity(total);
         let mut next = 0;
         while total > 0 {
             left[next] -= 1;

@@ -39,10 +39,8 @@ impl MechanicSettings for Meditation {
 impl Meditation {
     /// Mood and strikes after one more run.
     pub fn mended(&self, mood: Mood, unhappy_count: u32) -> (Mood, u32) {
-        (
-            mood.up(self.rise),
-            unhappy_count.saturating_sub(self.forgive),
-        )
+        let strikes = unhappy_count.saturating_sub(self.forgive);
+        (mood.up(self.rise), strikes)
     }
 }
 

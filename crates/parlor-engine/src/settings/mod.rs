@@ -52,10 +52,7 @@ pub(crate) trait MechanicSettings:
     }
 }
 
-/// A mechanic's settings, if the world has it switched on.
-///
-/// # Errors
-/// Fails if they can't be parsed, which can't happen in a checked world.
+/// A mechanic's settings, if the world has it switched on. Never fails for a checked world.
 pub(crate) fn of<S: MechanicSettings>(world: &World) -> Result<Option<S>, EngineError> {
     read(world, S::NAME, |value| S::deserialize(value))
 }

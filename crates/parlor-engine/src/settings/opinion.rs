@@ -134,10 +134,7 @@ pub enum Side {
 impl Side {
     /// True if one side is for the topic and the other against.
     pub fn opposes(self, other: Self) -> bool {
-        matches!(
-            (self, other),
-            (Self::For, Self::Against) | (Self::Against, Self::For)
-        )
+        self != other && self != Self::Neutral && other != Self::Neutral
     }
 }
 

@@ -49,10 +49,7 @@ impl Default for Rooms {
 }
 
 impl Rooms {
-    /// A world's room settings, or `None` if it has no rooms.
-    ///
-    /// # Errors
-    /// Fails if they can't be parsed, which can't happen in a checked world.
+    /// A world's room settings, or `None` if it has no rooms. Never fails for a checked world.
     pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
         let settings = super::of::<Self>(world)?;
         let settings = settings.or_else(|| world.has_chat().then(Self::default));

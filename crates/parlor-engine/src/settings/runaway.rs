@@ -124,15 +124,11 @@ impl Runaway {
     pub fn call(&self, name: &str, difficulty: Difficulty, roll: &mut Roll) -> RecoveryAttempt {
         let succeeds = self.comes_back(difficulty, roll);
         let (difficulty_after, deed) = if succeeds {
-            (
-                difficulty,
-                "peeked round the corner, sniffed, and came home with you",
-            )
+            let deed = "peeked round the corner, sniffed, and came home with you";
+            (difficulty, deed)
         } else {
-            (
-                difficulty.harder(),
-                "listened to all of it, and then went a little further away",
-            )
+            let deed = "listened to all of it, and then went a little further away";
+            (difficulty.harder(), deed)
         };
         RecoveryAttempt {
             succeeds,

@@ -64,10 +64,8 @@ impl MechanicSettings for Seasons {
 impl Seasons {
     /// The weight of this season's topics on this day: 0 if it is out of season or the season is unknown.
     pub fn weight(&self, season: &str, day: NaiveDate) -> f64 {
-        let Some(days) = self.days_of(season) else {
-            return 0.0;
-        };
-        match days.length_around(day) {
+        let days = self.days_of(season);
+        match days.and_then(|days| days.length_around(day)) {
             None => 0.0,
             Some(length) if length <= HOLIDAY_DAYS_MAX => self.holiday_draw.unwrap_or(self.draw),
             Some(_) => self.draw,

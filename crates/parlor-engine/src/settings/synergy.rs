@@ -33,9 +33,7 @@ impl MechanicSettings for Synergy {
 impl Synergy {
     /// Adjusts the opinions of the team members, whose indexes `in_team` identifies.
     pub fn settle(&self, opinions: &mut [f64], in_team: impl Fn(usize) -> bool) {
-        let members: Vec<usize> = (0..opinions.len())
-            .filter(|index| in_team(*index))
-            .collect();
+        let members = Vec::from_iter((0..opinions.len()).filter(|index| in_team(*index)));
         if members.len() < 2 {
             return;
         }

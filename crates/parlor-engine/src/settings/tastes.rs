@@ -50,10 +50,7 @@ impl Taste {
         let Some(category) = category else {
             return Self::Indifferent;
         };
-        let is_in = |list: &[String]| {
-            list.iter()
-                .any(|entry| entry.eq_ignore_ascii_case(category))
-        };
+        let is_in = |list: &[String]| list.iter().any(|one| one.eq_ignore_ascii_case(category));
         if is_in(&character.dislikes) {
             Self::Disliked
         } else if is_in(&character.likes) {

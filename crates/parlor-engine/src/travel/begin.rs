@@ -89,15 +89,12 @@ fn starting_places<'w>(
 
 /// A run in which everybody stays at home.
 pub fn at_home(world: &World, id: RunId, now: DateTime<Utc>) -> NewTravelRun {
-    let home = |c: &Arc<Character>| Some(world.home_of(c)?.slug.clone());
-    let cast = world.public_cast();
+    let at_home = |c: &Arc<Character>| Some((c.slug.clone(), world.home_of(c)?.slug.clone()));
     NewTravelRun {
         id,
         world: world.name.clone(),
         at: now,
-        cast: cast
-            .filter_map(|c| Some((c.slug.clone(), home(c)?)))
-            .collect(),
+        cast: world.public_cast().filter_map(at_home).collect(),
         starts: Vec::new(),
         sends: Vec::new(),
     }

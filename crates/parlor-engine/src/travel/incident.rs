@@ -1,11 +1,10 @@
 //! What happens at a place, in one sentence of at most twenty words.
 
 use super::Departure;
-use parlor_model::Name;
 use parlor_model::text::printable;
 use parlor_model::travel::{SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::world::Place;
-use parlor_model::{Character, Dice, Incident, Prompt, Purpose, World};
+use parlor_model::{Character, Dice, Incident, Name, Prompt, Purpose, World};
 use std::sync::Arc;
 
 /// The prompt from which a dialect narrates what happens. The place is the speaker (`#me#`, `open@its-slug`),
@@ -71,15 +70,9 @@ fn plain(place: &Place, departure: &Departure) -> String {
     let count = departure.go.len();
     let verb = if count == 1 { "leaves" } else { "leave" };
     let text = format!("{who} {verb} {} for {}.", place.name, departure.to.name);
-    if fits(&text) {
-        return text;
-    }
     let all = format!("{count} of them leave for {}.", departure.to.name);
-    if fits(&all) {
-        all
-    } else {
-        format!("{count} of them leave.")
-    }
+    let fitting = [text, all].into_iter().find(|text| fits(text));
+    fitting.unwrap_or_else(|| format!("{count} of them leave."))
 }
 
 pub(super) fn names(characters: &[Arc<Character>]) -> Vec<Name> {

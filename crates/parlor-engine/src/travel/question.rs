@@ -124,11 +124,8 @@ fn describe(
     let home = stop.world.home_of(character);
     let home = home.map_or("nowhere", |home| home.name.as_str());
     let news = if here.arriving { ", just arrived" } else { "" };
-    let tired = if here.tired >= travel.tired_after {
-        ", tired"
-    } else {
-        ""
-    };
+    let is_tired = here.tired >= travel.tired_after;
+    let tired = if is_tired { ", tired" } else { "" };
     let (name, likes) = (&character.name, character.likes.join(", "));
     let _ = write!(text, "- {name} (home: {home}{news}{tired}) likes: {likes}");
     let friends = character.friends.iter().take(FRIENDS_MAX);
@@ -167,10 +164,7 @@ fn schema(travel: &Travel) -> Value {
 }
 
 impl TravelChoice {
-    /// Parses an answer.
-    ///
-    /// # Errors
-    /// Says what is wrong with the answer, without quoting it.
+    /// Parses an answer. An error says what is wrong with it, without quoting it.
     pub fn read(answer: &Value) -> Result<Self, String> {
         let choice: Self = serde_json::from_value(answer.clone())
             .map_err(|_| "it lacks go, to, scene or consequence".to_owned())?;

@@ -1,9 +1,7 @@
 //! A group continues from another place while its own move waits for a place that is down.
 
 use chrono::{DateTime, Utc};
-use parlor_model::world::Place;
 use parlor_model::{Incident, Move, MoveState, MovedBy, Slug, World};
-use std::sync::Arc;
 
 /// The move with which the group of `waiting` continues: it restarts at the most crowded place. `crowds` lists the
 /// slugs of places that are up, with their head counts. The travellers in `waiting` arrive once their place is back.
@@ -18,7 +16,11 @@ pub fn relief(
     group_max: u32,
     now: DateTime<Utc>,
 ) -> Option<Move> {
-    let place = beginning(world, crowds, group_max)?;
+    let crowds = crowds.iter_mut().filter(|(_, people)| *people > 0);
+    let (place, people) = crowds.max_by_key(|(_, people)| *people)?;
+    // Keep at least one, so that a group with no better place can still start here.
+    *people = people.saturating_sub(group_max.into()).max(1);
+    let place = world.place(place)?;
     Some(Move {
         id: Move::onward_id(waiting.id),
         hop: waiting.hop.saturating_add(1),
@@ -35,16 +37,4 @@ pub fn relief(
         arrived_at: None,
         ..waiting.clone()
     })
-}
-
-fn beginning<'w>(
-    world: &'w World,
-    crowds: &mut [(Slug, u64)],
-    group_max: u32,
-) -> Option<&'w Arc<Place>> {
-    let crowds = crowds.iter_mut().filter(|(_, people)| *people > 0);
-    let (place, people) = crowds.max_by_key(|(_, people)| *people)?;
-    // Keep at least one, so that a group with no better place can still start here.
-    *people = people.saturating_sub(group_max.into()).max(1);
-    world.place(place)
 }

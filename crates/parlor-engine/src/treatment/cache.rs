@@ -9,15 +9,12 @@ use std::hash::BuildHasher;
 /// Maximum number of lines cached per thread.
 const SLOTS: usize = 16_384;
 
-thread_local! {
-    static KNOWN: RefCell<TreatmentCache> = RefCell::default();
-}
+/// A line's hash and its treatment. A new line evicts the old one.
+type CachedLine = (u64, Option<Treatment>);
 
-/// One line per slot: a new line evicts the old one.
-#[derive(Default)]
-struct TreatmentCache {
-    hasher: RandomState,
-    slots: Vec<Option<(u64, Option<Treatment>)>>,
+thread_local! {
+    static HASHER: RandomState = RandomState::default();
+    static KNOWN: RefCell<Vec<Option<CachedLine>>> = RefCell::new(vec![None; SLOTS]);
 }
 
 /// Returns the cached result of `read` for a text said to `listener`. `read` must be deterministic.
@@ -26,19 +23,9 @@ pub(super) fn or_read(
     listener: &str,
     read: impl FnOnce() -> Option<Treatment>,
 ) -> Option<Treatment> {
-    KNOWN.with_borrow_mut(|known| {
-        let key = known.hasher.hash_one((text, listener));
-        let at = usize::try_from(key % SLOTS as u64).unwrap_or(0);
-        if known.slots.is_empty() {
-            known.slots.resize(SLOTS, None);
-        }
-        match known.slots[at] {
-            Some((known, treatment)) if known == key => treatment,
-            _ => {
-                let treatment = read();
-                known.slots[at] = Some((key, treatment));
-                treatment
-            }
-        }
+    let key = HASHER.with(|hasher| hasher.hash_one((text, listener)));
+    KNOWN.with_borrow_mut(|known| match &mut known[key as usize % SLOTS] {
+        Some((cached, treatment)) if *cached == key => *treatment,
+        slot => slot.insert((key, read())).1,
     })
 }

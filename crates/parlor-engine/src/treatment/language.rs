@@ -133,9 +133,7 @@ impl Languages {
 
     /// The languages that a clause may be in, with their indexes.
     pub(super) fn of(&self, words: &[WordId]) -> impl Iterator<Item = (usize, &Language)> {
-        let first = words
-            .first()
-            .map_or(0, |word| self.beginnings[*word as usize]);
+        let first = words.first().map_or(0, |w| self.beginnings[*w as usize]);
         let ends = words.iter().map(|word| self.endings[*word as usize]);
         self.numbered(ends.fold(first, |bits, more| bits | more))
     }
@@ -186,10 +184,9 @@ impl Language {
         let mut phrases =
             |list: &[String]| PhraseSet::new(list.iter().map(String::as_str), vocabulary);
         let endings = rules.iter().filter(|rule| rule.pattern.is_open_before);
+        let endings = endings.flat_map(|rule| rule.pattern.first_words());
         Ok(Self {
-            endings: endings
-                .flat_map(|rule| rule.pattern.first_words())
-                .collect(),
+            endings: endings.collect(),
             rules,
             by_first_word,
             around: phrases(&file.around)?,

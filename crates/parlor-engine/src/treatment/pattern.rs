@@ -76,8 +76,6 @@ pub(super) struct PhraseSet {
 }
 
 impl PhraseSet {
-    /// # Errors
-    /// Fails if a phrase has no words.
     pub(super) fn new<'a>(
         phrases: impl IntoIterator<Item = &'a str>,
         vocabulary: &mut Lexicon,
@@ -147,9 +145,6 @@ pub(super) struct Pattern {
 
 impl Pattern {
     /// Reads a pattern; `lists` are the phrases that `$name` stands for.
-    ///
-    /// # Errors
-    /// What is wrong with it.
     pub(super) fn parse(
         text: &str,
         lists: &BTreeMap<String, Vec<String>>,
@@ -193,9 +188,7 @@ impl Pattern {
     pub(super) fn first_words(&self) -> impl Iterator<Item = WordId> {
         let needed = self.elements.iter().position(|e| !e.may_be_missing);
         let first = &self.elements[..=needed.unwrap_or(0)];
-        first
-            .iter()
-            .flat_map(|element| element.phrases.first_words())
+        first.iter().flat_map(|e| e.phrases.first_words())
     }
 
     /// The length of the longest match at the start of `words`, or `None` if there is none.

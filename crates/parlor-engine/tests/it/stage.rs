@@ -3,14 +3,14 @@
 
 use chrono::{DateTime, Utc};
 use parlor_engine::opening::OpeningRequest;
-use parlor_engine::{Decision, Engine, Scene, SpokenLine, WordSource};
+use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::world::{
     Access, DialectKind, DialectSpec, ExchangeKind, InboxKind, Llm, Memory, Routing, Template,
-    Trigger, World, WorldParts,
+    Trigger, World,
 };
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationStatus, Effects, Envelope, EventBody,
-    Guard, Message, MessageKind, NewMessage, Prompt, Slug,
+    Guard, Message, MessageKind, NewMessage, Prompt, Slug, Utterance,
 };
 use serde_json::json;
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -32,7 +32,7 @@ pub(crate) fn world(names: &[&str], mechanics: serde_json::Value) -> Arc<World> 
 
 pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Arc<World> {
     let dialect = DialectSpec::new(DialectKind::Gibberish);
-    Arc::new(World::new(WorldParts {
+    let world = World {
         visiting: parlor_model::world::Visiting::default(),
         name: Slug::new("toy").unwrap(),
         title: "Toy".into(),
@@ -62,10 +62,13 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         dialects: BTreeMap::from([("d".to_owned(), dialect)]),
         llm: Llm::default(),
         crisis: None,
-        cast,
+        cast: cast.into_iter().map(Arc::new).collect(),
         places: Vec::new(),
         topics: Vec::new(),
-    }))
+        index: Default::default(),
+        setting: Arc::default(),
+    };
+    Arc::new(world.indexed())
 }
 
 pub(crate) const FRIENDS: [&str; 4] = ["Ross", "Rachel", "Joey", "Chandler"];
@@ -160,7 +163,7 @@ impl Stage {
         }
     }
 
-    fn speak(&mut self, scene: &Scene, words: &WordSource) -> SpokenLine {
+    fn speak(&mut self, scene: &Scene, words: &WordSource) -> Utterance {
         let text = match words {
             WordSource::Given(text) => text.clone(),
             WordSource::Prompt(prompt) => {
@@ -176,11 +179,7 @@ impl Stage {
                 format!("{mood} {:x}", roll.bits())
             }
         };
-        SpokenLine {
-            text,
-            fallback: false,
-            sentiment: None,
-        }
+        Utterance::new(text)
     }
 
     pub(crate) fn scene(&self, envelope: &Arc<Envelope>) -> Option<Scene> {

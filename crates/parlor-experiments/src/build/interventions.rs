@@ -1,7 +1,7 @@
 //! Builds and validates the interventions.
 
 use super::Builder;
-use crate::file::{InterventionTable, What, WhenTable};
+use crate::file::{InterventionTable, What};
 use crate::plan::{
     Correction, CrowdTrigger, Experiment, Intervention, InterventionAction, Pick, TrackedPost,
 };
@@ -25,19 +25,11 @@ impl Builder<'_> {
         }
         tables.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
         for (at_ms, at, table) in tables {
-            let when = table
-                .when
-                .as_ref()
-                .map(|when| self.trigger(when, table, &at));
+            let when = self.trigger(table, &at);
             if table.what == What::Correct {
-                let post = self.correction(experiment, table, at_ms, &at);
-                experiment
-                    .posts
-                    .extend(post.map(|post| TrackedPost { when, ..post }));
-                continue;
-            }
-            let act = self.act(experiment, table, &at);
-            if let (Some(act), Some(at_ms)) = (act, at_ms) {
+                let post = self.correction(experiment, table, at_ms, when, &at);
+                experiment.posts.extend(post);
+            } else if let (Some(act), Some(at_ms)) = (self.act(experiment, table, &at), at_ms) {
                 experiment.interventions.push(Intervention {
                     name: table.name.clone(),
                     at_ms,
@@ -48,7 +40,8 @@ impl Builder<'_> {
         }
     }
 
-    fn trigger(&mut self, when: &WhenTable, table: &InterventionTable, at: &str) -> CrowdTrigger {
+    fn trigger(&mut self, table: &InterventionTable, at: &str) -> Option<CrowdTrigger> {
+        let when = table.when.as_ref()?;
         let at = format!("{at}/when");
         let counts = [when.passed_on, when.reached, when.likes, when.depth] != [None; 4];
         if when.opinion_above.or(when.opinion_below).is_some() {
@@ -68,10 +61,10 @@ impl Builder<'_> {
             .delay
             .as_ref()
             .and_then(|delay| self.span(&format!("{at}/delay"), delay));
-        CrowdTrigger {
+        Some(CrowdTrigger {
             post: name
                 .filter(|_| counts)
-                .and_then(|name| self.post_named(format!("{at}/post"), name)),
+                .and_then(|name| self.post_named(name, &at)),
             passed_on: when.passed_on.unwrap_or(0),
             reached: when.reached.unwrap_or(0),
             likes: when.likes.unwrap_or(0),
@@ -79,7 +72,7 @@ impl Builder<'_> {
             opinion_above: when.opinion_above,
             opinion_below: when.opinion_below,
             delay_ms: delay.unwrap_or(0),
-        }
+        })
     }
 
     fn act(
@@ -93,10 +86,10 @@ impl Builder<'_> {
             this.who(experiment, who, group, table.count, at)
         };
         Some(match table.what {
-            What::Hide => InterventionAction::Hide(self.tracked(experiment, table, at)?),
+            What::Hide => InterventionAction::Hide(self.tracked(table, at)?),
             What::Slow => {
                 let post = match table.post {
-                    Some(_) => Some(self.tracked(experiment, table, at)?),
+                    Some(_) => Some(self.tracked(table, at)?),
                     None => None,
                 };
                 let chance = self.required(table.chance, "chance", "0.5", at)?;
@@ -128,13 +121,14 @@ impl Builder<'_> {
         experiment: &Experiment,
         table: &InterventionTable,
         at_ms: Option<u64>,
+        when: Option<CrowdTrigger>,
         at: &str,
     ) -> Option<TrackedPost> {
-        let post = self.tracked(experiment, table, at)?;
+        let post = self.tracked(table, at)?;
         let group = table.group.as_deref();
         let who = self.who(experiment, table.who.as_deref(), group, None, at);
-        if matches!(who.pick, Pick::Account(_)) && who.pick == experiment.posts.get(post)?.who.pick
-        {
+        let corrected = experiment.posts.get(post)?;
+        if matches!(who.pick, Pick::Account(_)) && who.pick == corrected.who.pick {
             let message = "the author of the post would correct it";
             let help = "name somebody else, or write \"most-followed\"";
             self.report(format!("{at}/who"), message, help);
@@ -142,12 +136,12 @@ impl Builder<'_> {
         Some(TrackedPost {
             name: table.name.clone(),
             at_ms,
-            when: None,
+            when,
             who,
             stance: self.stance(table.stance, at),
             seeds: 0,
             seeds_follow: false,
-            topic: experiment.posts.get(post)?.topic,
+            topic: corrected.topic,
             text: table.text.clone().unwrap_or_default(),
             appeal: table.appeal.unwrap_or(0.0),
             corrects: Some(Correction {
@@ -158,16 +152,11 @@ impl Builder<'_> {
     }
 
     /// The post that an intervention is about.
-    fn tracked(
-        &mut self,
-        experiment: &Experiment,
-        table: &InterventionTable,
-        at: &str,
-    ) -> Option<usize> {
-        let sample = experiment.posts.first();
+    fn tracked(&mut self, table: &InterventionTable, at: &str) -> Option<usize> {
+        let sample = self.file.posts.first();
         let sample = sample.map_or("\"..\"".to_owned(), |post| format!("\"{}\"", post.name));
         let name = self.required(table.post.as_ref(), "post", &sample, at)?;
-        self.post_named(format!("{at}/post"), name)
+        self.post_named(name, at)
     }
 
     /// Reports keys that this kind of intervention ignores, since readers would assume they have an effect.

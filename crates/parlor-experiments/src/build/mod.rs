@@ -71,10 +71,8 @@ impl<'a> Builder<'a> {
         }
         self.topics = self.topics();
         let follows = self.follows();
-        let named = follows.edges.as_ref().map(|edges| edges.names.len());
-        let accounts = named.map_or(self.accounts(), |count| {
-            u32::try_from(count).unwrap_or(u32::MAX)
-        });
+        let named = follows.edges.as_ref().map(|edges| edges.names.len() as u32);
+        let accounts = named.unwrap_or(self.accounts());
         let groups = self.groups();
         let mut experiment = Experiment {
             length_ms: u64::from(self.file.experiment.hours) * 3_600_000,
@@ -105,7 +103,7 @@ impl<'a> Builder<'a> {
             SharingRule::Chance
         };
         experiment.behaviour.rule.get_or_insert(by_default);
-        experiment.posts = self.posts(&experiment);
+        self.posts(&mut experiment);
         self.interventions(&mut experiment);
         self.questions(&mut experiment);
         self.check_limits(&experiment);
@@ -144,17 +142,17 @@ impl<'a> Builder<'a> {
         every.unwrap_or(1).max(1)
     }
 
-    fn posts(&mut self, experiment: &Experiment) -> Vec<TrackedPost> {
+    fn posts(&mut self, experiment: &mut Experiment) {
         let file = self.file;
         let corrections = file.interventions.iter();
         let corrections = corrections.filter(|one| one.what == What::Correct);
         let names = file.posts.iter().map(|post| post.name.as_str());
         let names = names.chain(corrections.map(|one| one.name.as_str()));
         self.check_unique("posts", names);
-        let tables = file.posts.iter().enumerate();
-        tables
-            .map(|(index, table)| self.post(experiment, table, &format!("/posts/{index}")))
-            .collect()
+        for (index, table) in file.posts.iter().enumerate() {
+            let post = self.post(experiment, table, &format!("/posts/{index}"));
+            experiment.posts.push(post);
+        }
     }
 
     fn post(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> TrackedPost {
@@ -197,14 +195,10 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// The index of a post in [[posts]].
-    fn post_named(&mut self, pointer: String, name: &str) -> Option<usize> {
+    /// The index in [[posts]] of the post that the table at `at` names.
+    fn post_named(&mut self, name: &str, at: &str) -> Option<usize> {
         let names = self.file.posts.iter().map(|post| post.name.as_str());
-        let found = names.clone().position(|one| one == name);
-        if found.is_none() {
-            self.unknown(pointer, "post", name, names);
-        }
-        found
+        self.look_up(at, "post", name, names, str::eq)
     }
 
     /// The index of the group that the table at `at` names.
@@ -214,13 +208,8 @@ impl<'a> Builder<'a> {
         name: Option<&str>,
         at: &str,
     ) -> Option<usize> {
-        let name = name?;
-        let groups = experiment.groups.iter().map(|group| group.name.as_str());
-        let index = groups.clone().position(|one| is_same_name(one, name));
-        if index.is_none() {
-            self.unknown(format!("{at}/group"), "group", name, groups);
-        }
-        index
+        let names = experiment.groups.iter().map(|group| group.name.as_str());
+        self.look_up(at, "group", name?, names, is_same_name)
     }
 
     /// Looks up an account by name. `others` are further words to suggest besides account names.
@@ -242,8 +231,7 @@ impl<'a> Builder<'a> {
                 suggest(name, "", candidates).filter(|like| like.starts_with("did you mean"));
             let others: String = others.iter().map(|one| format!("\"{one}\", ")).collect();
             let example = format!("write {others}a name such as \"{}\"", experiment.name_of(0));
-            let short: String = name.chars().take(60).collect();
-            let message = format!("there is no account '{short}'");
+            let message = format!("there is no account '{name:.60}'");
             self.report(pointer, message, like.unwrap_or(example));
         }
         account
@@ -329,8 +317,7 @@ impl<'a> Builder<'a> {
     fn span(&mut self, pointer: &str, text: &str) -> Option<u64> {
         let span = millis(text);
         if span.is_none() {
-            let short: String = text.chars().take(40).collect();
-            let message = format!("'{short}' is not a time");
+            let message = format!("'{text:.40}' is not a time");
             self.report(pointer, message, "write 90s, 30m, 12h or 2d");
         }
         span
@@ -345,19 +332,24 @@ impl<'a> Builder<'a> {
         value
     }
 
-    fn unknown<'n>(
+    /// The index among `names` of the value of the key `kind` in the table at `at`.
+    fn look_up<'n>(
         &mut self,
-        pointer: String,
+        at: &str,
         kind: &str,
         name: &str,
-        names: impl IntoIterator<Item = &'n str> + Clone,
-    ) {
-        let short: String = name.chars().take(60).collect();
-        self.mistakes.push(Mistake {
-            pointer,
-            message: format!("there is no {kind} '{short}'"),
-            help: suggest(name, &format!("the {kind}s"), names),
-        });
+        names: impl Iterator<Item = &'n str> + Clone,
+        is_same: fn(&str, &str) -> bool,
+    ) -> Option<usize> {
+        let index = names.clone().position(|one| is_same(one, name));
+        if index.is_none() {
+            self.mistakes.push(Mistake {
+                pointer: format!("{at}/{kind}"),
+                message: format!("there is no {kind} '{name:.60}'"),
+                help: suggest(name, &format!("the {kind}s"), names),
+            });
+        }
+        index
     }
 
     /// Checks that names are unique, because entries are referenced by name.

@@ -45,10 +45,9 @@ impl Builder<'_> {
         let interests = groups.iter().flat_map(|group| group.interests.keys());
         let mut topics: BTreeSet<String> = interests.cloned().collect();
         let own = self.profiles.iter().flat_map(|profiles| &profiles.topics);
-        let new: Vec<_> = own
-            .filter(|topic| index_of(topic, topics.iter()).is_none())
-            .collect();
-        topics.extend(new.into_iter().cloned());
+        let is_new = |topic: &&String| index_of(topic, topics.iter()).is_none();
+        let new: Vec<_> = own.filter(is_new).cloned().collect();
+        topics.extend(new);
         if topics.is_empty() || self.file.posts.iter().any(|post| post.topic.is_empty()) {
             topics.insert(String::new());
         }
@@ -110,11 +109,8 @@ impl Builder<'_> {
         let file = self.file.population.file.as_ref()?;
         let profiles = self.profiles.clone()?;
         let names = groups.iter().map(|group| &group.name);
-        let indices: Vec<_> = profiles
-            .groups
-            .iter()
-            .map(|name| index_of(name, names.clone()))
-            .collect();
+        let group = |name: &String| index_of(name, names.clone());
+        let indices: Vec<_> = profiles.groups.iter().map(group).collect();
         let unknown = profiles.accounts.iter().filter_map(|own| {
             let name = &profiles.groups[own.group.filter(|group| indices[*group].is_none())?];
             let like = suggest(name, "the groups", names.clone().map(String::as_str));
@@ -126,13 +122,10 @@ impl Builder<'_> {
             Some(LineFinding::new(own.line, message, help))
         });
         self.files.blame(file, unknown.collect());
-        let topics = profiles
-            .topics
-            .iter()
-            .map(|topic| index_of(topic, self.topics.iter()));
+        let topic = |name: &String| index_of(name, self.topics.iter()).unwrap_or(0);
         Some(Roster {
             groups: indices.iter().map(|index| index.unwrap_or(0)).collect(),
-            topics: topics.map(|index| index.unwrap_or(0)).collect(),
+            topics: profiles.topics.iter().map(topic).collect(),
             profiles,
         })
     }

@@ -7,6 +7,8 @@ use crate::questions::{AccountSample, AnswerForm, Participants, Survey, SurveyQu
 use crate::span::millis;
 use std::collections::BTreeSet;
 
+/// The default time from reading to acting, in simulated milliseconds.
+const TAKES_MS: u64 = 600_000;
 /// The default time to wait for a person, in milliseconds.
 const WAIT_MS: u64 = 300_000;
 /// Maximum number of answers in a run.
@@ -17,9 +19,7 @@ const OPTION_CHARS_MAX: usize = 400;
 impl Builder<'_> {
     pub(super) fn questions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
-        if let Some(table) = &file.thinking {
-            experiment.thinking = self.thinking(experiment, table);
-        }
+        experiment.thinking = self.thinking(experiment, file.thinking.clone().unwrap_or_default());
         if let Some(table) = &file.participants {
             experiment.participants = Some(self.participants(experiment, table));
         }
@@ -40,17 +40,17 @@ impl Builder<'_> {
         }
     }
 
-    fn thinking(&mut self, experiment: &Experiment, table: &ThinkingTable) -> Thinking {
+    fn thinking(&mut self, experiment: &Experiment, table: ThinkingTable) -> Thinking {
         let at = "/thinking";
         let is_drawn = table.share.is_some() || table.group.is_some();
-        if !is_drawn && table.accounts.is_empty() && self.file.survey.is_empty() {
+        let is_empty = !is_drawn && table.accounts.is_empty();
+        if is_empty && self.file.thinking.is_some() && self.file.survey.is_empty() {
             let help = "add share = 0.05, a group or accounts; share = 0 if that is meant";
             self.report(at, "nobody thinks", help);
         }
         let takes = table
             .takes
-            .as_ref()
-            .and_then(|takes| self.moment("/thinking/takes", takes));
+            .and_then(|takes| self.moment("/thinking/takes", &takes));
         Thinking {
             who: AccountSample {
                 named: self.named(experiment, &table.accounts, is_drawn, at),
@@ -58,10 +58,10 @@ impl Builder<'_> {
                 count: None,
                 share: table.share.unwrap_or(f64::from(u8::from(is_drawn))),
             },
-            model: table.model.clone(),
+            model: table.model,
             temperature: table.temperature,
-            setting: table.setting.clone(),
-            takes_ms: takes.unwrap_or(Thinking::default().takes_ms),
+            setting: table.setting,
+            takes_ms: takes.unwrap_or(TAKES_MS),
             price: table.price,
             calls_max: table.calls_max,
             tokens_max: table.tokens_max,
@@ -83,7 +83,7 @@ impl Builder<'_> {
             .as_ref()
             .and_then(|wait| self.span("/participants/wait", wait));
         Participants {
-            seats: table.count.map_or(named.len(), |count| count as usize),
+            count: table.count.map_or(named.len(), |count| count as usize),
             who: AccountSample {
                 named,
                 group: self.group_named(experiment, table.group.as_deref(), at),
@@ -132,10 +132,10 @@ impl Builder<'_> {
             .iter()
             .map(|question| question.name.as_str());
         self.check_unique(&format!("{}/questions", &at[1..]), names);
-        let questions = table.questions.iter().enumerate();
-        let questions = questions
-            .map(|(index, one)| self.question(experiment, one, &format!("{at}/questions/{index}")));
-        let questions: Vec<_> = questions.collect();
+        let mut questions = Vec::new();
+        for (index, one) in table.questions.iter().enumerate() {
+            questions.push(self.question(experiment, one, &format!("{at}/questions/{index}")));
+        }
         self.check_count(experiment, table.sample, format!("{at}/sample"));
         let is_drawn = table.sample.is_some() || table.group.is_some();
         let who = AccountSample {
@@ -211,11 +211,7 @@ impl Builder<'_> {
             return 0;
         };
         let names = experiment.posts.iter().map(|post| post.name.as_str());
-        let index = names.clone().position(|one| one == name);
-        if index.is_none() {
-            self.unknown(format!("{at}/post"), "post", name, names);
-        }
-        index.unwrap_or(0)
+        self.look_up(at, "post", name, names, str::eq).unwrap_or(0)
     }
 }
 
@@ -225,34 +221,31 @@ impl AnswerForm {
     /// # Errors
     /// What is wrong, and how to fix it.
     pub fn new(options: &[String], scale: &[i32]) -> Result<Self, (&'static str, &'static str)> {
-        let distinct: BTreeSet<_> = options
-            .iter()
-            .map(|one| one.trim().to_lowercase())
-            .collect();
+        let trimmed = options.iter().map(|one| one.trim().to_owned());
+        let distinct: BTreeSet<_> = trimmed.clone().map(|one| one.to_lowercase()).collect();
         let length: usize = options.iter().map(|one| one.chars().count()).sum();
-        match (options, scale) {
-            ([], []) => Ok(Self::Free),
-            ([], [least, most]) if least < most => Ok(Self::Scale(*least, *most)),
-            ([], _) => Err((
+        let problem = match (options, scale) {
+            ([], []) => return Ok(Self::Free),
+            ([], [least, most]) if least < most => return Ok(Self::Scale(*least, *most)),
+            ([], _) => (
                 "a scale has two ends, the lower one first",
                 "for example 1 and 5",
-            )),
-            ([_], []) => Err(("there is only one option", "write two or more")),
-            (_, []) if distinct.len() < options.len() || distinct.contains("") => Err((
+            ),
+            ([_], []) => ("there is only one option", "write two or more"),
+            (_, []) if distinct.len() < options.len() || distinct.contains("") => (
                 "an option is empty or repeated",
                 "give each option a different text",
-            )),
-            (_, []) if length > OPTION_CHARS_MAX => Err((
+            ),
+            (_, []) if length > OPTION_CHARS_MAX => (
                 "the options are too long",
                 "keep them within 400 characters together",
-            )),
-            (_, []) => Ok(Self::Options(
-                options.iter().map(|one| one.trim().to_owned()).collect(),
-            )),
-            _ => Err((
+            ),
+            (_, []) => return Ok(Self::Options(trimmed.collect())),
+            _ => (
                 "a question can't have options and a scale",
                 "keep one of them",
-            )),
-        }
+            ),
+        };
+        Err(problem)
     }
 }

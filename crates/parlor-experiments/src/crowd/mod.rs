@@ -8,7 +8,8 @@ mod reading;
 
 use crate::graph::Graph;
 use crate::outcome::{
-    CrowdEvent, CrowdEventKind, Deeds, Diet, OpinionSample, PostOutcome, ReachSample,
+    AccountActivity, CrowdEvent, CrowdEventKind, PostOutcome, ReachSample, RunOutcome,
+    TopicExposure,
 };
 use crate::plan::{CrowdTrigger, Experiment};
 use crate::population::Population;
@@ -102,12 +103,8 @@ pub(super) struct Crowd<'a> {
     muted: Vec<bool>,
     /// The probability that a repost of any post goes through.
     passes: f64,
-    pub(super) deeds: Vec<Deeds>,
-    pub(super) diet: Vec<Diet>,
-    pub(super) outcomes: Vec<PostOutcome>,
-    pub(super) events: Vec<CrowdEvent>,
-    pub(super) reads: u64,
-    pub(super) chatter: u64,
+    /// What has been recorded so far.
+    pub(super) outcome: RunOutcome,
 }
 
 impl<'a> Crowd<'a> {
@@ -137,12 +134,12 @@ impl<'a> Crowd<'a> {
             trackers: vec![tracker; plan.posts.len()],
             muted: Vec::new(),
             passes: 1.0,
-            deeds: vec![Deeds::default(); accounts],
-            diet: vec![Diet::default(); plan.groups.len() * plan.topics.len()],
-            outcomes: vec![PostOutcome::default(); plan.posts.len()],
-            events: Vec::new(),
-            reads: 0,
-            chatter: 0,
+            outcome: RunOutcome {
+                activity: vec![AccountActivity::default(); accounts],
+                exposure: vec![TopicExposure::default(); plan.groups.len() * plan.topics.len()],
+                posts: vec![PostOutcome::default(); plan.posts.len()],
+                ..RunOutcome::default()
+            },
             plan,
         }
     }
@@ -158,12 +155,12 @@ impl<'a> Crowd<'a> {
 
     /// True once the limit on events or on posts and reposts is exceeded.
     pub(super) fn is_full(&self) -> bool {
-        self.events.len() > EVENTS_MAX || self.acts.len() > ACTS_MAX
+        self.outcome.events.len() > EVENTS_MAX || self.acts.len() > ACTS_MAX
     }
 
     /// An account makes a post of its own. `number` counts the opportunities to post.
     pub(super) fn chat(&mut self, author: u32, topic: usize, number: u32, text: &str, at_ms: u64) {
-        self.chatter += 1;
+        self.outcome.chatter += 1;
         let post = self.post(author, topic, None, number, text);
         self.spread(author, post, at_ms);
     }
@@ -172,7 +169,7 @@ impl<'a> Crowd<'a> {
     pub(super) fn launch(&mut self, author: u32, seeds: &[u32], index: usize, at_ms: u64) {
         let (tracked, plan) = (narrow(index), &self.plan.posts[index]);
         let number = u32::from(tracked);
-        let outcome = &mut self.outcomes[index];
+        let outcome = &mut self.outcome.posts[index];
         (outcome.author, outcome.at_ms) = (Some(author), at_ms);
         outcome.cascade.add(author, author, at_ms);
         let kind = CrowdEventKind::Post;
@@ -213,7 +210,7 @@ impl<'a> Crowd<'a> {
         if let Some(text) = self.note_words(author, text) {
             self.words.insert(post, text);
         }
-        self.deeds[author as usize].posted += 1;
+        self.outcome.activity[author as usize].posted += 1;
         post
     }
 
@@ -254,7 +251,7 @@ impl<'a> Crowd<'a> {
 
     /// Hides an account's posts and reposts from everyone.
     pub(super) fn mute(&mut self, account: u32, at_ms: u64) {
-        self.muted.resize(self.deeds.len(), false);
+        self.muted.resize(self.outcome.activity.len(), false);
         self.muted[account as usize] = true;
         self.note(at_ms, CrowdEventKind::Mute, Some(account), None, None);
     }
@@ -280,7 +277,7 @@ impl<'a> Crowd<'a> {
         other: Option<u32>,
         about: Option<u32>,
     ) {
-        self.events.push(CrowdEvent {
+        self.outcome.events.push(CrowdEvent {
             at_ms,
             kind,
             account,
@@ -291,7 +288,7 @@ impl<'a> Crowd<'a> {
 
     pub(super) fn meets(&self, when: &CrowdTrigger) -> bool {
         let has_spread = when.post.is_none_or(|post| {
-            let outcome = &self.outcomes[post];
+            let outcome = &self.outcome.posts[post];
             outcome.cascade.scale() > when.passed_on
                 && outcome.reached >= when.reached
                 && outcome.likes >= when.likes
@@ -303,22 +300,18 @@ impl<'a> Crowd<'a> {
             && when.opinion_below.is_none_or(|most| mean() < most)
     }
 
-    /// Opinion statistics for the whole crowd, and for each group if there are several.
-    pub(super) fn climate(&self, at_ms: u64) -> Vec<OpinionSample> {
-        let measure = |opinions: &Opinions| {
-            opinions.measure(at_ms, &self.people.groups, self.plan.groups.len())
-        };
-        self.opinions.as_ref().map(measure).unwrap_or_default()
-    }
-
-    /// Samples how far each tracked post has spread.
-    pub(super) fn measure(&self, at_ms: u64, into: &mut Vec<ReachSample>) {
-        for (post, outcome) in self.outcomes.iter().enumerate() {
+    /// Samples the opinions, and how far each tracked post has spread.
+    pub(super) fn measure(&mut self, at_ms: u64) {
+        if let Some(opinions) = &self.opinions {
+            let samples = opinions.measure(at_ms, &self.people.groups, self.plan.groups.len());
+            self.outcome.climate.extend(samples);
+        }
+        for (post, outcome) in self.outcome.posts.iter().enumerate() {
             if outcome.author.is_none() {
                 continue;
             }
             let cascade = &outcome.cascade;
-            into.push(ReachSample {
+            self.outcome.spread.push(ReachSample {
                 at_ms,
                 post,
                 reached: outcome.reached,

@@ -38,11 +38,8 @@ impl Opinions {
             bounded(own.unwrap_or(drawn))
         });
         let first: Vec<f32> = first.collect();
-        let index = |name: &String| {
-            plan.topics
-                .iter()
-                .position(|topic| plain_name(topic) == plain_name(name))
-        };
+        let mut topics = plan.topics.iter().map(|topic| plain_name(topic));
+        let index = |name: &String| topics.position(|topic| topic == plain_name(name));
         Some(Self {
             topic: rules.topic.as_ref().and_then(index),
             sum: first.iter().copied().map(f64::from).sum(),

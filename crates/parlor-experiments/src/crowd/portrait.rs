@@ -56,9 +56,8 @@ impl Crowd<'_> {
             .collect();
         seen.sort_unstable();
         let latest = seen[seen.len().saturating_sub(SEEN_MAX)..].iter();
-        let has_shared = |index: usize| self.outcomes[index].cascade.has(account);
         latest
-            .map(|(post, index)| (self.post_in_words(*post), has_shared(*index)))
+            .map(|(post, index)| (self.post_in_words(*post), self.has_shared(account, *index)))
             .collect()
     }
 

@@ -59,7 +59,7 @@ impl Crowd<'_> {
             ReaderDeed::Repost => Reaction::Repost,
         };
         let is_hidden = tracked.is_some_and(|index| self.trackers[index].hidden);
-        let has_shared = tracked.is_some_and(|index| self.outcomes[index].cascade.has(reader));
+        let has_shared = tracked.is_some_and(|index| self.has_shared(reader, index));
         let is_blocked = reaction == Reaction::Repost
             && (has_shared || !self.passes(&post, self.dice(reader, &post, 1)));
         if is_hidden || is_blocked {
@@ -123,11 +123,11 @@ impl Crowd<'_> {
     pub(super) fn expose(&mut self, reader: u32, act: PostEvent, at_ms: u64) -> u32 {
         let post = self.posts[act.post as usize];
         let group = self.people.groups[reader as usize];
-        let diet =
-            &mut self.diet[usize::from(group) * self.plan.topics.len() + usize::from(post.topic)];
-        diet.seen += 1;
-        diet.own_group += u64::from(self.people.groups[post.author as usize] == group);
-        self.deeds[reader as usize].seen += 1;
+        let cell = usize::from(group) * self.plan.topics.len() + usize::from(post.topic);
+        let exposure = &mut self.outcome.exposure[cell];
+        exposure.seen += 1;
+        exposure.own_group += u64::from(self.people.groups[post.author as usize] == group);
+        self.outcome.activity[reader as usize].seen += 1;
         if let Some(opinions) = &mut self.opinions {
             opinions.sway(reader, act.post);
         }
@@ -156,12 +156,12 @@ impl Crowd<'_> {
             }
         }
         let corrected = self.was_shown_correction(reader, index);
-        self.outcomes[index].reached += 1;
-        self.outcomes[index].corrected += u32::from(corrected);
+        self.outcome.posts[index].reached += 1;
+        self.outcome.posts[index].corrected += u32::from(corrected);
         if let Some(correction) = self.plan.posts[index].corrects {
             let is_first_correction = self.was_shown(reader, correction.post)
                 && !self.was_shown_correction(reader, correction.post);
-            self.outcomes[correction.post].corrected += u32::from(is_first_correction);
+            self.outcome.posts[correction.post].corrected += u32::from(is_first_correction);
         }
         self.trackers[index].note_seen(reader);
         1
@@ -169,7 +169,12 @@ impl Crowd<'_> {
 
     /// Whether a reader has seen a tracked post and is not its author.
     pub(crate) fn was_shown(&self, reader: u32, index: usize) -> bool {
-        self.trackers[index].has_seen(reader) && self.outcomes[index].author != Some(reader)
+        self.trackers[index].has_seen(reader) && self.outcome.posts[index].author != Some(reader)
+    }
+
+    /// Whether a reader wrote a tracked post or passed it on.
+    pub(crate) fn has_shared(&self, reader: u32, index: usize) -> bool {
+        self.outcome.posts[index].cascade.has(reader)
     }
 
     fn corrections(&self, index: usize) -> impl Iterator<Item = (usize, f64)> {
@@ -189,7 +194,7 @@ impl Crowd<'_> {
     fn is_corrected(&self, reader: u32, index: usize) -> bool {
         self.corrections(index).any(|(number, chance)| {
             let dice = Dice::new(self.seed, key(TRACKED, narrow(number).into(), 1, reader));
-            self.outcomes[number].author == Some(reader)
+            self.outcome.posts[number].author == Some(reader)
                 || self.trackers[number].has_seen(reader)
                     && dice.chance("experiment.corrected", chance)
         })
@@ -207,27 +212,28 @@ impl Crowd<'_> {
     pub(super) fn react(&mut self, reader: u32, act: PostEvent, reaction: Reaction, at_ms: u64) {
         let post = &mut self.posts[act.post as usize];
         let group = usize::from(self.people.groups[reader as usize]);
-        let diet = &mut self.diet[group * self.plan.topics.len() + usize::from(post.topic)];
+        let cell = group * self.plan.topics.len() + usize::from(post.topic);
+        let exposure = &mut self.outcome.exposure[cell];
         let kind = match reaction {
             Reaction::Ignore => return,
             Reaction::Like => {
-                diet.liked += 1;
+                exposure.liked += 1;
                 CrowdEventKind::Like
             }
             Reaction::Reply => {
-                diet.replied += 1;
+                exposure.replied += 1;
                 CrowdEventKind::Reply
             }
             Reaction::Repost => {
-                diet.reposted += 1;
-                self.deeds[reader as usize].reposted += 1;
+                exposure.reposted += 1;
+                self.outcome.activity[reader as usize].reposted += 1;
                 CrowdEventKind::Repost
             }
         };
         post.reactions += 1;
         post.popularity = popularity(post.reactions);
         if let Some(index) = post.tracked {
-            let outcome = &mut self.outcomes[usize::from(index)];
+            let outcome = &mut self.outcome.posts[usize::from(index)];
             match kind {
                 CrowdEventKind::Like => outcome.likes += 1,
                 CrowdEventKind::Reply => outcome.replies += 1,

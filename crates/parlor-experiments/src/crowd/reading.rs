@@ -1,7 +1,7 @@
 //! What somebody is shown when they look at their timeline.
 
 use super::ranking::RankTournament;
-use super::{Crowd, CrowdPost, PostEvent};
+use super::{Crowd, PostEvent};
 use parlor_engine::settings::feed::By;
 use std::hint::black_box;
 
@@ -23,7 +23,7 @@ impl Crowd<'_> {
         at_ms: u64,
         shown: &mut Vec<PostEvent>,
     ) {
-        self.reads += 1;
+        self.outcome.reads += 1;
         shown.clear();
         let mut offered = std::mem::take(&mut self.offered);
         self.gather(reader, &mut offered);
@@ -90,7 +90,7 @@ impl Crowd<'_> {
             self.timelines.prefetch(*account);
             black_box((
                 self.people.groups[*account as usize],
-                self.deeds[*account as usize].seen,
+                self.outcome.activity[*account as usize].seen,
             ));
             black_box((
                 self.people.interests_of(*account).first().copied(),
@@ -106,13 +106,11 @@ impl Crowd<'_> {
     /// if repeat exposure is allowed and it comes from someone they follow.
     #[inline]
     fn fits(&self, reader: u32, act: PostEvent, is_followed: bool) -> bool {
-        let CrowdPost {
-            author, tracked, ..
-        } = self.posts[act.post as usize];
-        if author == reader || self.is_muted(act.by) {
+        let post = &self.posts[act.post as usize];
+        if post.author == reader || self.is_muted(act.by) {
             return false;
         }
-        match tracked {
+        match post.tracked {
             None => !self.timelines.has_read(reader, act.post),
             Some(index) => self.tracked_fits(reader, index.into(), is_followed),
         }
@@ -123,7 +121,7 @@ impl Crowd<'_> {
         let comes_again = || {
             let times = tracker.exposures.get(&reader);
             times.is_some_and(|times| *times < self.plan.behaviour.exposures_max())
-                && !self.outcomes[index].cascade.has(reader)
+                && !self.has_shared(reader, index)
         };
         !tracker.hidden && (!tracker.has_seen(reader) || is_followed && comes_again())
     }

@@ -4,9 +4,11 @@
 mod behaviour;
 mod questions;
 
-pub use behaviour::{Behaviour, OpinionRules, SharingRule};
-pub use questions::{AccountState, ThinkingPrice};
-pub(super) use questions::{ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
+pub(super) use behaviour::{Behaviour, OpinionRules, SharingRule};
+pub use questions::ThinkingPrice;
+pub(super) use questions::{
+    AccountState, ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable,
+};
 
 use parlor_engine::settings::feed::Feed;
 use parlor_import::network::ACCOUNTS_MAX;

@@ -27,7 +27,7 @@ struct DrawnAccount {
 
 /// Draws the initial follow graph; in a large crowd, only the most followed accounts.
 pub(super) fn follows(run: &FinishedRun<'_>) -> String {
-    let (graph, count) = (&run.outcome.graph, run.condition().experiment.accounts);
+    let (graph, count) = (&run.outcome.graph, run.plan.accounts);
     let mut accounts: Vec<u32> = (0..count).collect();
     accounts.sort_by_cached_key(|account| std::cmp::Reverse(graph.followers(*account).len()));
     accounts.truncate(NODES_MAX);
@@ -152,7 +152,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         run.number,
         grouped(all.len())
     );
-    let title = format!("The way of {}", run.condition().experiment.posts[post].name);
+    let title = format!("The way of {}", run.plan.posts[post].name);
     draw(run, &drawn, &ties, &title, &about)
 }
 
@@ -164,7 +164,6 @@ fn draw(
     title: &str,
     about: &str,
 ) -> String {
-    let plan = &run.condition().experiment;
     let at = |one: &DrawnAccount| {
         <[f64; 2]>::from(one.at).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
     };
@@ -178,12 +177,12 @@ fn draw(
     );
     drawing.extend(drawn.iter().rev().map(|one| {
         let ([x, y], colour) = (at(one), colour(run.outcome.groups[one.account as usize].into()));
-        let name = plan.name_of(one.account);
+        let name = run.plan.name_of(one.account);
         format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
     }));
     let mut caption = format!("<b>{}</b> {}<br>", escape(title), escape(about));
-    if plan.groups.len() > 1 {
-        let groups = plan.groups.iter().enumerate().take(COLOURS.len());
+    if run.plan.groups.len() > 1 {
+        let groups = run.plan.groups.iter().enumerate().take(COLOURS.len());
         caption.extend(groups.map(|(place, group)| key(place, &group.name)));
     }
     figure(title, (SIZE, SIZE), &drawing, &caption)

@@ -32,7 +32,7 @@ struct OpenDecision {
 #[derive(Default)]
 pub(super) struct Deliberation {
     /// The accounts reserved for people, sorted.
-    seats: Vec<u32>,
+    participants: Vec<u32>,
     /// Every account is rule-driven.
     pub(super) is_unused: bool,
     /// Oldest first. The leading entries correspond to `answers`, the rest to `unasked`.
@@ -49,7 +49,7 @@ impl Deliberation {
             .zip(kinds)
             .filter(|(_, kind)| **kind == AccountKind::Person);
         Self {
-            seats: participants.map(|(account, _)| account).collect(),
+            participants: participants.map(|(account, _)| account).collect(),
             is_unused: kinds.iter().all(|kind| *kind == AccountKind::Rules),
             ..Self::default()
         }
@@ -64,7 +64,7 @@ impl Deliberation {
 impl Simulation<'_> {
     pub(super) fn question(&self, account: u32, task: CrowdTask) -> CrowdQuestion {
         CrowdQuestion {
-            seat: self.deliberation.seats.binary_search(&account).ok(),
+            participant: self.deliberation.participants.binary_search(&account).ok(),
             at_ms: self.now_ms,
             portrait: self.crowd.portrait(account),
             task,
@@ -119,11 +119,8 @@ impl Simulation<'_> {
                     .extend(self.respondents.answer(questions).ok_or(RunStop)?);
             }
         }
-        let (decision, answer) = all
-            .open
-            .pop_front()
-            .zip(all.answers.pop_front())
-            .ok_or(RunStop)?;
+        let decision = all.open.pop_front().ok_or(RunStop)?;
+        let answer = all.answers.pop_front().ok_or(RunStop)?;
         all.made += 1;
         let mut record = DecisionRecord {
             number: all.made,

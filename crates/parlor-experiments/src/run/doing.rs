@@ -36,7 +36,7 @@ impl Simulation<'_> {
         let others: Vec<u32> = match post.corrects {
             Some(correction) => self.author_of(correction.post).into_iter().collect(),
             None => {
-                let posts = self.plan.posts.iter().zip(&self.crowd.outcomes);
+                let posts = self.plan.posts.iter().zip(&self.crowd.outcome.posts);
                 let corrections =
                     posts.filter(|(one, _)| one.corrects.is_some_and(|it| it.post == index));
                 let authors = corrections.filter_map(|(one, result)| match one.who.pick {
@@ -51,11 +51,10 @@ impl Simulation<'_> {
                 .first()
                 .copied()
         };
-        self.crowd.outcomes[index].author.or_else(picked)
+        self.crowd.outcome.posts[index].author.or_else(picked)
     }
 
-    /// Applies an intervention. Returns true if the rate of activity may have changed.
-    pub(super) fn intervene(&mut self, index: usize, at_ms: u64) -> bool {
+    pub(super) fn intervene(&mut self, index: usize, at_ms: u64) {
         let intervention = &self.plan.interventions[index];
         let about = u32::try_from(index).ok();
         self.crowd
@@ -84,10 +83,10 @@ impl Simulation<'_> {
                 if let Ok(rules) = serde_json::from_value(overlay(before, changes)) {
                     self.crowd.set_rules(rules);
                 }
-                return true;
+                // The rate of activity may have changed.
+                self.next = at_ms as f64 + self.pause();
             }
         }
-        false
     }
 
     /// Gives an account new followers, drawn from those who don't follow it yet.

@@ -6,7 +6,7 @@ mod doing;
 mod surveying;
 
 use crate::crowd::{Crowd, PostEvent};
-use crate::outcome::{OpinionSample, ReachSample, RunOutcome, SurveyAnswer};
+use crate::outcome::RunOutcome;
 use crate::plan::{Experiment, Study};
 use crate::questions::{AccountKind, Respondents};
 use agenda::{AgendaItem, RunAgenda};
@@ -49,21 +49,16 @@ impl Experiment {
     ///
     /// The time of the next post or read is drawn once for the whole crowd, because many accounts acting at random
     /// times form a single Poisson process. The account is then drawn in proportion to its activity.
-    ///
-    /// # Errors
-    /// Returns [`TooMuch`] if the run outgrows its limits.
     pub fn run(&self, seed: u64, respondents: &dyn Respondents) -> Result<RunOutcome, TooMuch> {
         let mut run = Simulation::new(self, seed, respondents);
-        loop {
-            if run.crowd.is_full() {
-                return Err(TooMuch);
-            }
+        while !run.crowd.is_full() {
             match run.step() {
                 Ok(true) => {}
                 Ok(false) => return Ok(run.into_outcome(false)),
                 Err(RunStop) => return Ok(run.into_outcome(true)),
             }
         }
+        Err(TooMuch)
     }
 }
 
@@ -83,9 +78,6 @@ struct Simulation<'a> {
     occasions: u32,
     /// The timeline that is being read.
     shown: Vec<PostEvent>,
-    spread: Vec<ReachSample>,
-    climate: Vec<OpinionSample>,
-    answers: Vec<SurveyAnswer>,
 }
 
 impl<'a> Simulation<'a> {
@@ -103,11 +95,9 @@ impl<'a> Simulation<'a> {
             next: 0.0,
             occasions: 0,
             shown: Vec::new(),
-            spread: Vec::new(),
-            climate: crowd.climate(0),
-            answers: Vec::new(),
             crowd,
         };
+        run.crowd.measure(0);
         run.next = run.pause();
         run
     }
@@ -142,16 +132,11 @@ impl<'a> Simulation<'a> {
         let at_ms = self.now_ms;
         match item {
             AgendaItem::Post(index) => self.launch(index, at_ms),
-            AgendaItem::Intervention(index) => {
-                if self.intervene(index, at_ms) {
-                    self.next = at_ms as f64 + self.pause();
-                }
-            }
+            AgendaItem::Intervention(index) => self.intervene(index, at_ms),
             AgendaItem::Wait(index) => self.agenda.arm(index),
             AgendaItem::Survey(index) => self.survey(index)?,
             AgendaItem::Measure => {
-                self.crowd.measure(at_ms, &mut self.spread);
-                self.climate.extend(self.crowd.climate(at_ms));
+                self.crowd.measure(at_ms);
                 if !self.respondents.measured() && at_ms < self.plan.length_ms {
                     return Err(RunStop);
                 }
@@ -186,7 +171,7 @@ impl<'a> Simulation<'a> {
 
     /// Simulates one post or read.
     fn post_or_read(&mut self) {
-        let turn = self.crowd.reads + u64::from(self.occasions);
+        let turn = self.crowd.outcome.reads + u64::from(self.occasions);
         if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {
             self.look_ahead();
         }
@@ -229,20 +214,12 @@ impl<'a> Simulation<'a> {
             standing: (0..self.plan.accounts).map(standing).collect(),
             groups: crowd.people.groups,
             kinds: crowd.people.kinds,
-            deeds: crowd.deeds,
             graph: crowd.first_graph.unwrap_or(crowd.graph),
-            posts: crowd.outcomes,
-            spread: self.spread,
-            events: crowd.events,
-            diet: crowd.diet,
-            reads: crowd.reads,
-            chatter: crowd.chatter,
             opinions: crowd.opinions.map_or_else(Vec::new, |all| all.into_pairs()),
-            climate: self.climate,
             decisions: self.deliberation.records,
-            answers: self.answers,
             ended_ms: self.now_ms,
             is_stopped,
+            ..crowd.outcome
         }
     }
 }

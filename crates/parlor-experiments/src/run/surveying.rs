@@ -30,12 +30,10 @@ impl Simulation<'_> {
                     asked.push(self.question(account, task));
                 }
             }
-            let replies = if asked.is_empty() {
-                Some(Vec::new())
-            } else {
-                self.respondents.answer(&asked)
+            let mut replies = match asked.as_slice() {
+                [] => Vec::new().into_iter(),
+                asked => self.respondents.answer(asked).ok_or(RunStop)?.into_iter(),
             };
-            let mut replies = replies.ok_or(RunStop)?.into_iter();
             for (account, (number, question)) in pairs {
                 let mut answer = SurveyAnswer {
                     survey: index,
@@ -51,7 +49,7 @@ impl Simulation<'_> {
                     Some((state, post)) => self.read_state(&mut answer, state, post),
                     None => self.note_reply(&mut answer, question, replies.next().ok_or(RunStop)?),
                 }
-                self.answers.push(answer);
+                self.crowd.outcome.answers.push(answer);
             }
         }
         Ok(())
@@ -66,7 +64,7 @@ impl Simulation<'_> {
             }
             AccountState::Saw => crowd.was_shown(account, post),
             AccountState::PassedOn => {
-                crowd.was_shown(account, post) && crowd.outcomes[post].cascade.has(account)
+                crowd.was_shown(account, post) && crowd.has_shared(account, post)
             }
         };
         answer.text = if is_true { "yes" } else { "no" }.to_owned();

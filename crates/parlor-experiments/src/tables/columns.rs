@@ -1,159 +1,48 @@
 //! The columns of each table.
 
-use super::Holds::{self, Real, Text, Whole};
-use super::Table;
+use super::{Holds, Table};
 
-type TableColumns = &'static [(&'static str, Holds)];
+/// The names of a table's leading columns, as in the first line of its CSV.
+pub(super) fn leading(table: Table) -> &'static str {
+    match table {
+        Table::Runs => "run,repeat,seed,accounts,follows,posts,reads,seen,liked,replied,reposted",
+        Table::Posts => {
+            "run,post,corrects,author,hours,topic,reached,corrected,likes,replies,scale,depth,breadth,virality"
+        }
+        Table::Spread => {
+            "run,post,hours,reached,corrected,likes,replies,scale,depth,breadth,virality"
+        }
+        Table::Levels => "run,post,hours,depth,accounts",
+        Table::Accounts => {
+            "run,account,group,follows,followers,follows_end,followers_end,posted,reposted,seen,by,opinion,opinion_end"
+        }
+        Table::Events => "run,seconds,event,account,other,about",
+        Table::Diet => "run,group,topic,seen,own_group,liked,replied,reposted",
+        Table::Opinions => "run,hours,group,accounts,mean,sd,against,in_favour",
+        Table::Decisions => "run,decision,seconds,account,by,action,author,about,topic,text",
+        Table::Answers => "run,survey,hours,account,group,question,by,status,answer,value",
+        Table::Summary => "condition,about,measure,n,mean,sd,low,high",
+        Table::Differences => "condition,against,about,measure,n,mean,sd,low,high,p",
+    }
+}
 
 /// The columns that follow the swept settings; `None` for a table without settings.
-pub(super) fn behind_settings(table: Table) -> Option<TableColumns> {
+pub(super) fn behind_settings(table: Table) -> Option<&'static [&'static str]> {
     match table {
-        Table::Runs => Some(&[("condition", Whole), ("ended_hours", Real)]),
+        Table::Runs => Some(&["condition", "ended_hours"]),
         Table::Summary | Table::Differences => Some(&[]),
         _ => None,
     }
 }
 
-/// A table's leading columns.
-pub(super) fn fixed(table: Table) -> TableColumns {
-    match table {
-        Table::Runs => &[
-            ("run", Whole),
-            ("repeat", Whole),
-            ("seed", Text),
-            ("accounts", Whole),
-            ("follows", Whole),
-            ("posts", Whole),
-            ("reads", Whole),
-            ("seen", Whole),
-            ("liked", Whole),
-            ("replied", Whole),
-            ("reposted", Whole),
-        ],
-        Table::Posts => &[
-            ("run", Whole),
-            ("post", Text),
-            ("corrects", Text),
-            ("author", Text),
-            ("hours", Real),
-            ("topic", Text),
-            ("reached", Whole),
-            ("corrected", Whole),
-            ("likes", Whole),
-            ("replies", Whole),
-            ("scale", Whole),
-            ("depth", Whole),
-            ("breadth", Whole),
-            ("virality", Real),
-        ],
-        Table::Spread => &[
-            ("run", Whole),
-            ("post", Text),
-            ("hours", Real),
-            ("reached", Whole),
-            ("corrected", Whole),
-            ("likes", Whole),
-            ("replies", Whole),
-            ("scale", Whole),
-            ("depth", Whole),
-            ("breadth", Whole),
-            ("virality", Real),
-        ],
-        Table::Levels => &[
-            ("run", Whole),
-            ("post", Text),
-            ("hours", Real),
-            ("depth", Whole),
-            ("accounts", Whole),
-        ],
-        Table::Accounts => &[
-            ("run", Whole),
-            ("account", Text),
-            ("group", Text),
-            ("follows", Whole),
-            ("followers", Whole),
-            ("follows_end", Whole),
-            ("followers_end", Whole),
-            ("posted", Whole),
-            ("reposted", Whole),
-            ("seen", Whole),
-            ("by", Text),
-            ("opinion", Real),
-            ("opinion_end", Real),
-        ],
-        Table::Events => &[
-            ("run", Whole),
-            ("seconds", Real),
-            ("event", Text),
-            ("account", Text),
-            ("other", Text),
-            ("about", Text),
-        ],
-        Table::Diet => &[
-            ("run", Whole),
-            ("group", Text),
-            ("topic", Text),
-            ("seen", Whole),
-            ("own_group", Whole),
-            ("liked", Whole),
-            ("replied", Whole),
-            ("reposted", Whole),
-        ],
-        Table::Opinions => &[
-            ("run", Whole),
-            ("hours", Real),
-            ("group", Text),
-            ("accounts", Whole),
-            ("mean", Real),
-            ("sd", Real),
-            ("against", Whole),
-            ("in_favour", Whole),
-        ],
-        Table::Decisions => &[
-            ("run", Whole),
-            ("decision", Whole),
-            ("seconds", Real),
-            ("account", Text),
-            ("by", Text),
-            ("action", Text),
-            ("author", Text),
-            ("about", Text),
-            ("topic", Text),
-            ("text", Text),
-        ],
-        Table::Answers => &[
-            ("run", Whole),
-            ("survey", Text),
-            ("hours", Real),
-            ("account", Text),
-            ("group", Text),
-            ("question", Text),
-            ("by", Text),
-            ("status", Text),
-            ("answer", Text),
-            ("value", Real),
-        ],
-        Table::Summary => &[
-            ("condition", Whole),
-            ("about", Text),
-            ("measure", Text),
-            ("n", Whole),
-            ("mean", Real),
-            ("sd", Real),
-            ("low", Real),
-            ("high", Real),
-        ],
-        Table::Differences => &[
-            ("condition", Whole),
-            ("against", Whole),
-            ("about", Text),
-            ("measure", Text),
-            ("n", Whole),
-            ("mean", Real),
-            ("sd", Real),
-            ("low", Real),
-            ("high", Real),
-            ("p", Real),
-        ],
+/// A column has the same type in every table. Those not listed here hold whole numbers.
+pub(super) fn holds(name: &str) -> Holds {
+    match name {
+        "about" | "account" | "action" | "answer" | "author" | "by" | "corrects" | "event"
+        | "group" | "measure" | "other" | "post" | "question" | "seed" | "status" | "survey"
+        | "text" | "topic" => Holds::Text,
+        "ended_hours" | "high" | "hours" | "low" | "mean" | "opinion" | "opinion_end" | "p"
+        | "sd" | "seconds" | "value" | "virality" => Holds::Real,
+        _ => Holds::Whole,
     }
 }

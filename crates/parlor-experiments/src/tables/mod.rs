@@ -101,36 +101,34 @@ impl Table {
 
     /// The table's columns. Tables with settings get one column per swept setting, named by its path.
     pub fn columns(self, study: &Study) -> Vec<Column> {
-        let column = |(name, holds): &(&str, Holds)| Column {
-            name: (*name).to_owned(),
-            holds: *holds,
+        let column = |name: &str, holds| Column {
+            name: name.to_owned(),
+            holds,
         };
-        let mut all: Vec<Column> = columns::fixed(self).iter().map(column).collect();
+        let fixed = |name: &str| column(name, columns::holds(name));
+        let mut all: Vec<Column> = columns::leading(self).split(',').map(fixed).collect();
         if let Some(behind) = columns::behind_settings(self) {
             let swept = study.swept.iter().enumerate();
-            all.extend(swept.map(|(index, path)| column(&(path, holds(study, index)))));
-            all.extend(behind.iter().map(column));
+            all.extend(swept.map(|(index, path)| column(path, holds(study, index))));
+            all.extend(behind.iter().copied().map(fixed));
         }
         all
     }
 
-    /// Whether this table applies to a study.
-    pub fn is_of(self, study: &Study) -> bool {
-        match self {
-            Self::Opinions => study.any(|plan| plan.behaviour.opinion.is_some()),
-            Self::Decisions => {
-                study.any(|plan| !plan.thinking.who.is_nobody() || plan.participants.is_some())
-            }
-            Self::Answers => study.any(|plan| !plan.surveys.is_empty()),
+    /// The tables that apply to a study.
+    pub fn all_of(study: &Study) -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().filter(|table| match table {
+            Self::Opinions => study.plans().any(|plan| plan.behaviour.opinion.is_some()),
+            Self::Decisions => study
+                .plans()
+                .any(|plan| !plan.thinking.who.is_nobody() || plan.participants.is_some()),
+            Self::Answers => study.plans().any(|plan| !plan.surveys.is_empty()),
             Self::Differences => study.conditions.len() > 1,
             _ => true,
-        }
+        })
     }
 
     /// Passes a run's rows to `take`, in order.
-    ///
-    /// # Errors
-    /// Returns any error from `take`.
     pub fn rows<E>(self, run: &FinishedRun<'_>, take: &mut Take<'_, E>) -> Result<(), E> {
         match self {
             Self::Runs => run.total(take),
@@ -148,9 +146,6 @@ impl Table {
     }
 
     /// Passes the rows that summarise all runs to `take`, in order.
-    ///
-    /// # Errors
-    /// Returns any error from `take`.
     pub fn closing_rows<E>(
         self,
         study: &Study,
@@ -230,10 +225,10 @@ fn real(number: Option<f64>) -> Cell<'static> {
     number.map_or(Cell::Empty, Cell::Real)
 }
 
-fn seconds(at_ms: u64) -> f64 {
-    at_ms as f64 / 1_000.0
+fn seconds(at_ms: u64) -> Cell<'static> {
+    Cell::Real(at_ms as f64 / 1_000.0)
 }
 
 fn hours(at_ms: u64) -> Cell<'static> {
-    Cell::Real(seconds(at_ms) / 3_600.0)
+    Cell::Real(at_ms as f64 / 1_000.0 / 3_600.0)
 }

@@ -39,6 +39,7 @@ fn rows(study: &Study, condition: usize, outcome: &RunOutcome, table: Table) -> 
         study,
         number: 1,
         condition,
+        plan: &study.conditions[condition].experiment,
         repeat: 0,
         outcome,
     };
@@ -245,7 +246,7 @@ fn interests_decide_who_reads_what() {
         let outcome = run(&study, condition);
         let topics = &study.conditions[condition].experiment.topics;
         assert_eq!(topics, &["boats", "trains"]);
-        let (boats, trains) = (outcome.diet[0], outcome.diet[1]);
+        let (boats, trains) = (outcome.exposure[0], outcome.exposure[1]);
         assert!(trains.liked > boats.liked);
         trains.seen as f64 / (boats.seen + trains.seen) as f64
     });

@@ -2,7 +2,6 @@
 
 use crate::access::Viewer;
 use crate::extract::{Path, Query, read_body};
-use crate::limits::RequestLimits;
 use crate::middleware::etag;
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::operator::Operator;
@@ -22,19 +21,10 @@ use parlor_ports::catalogue::{
 };
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// The content security policy for pictures: they can only be displayed.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(import))
-        .routes(routes!(remove))
-        .routes(routes!(picture))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -82,47 +72,45 @@ pub(crate) struct Imported {
         (status = 409, description = "`name_taken`, `catalogue_full`, `cast_recorded`"),
         OperatorErrors,
     ))]
-async fn import(
+pub(crate) async fn import(
     _: Operator,
     State(app): State<AppState>,
     Query(query): Query<ImportQuery>,
     request: Request,
 ) -> Result<Response, Problem> {
-    let worlds = app.options.worlds.all();
+    let worlds = app.worlds.all();
     let world = match &query.world {
         Some(name) => app.world(name)?,
         None => worlds.first().cloned().ok_or_else(|| {
             Problem::not_found("unknown_world", "this server has no world to import into")
         })?,
     };
-    let upload_limits = RequestLimits {
-        body_bytes_max: limits::FILE_BYTES_MAX,
-        ..app.options.limits
-    };
-    let bytes = read_body(request, upload_limits).await?;
+    let bytes = read_body(request, limits::FILE_BYTES_MAX).await?;
     require_changeable_cast(&app)?;
     // A large card takes a while to unpack.
     let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
     let card = read
         .map_err(|_| Problem::internal())?
         .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?;
+    let slug = query.slug.map(Slug::new).transpose();
+    let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
     let options = ImportOptions {
-        slug: slug_choice(query.slug)?,
+        slug: slug.map_or(SlugChoice::FromName, SlugChoice::Given),
         replace: query.replace == Some(true),
         requester: Requester::Operator,
-        id: (app.options.ids)(),
+        id: (app.ids)(),
     };
-    let now = app.options.clock.now();
-    let mut importer = CardImporter::new(&*app.options.store, &world);
+    let now = app.clock.now();
+    let mut importer = CardImporter::new(&*app.store, &world);
     let imported = importer.import(&card, &options, now).await;
     let imported = imported.map_err(refused)?;
-    app.options.director.look_for_newcomers(&world.name).await;
+    app.director.look_for_newcomers(&world.name).await;
     let status = if imported.replaced {
         StatusCode::OK
     } else {
         StatusCode::CREATED
     };
-    let mut warnings = card.left_out(world.llm.context_tokens_max);
+    let mut warnings = card.left_out(world.llm.context_tokens());
     if imported.was_owned {
         let why = "the character belonged to somebody who has no account here: now everybody can meet them";
         warnings.push(why.to_owned());
@@ -135,13 +123,6 @@ async fn import(
         warnings,
     };
     Ok((status, Json(imported)).into_response())
-}
-
-fn slug_choice(slug: Option<String>) -> Result<SlugChoice, Problem> {
-    match slug.map(Slug::new).transpose() {
-        Ok(slug) => Ok(slug.map_or(SlugChoice::FromName, SlugChoice::Given)),
-        Err(error) => Err(Problem::malformed("invalid_query", error.to_string())),
-    }
 }
 
 /// Converts a failed import to a problem with a suggested fix.
@@ -184,7 +165,7 @@ fn refused(error: CardImportError) -> Problem {
         (status = 409, description = "`not_in_catalogue`, `several_characters`, `cast_recorded`"),
         OperatorErrors,
     ))]
-async fn remove(
+pub(crate) async fn remove(
     viewer: Viewer,
     State(app): State<AppState>,
     Path((world, slug)): Path<(String, String)>,
@@ -192,7 +173,6 @@ async fn remove(
     viewer.operate()?;
     let world = app.world(&world)?;
     require_changeable_cast(&app)?;
-    let store = &app.options.store;
     let Some(kept) = find_listing(&viewer, &app, &world, &slug).await? else {
         return Err(match viewer.find(&world, &slug) {
             Some(character) if character.origin == Origin::World => Problem::conflict(
@@ -203,7 +183,7 @@ async fn remove(
         });
     };
     viewer.may_remove(&world, &kept)?;
-    let removed = store.remove_character(&world.name, &kept.slug, None);
+    let removed = app.store.remove_character(&world.name, &kept.slug, None);
     if !removed.await? {
         return Err(unknown_character(&world, &slug));
     }
@@ -212,7 +192,7 @@ async fn remove(
             world.name = %world.name, character.slug = %kept.address,
             "an administrator deleted a character that somebody made");
     }
-    app.options.director.look_for_newcomers(&world.name).await;
+    app.director.look_for_newcomers(&world.name).await;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -229,7 +209,7 @@ async fn find_listing(
         let is_called = one.address.as_str() == text;
         is_called || id == Some(character_id(&world.name, &one.slug))
     };
-    let mut listed = app.options.store.catalogue(&world.name).await?;
+    let mut listed = app.store.catalogue(&world.name).await?;
     listed.retain(|one| is_meant(one) && (viewer.is_admin() || !one.is_apart));
     listed.sort_by_key(|one| one.is_apart);
     if listed.len() > 1 && listed[0].is_apart {
@@ -245,7 +225,7 @@ async fn find_listing(
 
 /// Fails if this server's casts are fixed, which they are while it records a run.
 fn require_changeable_cast(app: &AppState) -> Result<(), Problem> {
-    if app.options.director.casts_change() {
+    if app.director.casts_change() {
         return Ok(());
     }
     Err(Problem::conflict(
@@ -267,7 +247,7 @@ fn require_changeable_cast(app: &AppState) -> Result<(), Problem> {
         (status = 404, description = "`unknown_character`, `no_picture`"),
         WorldErrors,
     ))]
-async fn picture(
+pub(crate) async fn picture(
     viewer: Viewer,
     State(app): State<AppState>,
     Path((world, slug)): Path<(String, String)>,
@@ -294,7 +274,7 @@ pub(super) async fn picture_response(
     let bytes = match own {
         Some(picture) => Some(picture.bytes().to_vec()),
         None if character.origin == Origin::Catalogue => {
-            let store = &app.options.store;
+            let store = &app.store;
             store.kept_picture(&world.name, &character.slug).await?
         }
         None => None,

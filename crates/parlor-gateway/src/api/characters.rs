@@ -10,23 +10,15 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::mood;
-use parlor_model::Name;
+use parlor_model::{self as model, Name};
 use serde::Serialize;
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// How many lines mood and bonds are computed from.
 const WITNESSED_MAX: u32 = 200;
 /// How many of those lines are shown.
 const RECENT_MAX: usize = 20;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(character))
-        .routes(routes!(character_moods))
-}
 
 /// A character, with what follows from the latest lines that they said, heard or overheard.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
@@ -39,7 +31,8 @@ pub(crate) struct CharacterDetail {
     /// Their bonds with others, most recent first.
     bonds: Vec<Bond>,
     /// What they said, heard or overheard recently, newest first, at most 20.
-    recent: Vec<Message>,
+    #[schema(value_type = Vec<Message>)]
+    recent: Vec<model::Message>,
 }
 
 /// The bond between two characters.
@@ -72,7 +65,7 @@ pub(crate) struct Bond {
         (status = 404, description = "`unknown_character`"),
         WorldErrors,
     ))]
-async fn character(
+pub(crate) async fn character(
     viewer: Viewer,
     State(app): State<AppState>,
     Path((world, slug)): Path<(String, String)>,
@@ -80,7 +73,7 @@ async fn character(
     let world = app.enter(&viewer, &world)?;
     let character = viewer.find(&world, &slug);
     let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
-    let store = &app.options.store;
+    let store = &app.store;
     let mut lines = store
         .witnessed(&world.name, &character.name, WITNESSED_MAX)
         .await?;
@@ -92,7 +85,7 @@ async fn character(
         character: Character::seen_by(&viewer, &world, character, present),
         mood: mood::mood(&character.name, &lines),
         bonds: bonds.into_iter().map(Bond::from).collect(),
-        recent: lines.into_iter().take(RECENT_MAX).map(Into::into).collect(),
+        recent: lines.into_iter().take(RECENT_MAX).collect(),
     }))
 }
 
@@ -115,14 +108,13 @@ pub(crate) struct CharacterMood {
 #[utoipa::path(get, path = "/api/worlds/{world}/moods", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = List<CharacterMood>), WorldErrors))]
-async fn character_moods(
+pub(crate) async fn character_moods(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(world): Path<String>,
 ) -> Result<Json<List<CharacterMood>>, Problem> {
     let world = app.enter(&viewer, &world)?;
-    let store = &app.options.store;
-    let latest = store.world_messages(&world.name, None, WITNESSED_MAX);
+    let latest = app.store.world_messages(&world.name, None, WITNESSED_MAX);
     let lines = latest.await?.items;
     let names = lines
         .iter()

@@ -5,7 +5,7 @@ use crate::api::travel::json::RunBegun;
 use crate::extract::Query;
 use crate::ids::Ids;
 use crate::json::{Started, SyncLine};
-use crate::middleware::observe::{RouteLabel, json};
+use crate::middleware::observe::RouteLabel;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -19,15 +19,9 @@ use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// The number of lines that `/api/sync` returns.
 const SYNC_LINES: u32 = 20;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(sync))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -42,19 +36,18 @@ pub(crate) struct SyncQuery {
 #[utoipa::path(get, path = "/api/sync", tag = "messages",
     params(SyncQuery),
     responses((status = 200, body = Vec<SyncLine>, description = "At most 20."), WorldErrors))]
-async fn sync(
+pub(crate) async fn sync(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<SyncQuery>,
 ) -> Result<Json<Vec<SyncLine>>, Problem> {
-    let worlds = app.options.worlds.all();
+    let worlds = app.worlds.all();
     let first = worlds.first().map(|world| world.name.as_str());
     let listened = app.listened(&viewer, query.world.as_deref().or(first))?;
     let Some(world) = listened.first() else {
         return Ok(Json(Vec::new()));
     };
-    let store = &app.options.store;
-    let page = store.world_messages(world, None, SYNC_LINES).await?;
+    let page = app.store.world_messages(world, None, SYNC_LINES).await?;
     Ok(Json(page.items.into_iter().map(Into::into).collect()))
 }
 
@@ -117,7 +110,7 @@ impl Aliases {
         }
         if world.travels() {
             let run = self.director.begin_run(&world.name, (self.ids)()).await?;
-            return Ok(json(StatusCode::ACCEPTED, RunBegun::of(world, run)));
+            return Ok((StatusCode::ACCEPTED, Json(RunBegun::of(world, run))).into_response());
         }
         let request = StartRequest {
             from: self.from.clone(),
@@ -125,7 +118,7 @@ impl Aliases {
             ..StartRequest::default()
         };
         let started = self.director.start(&world.name, request).await?;
-        Ok(json(StatusCode::ACCEPTED, Started::of(started)))
+        Ok((StatusCode::ACCEPTED, Json(Started::of(started))).into_response())
     }
 }
 

@@ -4,7 +4,7 @@ use crate::access::Viewer;
 use crate::extract::{Id, JsonBody, Path};
 use crate::hex::hex;
 use crate::json::{Conversation, Started};
-use crate::middleware::observe::json;
+use crate::limits::RequestLimits;
 use crate::openapi::errors::{IdErrors, OperatorErrors, WorldErrors};
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
@@ -12,26 +12,17 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use parlor_model::{ConversationId, Slug, World};
+use parlor_model::{self as model, ConversationId, Slug, World};
 use parlor_ports::director::StartRequest;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// The header that makes a start idempotent.
 const IDEMPOTENCY_KEY: &str = "idempotency-key";
 /// Longest such key, in bytes.
 const KEY_BYTES_MAX: usize = 200;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(start))
-        .routes(routes!(conversation))
-        .routes(routes!(close))
-}
 
 /// A request for a conversation; omitted fields are drawn by the world's dice.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
@@ -69,7 +60,7 @@ pub(crate) struct StartConversation {
             description = "`unknown_character` (with the cast), `not_public`, `same_character`, `message_too_long`, `topic_too_long` (with the limit), `invalid_text`, `idempotency_key_reused`, `refused`"),
         WorldErrors,
     ))]
-async fn start(
+pub(crate) async fn start(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(world): Path<String>,
@@ -78,10 +69,10 @@ async fn start(
 ) -> Result<Response, Problem> {
     let world = app.enter(&viewer, &world)?;
     // Validate before storing the key, so that a caller can fix a request and reuse its key.
-    check(&viewer, &app, &world, &body)?;
+    check(&viewer, app.limits, &world, &body)?;
     let key = match idempotency_key(&headers)? {
         Some(key) => derived_key(&app, &world, key, &body).await?,
-        None => (app.options.ids)(),
+        None => (app.ids)(),
     };
     let request = StartRequest {
         from: body.from,
@@ -91,19 +82,18 @@ async fn start(
         scripted: false,
         key,
     };
-    let started = app.start(&world, request).await?;
+    let started = Started::of(app.director.start(&world.name, request).await?);
     let location = format!("/api/conversations/{}", started.conversation_id);
     let location = [(header::LOCATION, location)];
-    Ok((location, json(StatusCode::ACCEPTED, started)).into_response())
+    Ok((StatusCode::ACCEPTED, location, Json(started)).into_response())
 }
 
 fn check(
     viewer: &Viewer,
-    app: &AppState,
+    limits: RequestLimits,
     world: &World,
     body: &StartConversation,
 ) -> Result<(), Problem> {
-    let limits = app.options.limits;
     let named = |field: &str, name: Option<&str>| {
         let found = name.map(|name| member(viewer, world, field, name));
         found.transpose()
@@ -204,7 +194,7 @@ async fn derived_key(
 ) -> Result<Uuid, Problem> {
     let name = format!("{}/{key}", world.name);
     let digest = digest(body);
-    let (store, now) = (&app.options.store, app.options.clock.now());
+    let (store, now) = (&app.store, app.clock.now());
     let first = store.remember_key(&name, &digest, now).await?;
     if first != digest {
         return Err(Problem::refused(
@@ -230,12 +220,12 @@ fn digest(body: &StartConversation) -> String {
         (status = 404, description = "`unknown_conversation`"),
         IdErrors,
     ))]
-async fn conversation(
+pub(crate) async fn conversation(
     viewer: Viewer,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
-) -> Result<Json<Conversation>, Problem> {
-    Ok(Json(app.conversation(&viewer, id).await?.into()))
+) -> Result<Json<model::Conversation>, Problem> {
+    Ok(Json(app.conversation(&viewer, id).await?))
 }
 
 /// Close a conversation
@@ -248,12 +238,12 @@ async fn conversation(
         (status = 404, description = "`unknown_conversation`"),
         OperatorErrors, IdErrors,
     ))]
-async fn close(
+pub(crate) async fn close(
     viewer: Viewer,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
-) -> Result<Json<Conversation>, Problem> {
+) -> Result<Json<model::Conversation>, Problem> {
     app.conversation(&viewer, id).await?;
     viewer.operate()?;
-    Ok(Json(app.options.director.close(id).await?.into()))
+    Ok(Json(app.director.close(id).await?))
 }

@@ -18,8 +18,6 @@ use parlor_model::ConversationId;
 use serde::Deserialize;
 use std::convert::Infallible;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Sent by a browser when it reconnects.
@@ -31,10 +29,6 @@ pub(super) const EVENT_STREAM_HEADERS: [(&str, &str); 3] = [
     // Asks proxies like nginx not to buffer events.
     ("x-accel-buffering", "no"),
 ];
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(events))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -75,7 +69,7 @@ pub(crate) struct EventsQuery {
         (status = 404, description = "`unknown_conversation`"),
         WorldErrors,
     ))]
-async fn events(
+pub(crate) async fn events(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<EventsQuery>,
@@ -98,7 +92,7 @@ async fn events(
     };
     let signed_in = viewer.sign_in().map(|id| app.auth.ended.watch(id));
     let reader = app.live.join(filter, after).await?;
-    let shutdown = app.options.shutdown.clone();
+    let shutdown = app.shutdown.clone();
     let over = async move {
         let signed_out = OptionFuture::from(signed_in.as_ref().map(SignInWatch::ended));
         tokio::select! {

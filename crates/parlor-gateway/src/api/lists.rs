@@ -9,22 +9,14 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{self as model, ConversationId, Slug};
 use parlor_ports::store::ConversationFilter;
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Longest name of a participant, in bytes.
 const NAME_BYTES_MAX: usize = 200;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(conversations))
-        .routes(routes!(all_conversations))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -74,11 +66,11 @@ pub(crate) struct AllConversationsQuery {
 #[utoipa::path(get, path = "/api/conversations", tag = "conversations",
     params(AllConversationsQuery),
     responses((status = 200, body = List<Conversation>, description = "One page of the list."), WorldErrors))]
-async fn all_conversations(
+pub(crate) async fn all_conversations(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<AllConversationsQuery>,
-) -> Result<Json<List<Conversation>>, Problem> {
+) -> Result<Json<List<model::Conversation>>, Problem> {
     let worlds = app.listened(&viewer, query.world.as_deref())?;
     let of_one = ConversationQuery {
         status: query.status,
@@ -97,7 +89,7 @@ async fn list(
     app: &AppState,
     mut worlds: Vec<Slug>,
     query: ConversationQuery,
-) -> Result<Json<List<Conversation>>, Problem> {
+) -> Result<Json<List<model::Conversation>>, Problem> {
     let participant = query.participant.as_deref();
     let participant = participant.map(|name| display_name(viewer, app, &worlds, name));
     let world = if worlds.len() == 1 {
@@ -118,8 +110,7 @@ async fn list(
     if filter.among.as_ref().is_some_and(Vec::is_empty) {
         return Ok(Json(List::whole(Vec::new())));
     }
-    let store = &app.options.store;
-    let page = store.conversations(&filter, after, limit).await?;
+    let page = app.store.conversations(&filter, after, limit).await?;
     Ok(Json(List::of(page)))
 }
 
@@ -135,9 +126,7 @@ fn display_name(
             format!("participant must be a name of 1 to {NAME_BYTES_MAX} bytes in one line");
         return Err(invalid_query("participant", detail));
     }
-    let mut worlds = worlds
-        .iter()
-        .filter_map(|world| app.world(world.as_str()).ok());
+    let mut worlds = worlds.iter().filter_map(|world| app.worlds.get(world));
     let character = worlds.find_map(|world| viewer.find_named(&world, name).cloned());
     Ok(character.map_or_else(|| name.to_owned(), |character| character.name.to_string()))
 }
@@ -151,12 +140,12 @@ fn display_name(
         ConversationQuery,
     ),
     responses((status = 200, body = List<Conversation>, description = "One page of the list."), WorldErrors))]
-async fn conversations(
+pub(crate) async fn conversations(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(world): Path<String>,
     Query(query): Query<ConversationQuery>,
-) -> Result<Json<List<Conversation>>, Problem> {
+) -> Result<Json<List<model::Conversation>>, Problem> {
     let worlds = app.listened(&viewer, Some(&world))?;
     list(&viewer, &app, worlds, query).await
 }

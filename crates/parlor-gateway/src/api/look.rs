@@ -13,8 +13,6 @@ use parlor_ports::director::{DirectorError, StartRequest};
 use parlor_ports::store::ConversationFilter;
 use serde::Serialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// How many of the latest conversations are considered.
@@ -26,13 +24,9 @@ const GAP: TimeDelta = TimeDelta::seconds(5);
 /// A conversation that has been silent this long counts as stuck, and no longer as something to watch.
 const STUCK_AFTER: TimeDelta = TimeDelta::seconds(90);
 
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(look))
-}
-
 /// What there is to see. Both are null if something is already going on, or nothing can begin.
 #[derive(Debug, Default, Serialize, ToSchema)]
-struct Sight {
+pub(crate) struct Sight {
     /// The conversation that has begun.
     #[schema(required = true)]
     began: Option<Uuid>,
@@ -51,7 +45,7 @@ struct Sight {
         (status = 200, body = Sight, description = "The outcome."),
         (status = 404, description = "`unknown_world`"),
     ))]
-async fn look(
+pub(crate) async fn look(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -60,19 +54,19 @@ async fn look(
     if world.has_chat() || !app.listened(&viewer, None)?.contains(&world.name) {
         return Ok(Json(Sight::default()));
     }
-    let is_paused = app.options.store.is_paused(&world.name).await?;
-    let may_begin = !is_paused && world.visiting.when_watched != WhenWatched::Replay;
+    let is_paused = app.store.is_paused(&world.name).await?;
+    let may_begin = !is_paused && world.trigger.when_watched != WhenWatched::Replay;
     if !world.travels() {
         return at_conversations(&app, &world, may_begin, is_paused)
             .await
             .map(Json);
     }
     // A run never ends, and the model can't be switched off for a single run.
-    let is_free = !app.options.models.contains_key(&world.name)
-        || world.visiting.when_watched == WhenWatched::Model;
-    if may_begin && is_free && app.options.store.run(&world.name).await?.is_none() {
+    let is_free =
+        !app.models.contains_key(&world.name) || world.trigger.when_watched == WhenWatched::Model;
+    if may_begin && is_free && app.store.run(&world.name).await?.is_none() {
         let key = key_after(&app, &world, None).await?;
-        app.options.director.begin_run(&world.name, key).await?;
+        app.director.begin_run(&world.name, key).await?;
     }
     Ok(Json(Sight::default()))
 }
@@ -83,7 +77,7 @@ async fn at_conversations(
     may_begin: bool,
     is_paused: bool,
 ) -> Result<Sight, Problem> {
-    let (store, now) = (&app.options.store, app.options.clock.now());
+    let (store, now) = (&app.store, app.clock.now());
     let duets = ConversationFilter {
         world: Some(world.name.clone()),
         kind: Some(ConversationKind::Duet),
@@ -113,10 +107,10 @@ async fn at_conversations(
     if may_begin && is_due && would_end {
         let request = StartRequest {
             key: key_after(app, world, last).await?,
-            scripted: world.visiting.when_watched == WhenWatched::Scripted,
+            scripted: world.trigger.when_watched == WhenWatched::Scripted,
             ..StartRequest::default()
         };
-        match app.options.director.start(&world.name, request).await {
+        match app.director.start(&world.name, request).await {
             Ok(started) => {
                 return Ok(Sight {
                     began: Some(started.conversation.id.0),
@@ -147,7 +141,7 @@ async fn key_after(
 ) -> Result<Uuid, Problem> {
     let cause = match last {
         Some(last) => last.id.0,
-        None => app.options.store.identity().await?.id,
+        None => app.store.identity().await?.id,
     };
     Ok(ConversationId::derive(cause, &format!("look at {}", world.name)).0)
 }

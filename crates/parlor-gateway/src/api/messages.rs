@@ -9,18 +9,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{self as model, ConversationId, MessageId};
 use parlor_ports::store::MessageCursor;
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(world_messages))
-        .routes(routes!(conversation_messages))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -42,20 +34,19 @@ pub(crate) struct WorldMessagesQuery {
         WorldMessagesQuery,
     ),
     responses((status = 200, body = List<Message>, description = "One page of the list."), WorldErrors))]
-async fn world_messages(
+pub(crate) async fn world_messages(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(world): Path<String>,
     Query(query): Query<WorldMessagesQuery>,
-) -> Result<Json<List<Message>>, Problem> {
+) -> Result<Json<List<model::Message>>, Problem> {
     let worlds = app.listened(&viewer, Some(&world))?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
     let Some(world) = worlds.first() else {
         return Ok(Json(List::whole(Vec::new())));
     };
-    let store = &app.options.store;
-    let page = store.world_messages(world, after, limit).await?;
+    let page = app.store.world_messages(world, after, limit).await?;
     Ok(Json(List::of(page)))
 }
 
@@ -84,16 +75,16 @@ pub(crate) struct ConversationMessagesQuery {
         (status = 404, description = "`unknown_conversation`"),
         IdErrors,
     ))]
-async fn conversation_messages(
+pub(crate) async fn conversation_messages(
     viewer: Viewer,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
     Query(query): Query<ConversationMessagesQuery>,
-) -> Result<Json<List<Message>>, Problem> {
+) -> Result<Json<List<model::Message>>, Problem> {
     let after = after(query.after.as_deref())?;
     let limit = limit(query.limit)?;
     app.conversation(&viewer, id).await?;
-    let page = app.options.store.messages(id, after, limit).await?;
+    let page = app.store.messages(id, after, limit).await?;
     Ok(Json(List::of(page)))
 }
 

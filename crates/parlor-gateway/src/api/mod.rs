@@ -1,4 +1,4 @@
-//! The handlers, one module per subject.
+//! The handlers, one module per subject. [`routes`] lists them all.
 
 pub(crate) mod accounts;
 pub(crate) mod bonds;
@@ -18,6 +18,7 @@ pub(crate) mod messages;
 pub(crate) mod operations;
 pub(crate) mod profile;
 pub(crate) mod rooms;
+pub(crate) mod routes;
 pub(crate) mod search;
 pub(crate) mod travel;
 pub(crate) mod v1;

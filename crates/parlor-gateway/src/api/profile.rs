@@ -14,8 +14,6 @@ use parlor_ports::page::Cursor;
 use parlor_ports::travel::RunFilter;
 use serde::Serialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// How many of the latest lines and moves a profile is built from.
@@ -28,14 +26,10 @@ const QUOTE_CHARS: f64 = 90.0;
 /// The warmth between characters that the world file declares friends, until there are lines between them.
 const FRIEND_WARMTH: f64 = 0.6;
 
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(character_profile))
-}
-
 /// A character, and what the world has seen of them.
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-struct CharacterProfile {
+pub(crate) struct CharacterProfile {
     character: Character,
     /// The id to use with `/me/sessions`; null in a world without chats.
     #[schema(required = true)]
@@ -110,7 +104,7 @@ struct BestLine {
         (status = 200, body = CharacterProfile),
         (status = 404, description = "`unknown_world`, `unknown_character`"),
     ))]
-async fn character_profile(
+pub(crate) async fn character_profile(
     viewer: Viewer,
     State(app): State<AppState>,
     Path((world, slug)): Path<(String, String)>,
@@ -122,7 +116,7 @@ async fn character_profile(
     let me = me.ok_or_else(|| unknown_character(&world, &slug))?;
     let (mut lines, mut moves) = (Vec::new(), Vec::new());
     if app.listened(&viewer, None)?.contains(&world.name) {
-        let store = &app.options.store;
+        let store = &app.store;
         lines = store.witnessed(&world.name, &me.name, LINES_READ).await?;
         lines.retain(|line| world.may_remember(me, line));
         moves = latest_moves(&app, &world, me).await?;
@@ -154,7 +148,7 @@ async fn latest_moves(
     world: &World,
     me: &model::Character,
 ) -> Result<Vec<Move>, Problem> {
-    let store = &app.options.store;
+    let store = &app.store;
     if !world.travels() {
         return Ok(Vec::new());
     }

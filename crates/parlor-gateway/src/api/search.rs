@@ -3,18 +3,16 @@
 use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
 use crate::extract::Query;
-use crate::json::{Conversation, List, Message};
+use crate::json::{Conversation, List, Message, same_variants};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use parlor_model::words;
+use parlor_model::{self as model, words};
 use parlor_ports::recall::{self, SearchRequest};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum length of a query, in bytes.
 const QUERY_BYTES_MAX: usize = 500;
@@ -22,10 +20,6 @@ const QUERY_BYTES_MAX: usize = 500;
 const QUERY_WORDS_MAX: usize = 16;
 /// The approximate length of the snippet around a match, in characters.
 const SNIPPET_CHARS: usize = 160;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(search))
-}
 
 /// In which order lines are found.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, ToSchema)]
@@ -37,6 +31,8 @@ pub(crate) enum Sort {
     /// Best first, among the newest few hundred.
     Best,
 }
+
+same_variants!(Sort => recall::Sort: Newest, Best);
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -62,9 +58,11 @@ pub(crate) struct SearchQuery {
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct Hit {
     /// The line.
-    message: Message,
+    #[schema(value_type = Message)]
+    message: model::Message,
     /// Where it was said.
-    conversation: Conversation,
+    #[schema(value_type = Conversation)]
+    conversation: model::Conversation,
     /// A piece of its text around what was found.
     snippet: Snippet,
 }
@@ -96,7 +94,7 @@ pub(crate) struct Mark {
 #[utoipa::path(get, path = "/api/search", tag = "messages",
     params(SearchQuery),
     responses((status = 200, body = List<Hit>, description = "One page of results."), WorldErrors))]
-async fn search(
+pub(crate) async fn search(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<SearchQuery>,
@@ -108,12 +106,9 @@ async fn search(
     let request = SearchRequest {
         worlds,
         words,
-        sort: match query.sort.unwrap_or_default() {
-            Sort::Newest => recall::Sort::Newest,
-            Sort::Best => recall::Sort::Best,
-        },
+        sort: query.sort.unwrap_or_default().into(),
     };
-    let page = app.options.store.search(&request, after, limit).await?;
+    let page = app.store.search(&request, after, limit).await?;
     let hit = |found| hit(found, &request.words);
     Ok(Json(List::mapped(page, hit)))
 }
@@ -143,7 +138,7 @@ fn hit(found: recall::SearchResult, words: &[String]) -> Hit {
             text: snippet.text,
             marks: snippet.marks.into_iter().map(mark).collect(),
         },
-        message: found.message.into(),
-        conversation: found.conversation.into(),
+        message: found.message,
+        conversation: found.conversation,
     }
 }

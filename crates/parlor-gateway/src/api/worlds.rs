@@ -13,26 +13,18 @@ use parlor_model::world::Pace;
 use serde::Deserialize;
 use std::time::Duration;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Longest pace that can be set while a world runs.
 const PACE_MAX: Duration = Duration::from_secs(60);
 
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(worlds))
-        .routes(routes!(world, change))
-        .routes(routes!(characters))
-        .routes(routes!(pause))
-        .routes(routes!(resume))
-}
-
 /// The worlds of this server
 #[utoipa::path(get, path = "/api/worlds", tag = "worlds",
     responses((status = 200, body = List<World>, description = "All of them.")))]
-async fn worlds(viewer: Viewer, State(app): State<AppState>) -> Result<Json<List<World>>, Problem> {
-    let worlds = app.options.worlds.all();
+pub(crate) async fn worlds(
+    viewer: Viewer,
+    State(app): State<AppState>,
+) -> Result<Json<List<World>>, Problem> {
+    let worlds = app.worlds.all();
     let mut items = Vec::with_capacity(worlds.len());
     for world in worlds.iter() {
         items.push(app.standing(&viewer, world).await?);
@@ -47,7 +39,7 @@ async fn worlds(viewer: Viewer, State(app): State<AppState>) -> Result<Json<List
         (status = 200, body = World),
         (status = 404, description = "`unknown_world`"),
     ))]
-async fn world(
+pub(crate) async fn world(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -67,6 +59,13 @@ pub(crate) struct WorldChange {
     paused: Option<bool>,
 }
 
+impl WorldChange {
+    fn paused(paused: bool) -> Self {
+        let paused = Some(paused);
+        Self { pace: None, paused }
+    }
+}
+
 /// Set the pace of a world, pause or resume it
 ///
 /// The pace applies to all later lines, in all processes, also after a restart. For operators.
@@ -78,7 +77,7 @@ pub(crate) struct WorldChange {
         (status = 422, description = "`invalid_pace`"),
         WorldErrors, OperatorErrors,
     ))]
-async fn change(
+pub(crate) async fn change(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -87,7 +86,7 @@ async fn change(
     let world = app.enter(&viewer, &name)?;
     viewer.operate()?;
     let pace = body.pace.as_deref().map(pace).transpose()?;
-    let director = &app.options.director;
+    let director = &app.director;
     if let Some(pace) = pace {
         director.set_pace(&world.name, pace).await?;
     }
@@ -116,7 +115,7 @@ fn pace(text: &str) -> Result<Pace, Problem> {
         (status = 200, body = List<Character>, description = "The characters that the caller may see, in the order of the world file."),
         (status = 404, description = "`unknown_world`"),
     ))]
-async fn characters(
+pub(crate) async fn characters(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -136,12 +135,12 @@ async fn characters(
 #[utoipa::path(post, path = "/api/worlds/{world}/pause", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = World), WorldErrors, OperatorErrors))]
-async fn pause(
+pub(crate) async fn pause(
     viewer: Viewer,
-    State(app): State<AppState>,
-    Path(name): Path<String>,
+    app: State<AppState>,
+    name: Path<String>,
 ) -> Result<Json<World>, Problem> {
-    set_paused(&viewer, &app, &name, true).await
+    change(viewer, app, name, JsonBody(WorldChange::paused(true))).await
 }
 
 /// Resume a world
@@ -150,22 +149,10 @@ async fn pause(
 #[utoipa::path(post, path = "/api/worlds/{world}/resume", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = World), WorldErrors, OperatorErrors))]
-async fn resume(
+pub(crate) async fn resume(
     viewer: Viewer,
-    State(app): State<AppState>,
-    Path(name): Path<String>,
+    app: State<AppState>,
+    name: Path<String>,
 ) -> Result<Json<World>, Problem> {
-    set_paused(&viewer, &app, &name, false).await
-}
-
-async fn set_paused(
-    viewer: &Viewer,
-    app: &AppState,
-    name: &str,
-    paused: bool,
-) -> Result<Json<World>, Problem> {
-    let world = app.enter(viewer, name)?;
-    viewer.operate()?;
-    app.options.director.set_paused(&world.name, paused).await?;
-    Ok(Json(app.standing(viewer, &world).await?))
+    change(viewer, app, name, JsonBody(WorldChange::paused(false))).await
 }

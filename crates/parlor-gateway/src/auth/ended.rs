@@ -23,11 +23,8 @@ const REMEMBERED_FOR: Duration = Duration::from_secs(20 * 60);
 /// Old entries are only pruned once there are this many.
 const REMEMBERED_MIN: usize = 1_000;
 
-/// The sign-ins that have ended. Cheap to clone; clones share their state.
-#[derive(Clone)]
-pub(crate) struct EndedSignIns(Arc<EndedSignInsState>);
-
-struct EndedSignInsState {
+/// The sign-ins that have ended.
+pub(crate) struct EndedSignIns {
     store: Arc<dyn Store>,
     known: Mutex<SignInSet>,
     /// Held while the list is being read, so that other callers wait for that read.
@@ -77,11 +74,11 @@ impl SignInSet {
 
 impl EndedSignIns {
     pub(crate) fn new(store: Arc<dyn Store>) -> Self {
-        Self(Arc::new(EndedSignInsState {
+        Self {
             store,
             known: Mutex::default(),
             reading: tokio::sync::Mutex::default(),
-        }))
+        }
     }
 
     /// True if this sign-in has ended, in any process.
@@ -90,21 +87,21 @@ impl EndedSignIns {
     /// Fails if the store is unavailable and the list has never been read. After that the cached list is used:
     /// nobody can sign out during an outage anyway.
     pub(crate) async fn has(&self, sign_in: Uuid) -> PortResult<bool> {
-        if !self.0.known.lock().is_fresh() {
-            self.0.read(true).await?;
+        if !self.known.lock().is_fresh() {
+            self.read(true).await?;
         }
-        Ok(self.0.known.lock().ended.contains_key(&sign_in))
+        Ok(self.known.lock().ended.contains_key(&sign_in))
     }
 
     /// Refreshes the list now, to pick up sign-ins that this process has just ended.
     pub(crate) async fn look(&self) {
         // On failure, the next refresh picks them up.
-        let _ = self.0.read(false).await;
+        let _ = self.read(false).await;
     }
 
     /// Watches for the end of this sign-in until the result is dropped.
-    pub(crate) fn watch(&self, sign_in: Uuid) -> SignInWatch {
-        let mut known = self.0.known.lock();
+    pub(crate) fn watch(self: &Arc<Self>, sign_in: Uuid) -> SignInWatch {
+        let mut known = self.known.lock();
         let connected = known.connected.entry(sign_in).or_default();
         connected.count += 1;
         let over = connected.over.clone();
@@ -113,18 +110,16 @@ impl EndedSignIns {
         }
         if !known.is_followed {
             known.is_followed = true;
-            tokio::spawn(follow(Arc::downgrade(&self.0)));
+            tokio::spawn(follow(Arc::downgrade(self)));
         }
         drop(known);
         SignInWatch {
-            shared: self.0.clone(),
+            shared: self.clone(),
             sign_in,
             over,
         }
     }
-}
 
-impl EndedSignInsState {
     /// Reads new entries. Concurrent callers wait for the read in progress; with `if_old`, they skip their own read
     /// if the list is then fresh.
     async fn read(&self, if_old: bool) -> PortResult<()> {
@@ -153,7 +148,7 @@ impl EndedSignInsState {
 }
 
 /// Polls the list until nobody is connected any more.
-async fn follow(shared: Weak<EndedSignInsState>) {
+async fn follow(shared: Weak<EndedSignIns>) {
     while let Some(shared) = shared.upgrade() {
         // On failure, the next iteration retries.
         let _ = shared.read(true).await;
@@ -171,7 +166,7 @@ async fn follow(shared: Weak<EndedSignInsState>) {
 
 /// Signals when a sign-in ends.
 pub(crate) struct SignInWatch {
-    shared: Arc<EndedSignInsState>,
+    shared: Arc<EndedSignIns>,
     sign_in: Uuid,
     over: CancellationToken,
 }

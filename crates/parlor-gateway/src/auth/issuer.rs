@@ -65,9 +65,6 @@ struct IssuedHeader {
 
 impl Issuer {
     /// Creates the issuer without making any requests.
-    ///
-    /// # Errors
-    /// Fails if an address is not a URL; the message names the setting.
     pub fn new(options: IssuerOptions) -> Result<Self, String> {
         let (setting, url) = match &options.jwks_url {
             Some(url) => ("jwks_url", url),

@@ -62,9 +62,6 @@ impl SigningKey {
     }
 
     /// A new key that is never stored: its signatures become invalid when the process exits.
-    ///
-    /// # Errors
-    /// Fails if the system provides no random bytes.
     pub fn passing() -> io::Result<Self> {
         let key = Ed25519KeyPair::from_pkcs8(new_key()?.as_ref());
         key.map(Self)

@@ -9,7 +9,7 @@
 //!
 //! ```text
 //! async fn mine(person: Person, State(app): State<AppState>) -> Result<Json<..>, Problem> {
-//!     app.options.store.things_of(person.account)
+//!     app.store.things_of(person.account)
 //! ```
 //!
 //! Invariants: anything that belongs to somebody else is reported as missing (404); an error never says which part of
@@ -71,30 +71,25 @@ const KEYS_CACHED_FOR: Duration = Duration::from_secs(600);
 pub struct Auth {
     pub(crate) store: Arc<dyn Store>,
     pub(crate) clock: Arc<dyn Clock>,
-    pub(crate) ended: EndedSignIns,
+    pub(crate) ended: Arc<EndedSignIns>,
     issuer: Option<Issuer>,
-    cache: Arc<Mutex<AuthCache>>,
+    /// The public keys, and when they were read.
+    keys: Arc<Mutex<Option<(Instant, Verifier)>>>,
     last_fetch: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
 }
 
 /// When keys were last requested from the store, and the outcome.
 type KeyFetch = (Instant, PortResult<()>);
 
-#[derive(Default)]
-struct AuthCache {
-    verifier: Verifier,
-    read_at: Option<Instant>,
-}
-
 impl Auth {
     /// Reads accounts and public keys from this store.
     pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
         Self {
-            ended: EndedSignIns::new(store.clone()),
+            ended: Arc::new(EndedSignIns::new(store.clone())),
             store,
             clock,
             issuer: None,
-            cache: Arc::default(),
+            keys: Arc::default(),
             last_fetch: Arc::default(),
         }
     }
@@ -122,9 +117,6 @@ impl Auth {
     }
 
     /// Verifies an access token, and that its sign-in has not ended.
-    ///
-    /// # Errors
-    /// As [`Auth::person`].
     pub async fn checked(&self, token: &str) -> Result<VerifiedToken, Problem> {
         let checked = self.read(token).await?;
         self.refuse_if_ended(checked.person.sign_in).await?;
@@ -161,9 +153,8 @@ impl Auth {
 
     /// A verifier with the currently known keys.
     fn verifier(&self) -> Verifier {
-        let cache = self.cache.lock();
-        match cache.read_at {
-            Some(at) if at.elapsed() <= KEYS_CACHED_FOR => cache.verifier.clone(),
+        match &*self.keys.lock() {
+            Some((at, verifier)) if at.elapsed() <= KEYS_CACHED_FOR => verifier.clone(),
             _ => Verifier::default(),
         }
     }
@@ -178,10 +169,7 @@ impl Auth {
             return outcome.clone();
         }
         let outcome = self.store.public_keys().await.map(|keys| {
-            *self.cache.lock() = AuthCache {
-                verifier: Verifier::of(&keys),
-                read_at: Some(Instant::now()),
-            };
+            *self.keys.lock() = Some((Instant::now(), Verifier::of(&keys)));
         });
         *last_fetch = Some((Instant::now(), outcome.clone()));
         outcome

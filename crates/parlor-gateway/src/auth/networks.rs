@@ -22,32 +22,26 @@ const USERNAMES_MAX: usize = 10_000;
 type CachedLookup = (Instant, Arc<[KeyDigest]>);
 
 /// Networks from which people have signed in. Cheap to clone.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct KnownNetworks {
-    store: Arc<dyn Store>,
     /// By folded username.
     cache: Arc<Mutex<HashMap<String, CachedLookup>>>,
 }
 
 impl KnownNetworks {
-    pub(super) fn new(store: Arc<dyn Store>) -> Self {
-        Self {
-            store,
-            cache: Arc::default(),
-        }
-    }
-
     /// True if the person with this username has signed in from this address's network.
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable.
-    pub(super) async fn has(&self, username: &Username, address: IpAddr) -> PortResult<bool> {
+    pub(super) async fn has(
+        &self,
+        store: &dyn Store,
+        username: &Username,
+        address: IpAddr,
+    ) -> PortResult<bool> {
         let folded = username.folded();
         let cached = self.cache.lock().get(&folded).cloned();
         let networks = match cached {
             Some((at, networks)) if at.elapsed() < KNOWN_FOR => networks,
             _ => {
-                let networks: Arc<[_]> = self.store.networks(username).await?.into();
+                let networks: Arc<[_]> = store.networks(username).await?.into();
                 let mut cache = self.cache.lock();
                 if cache.len() >= USERNAMES_MAX {
                     cache.clear();

@@ -85,9 +85,9 @@ struct HashQueue {
     waiting: Arc<Semaphore>,
 }
 
-impl Passwords {
+impl Default for Passwords {
     /// Runs one check per processor at a time, and half as many hashes; fewer if memory is short.
-    pub fn new() -> Self {
+    fn default() -> Self {
         let params = Params::new(MEMORY_KIB, PASSES, LANES, None)
             .expect("constants that are within the limits of the algorithm");
         let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
@@ -100,7 +100,9 @@ impl Passwords {
             decoy: Arc::default(),
         }
     }
+}
 
+impl Passwords {
     /// Hashes a password for storage.
     ///
     /// # Errors
@@ -184,12 +186,6 @@ impl HashQueue {
     }
 }
 
-impl Default for Passwords {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -242,7 +238,7 @@ mod tests {
 
     #[tokio::test]
     async fn only_the_password_that_was_hashed_fits() {
-        let passwords = Passwords::new();
+        let passwords = Passwords::default();
         let hash = passwords.hash("correct horse".to_owned()).await.unwrap();
         assert!(
             hash.0.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"),
@@ -261,7 +257,7 @@ mod tests {
 
     #[tokio::test]
     async fn who_comes_when_too_many_wait_is_told_to_come_again() {
-        let passwords = Passwords::new();
+        let passwords = Passwords::default();
         let all = filled(&passwords.checking);
         let refused = passwords
             .check("x".to_owned(), None, || Ok(()))
@@ -279,7 +275,7 @@ mod tests {
 
     #[tokio::test]
     async fn newcomers_keep_nobody_from_signing_in() {
-        let passwords = Passwords::new();
+        let passwords = Passwords::default();
         let _all = filled(&passwords.hashing);
         let refused = passwords.hash("x".to_owned()).await.unwrap_err();
         assert_eq!(refused.code(), "unavailable");

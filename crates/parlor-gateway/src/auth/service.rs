@@ -9,7 +9,7 @@ use super::password::{Passwords, has_usual_length, objection};
 use super::secret::GrantToken;
 use super::submitted::Proxies;
 use super::throttle::{SignInAttempt, Throttle};
-use super::token::{Signer, VerifiedToken};
+use super::token::Signer;
 use super::{Auth, Person, SignUp, device, invalid_token, new_account, signed_out};
 use crate::ids::Ids;
 use crate::problem::Problem;
@@ -91,11 +91,11 @@ pub(crate) struct TokenPair {
 impl AuthService {
     pub fn new(auth: Auth, key: super::SigningKey, ids: Ids, proxies: Proxies) -> Self {
         Self {
-            networks: KnownNetworks::new(auth.store.clone()),
             auth,
             signer: Arc::new(Signer::new(key, ACCESS_LIFE)),
-            passwords: Arc::new(Passwords::new()),
+            passwords: Arc::default(),
             throttle: Throttle::default(),
+            networks: KnownNetworks::default(),
             ids,
             proxies,
             published_at: Arc::default(),
@@ -185,18 +185,17 @@ impl AuthService {
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
         let (mut account, hash) = self.verify(credentials).await?;
-        let now = self.auth.clock.now();
+        let (store, now) = (&self.auth.store, self.auth.clock.now());
         let network = address.map(|address| digest(&account.username, address));
         let token = self
             .grant(account.id, kind, device::of(headers), now)
             .await?;
         // A password change ends only the sign-ins that exist at the time, and this one may have just missed it.
-        let current = self.auth.store.account_named(&account.username).await?;
+        let current = store.account_named(&account.username).await?;
         if current.is_none_or(|(_, current)| current != hash) {
-            self.auth.store.revoke_grant(token.id()).await?;
+            store.revoke_grant(token.id()).await?;
             return Err(wrong_credentials());
         }
-        let store = &self.auth.store;
         store.signed_in(account.id, network.as_ref(), now).await?;
         self.networks.forget(&account.username);
         tracing::info!(account = %account.id, "somebody signed in");
@@ -208,14 +207,15 @@ impl AuthService {
     async fn verify(&self, credentials: Credentials) -> Result<(Account, PasswordHash), Problem> {
         let (name, address) = (credentials.username, credentials.address);
         let username = Username::new(name.as_str()).ok();
+        let store = &*self.auth.store;
         let is_known = match (&username, address) {
-            (Some(username), Some(address)) => self.networks.has(username, address).await?,
+            (Some(username), Some(address)) => self.networks.has(store, username, address).await?,
             _ => false,
         };
         let attempt = SignInAttempt::new(&name, address, is_known);
         self.throttled(&attempt)?;
         let found = match &username {
-            Some(username) => self.auth.store.account_named(username).await?,
+            Some(username) => store.account_named(username).await?,
             None => None,
         };
         let hash = found.as_ref().map(|(_, hash)| hash.clone());
@@ -339,9 +339,6 @@ impl AuthService {
     }
 
     /// Publishes the public key, unless that was done recently.
-    ///
-    /// # Errors
-    /// 503 if the store is unavailable.
     pub async fn publish(&self) -> Result<(), Problem> {
         let now = self.auth.clock.now();
         let is_known = (*self.published_at.lock()).is_some_and(|at| now - at < PUBLISHED_FOR);
@@ -351,11 +348,6 @@ impl AuthService {
             *self.published_at.lock() = Some(now);
         }
         Ok(())
-    }
-
-    /// Verifies an access token and returns its contents.
-    pub(crate) async fn checked(&self, token: &str) -> Result<VerifiedToken, Problem> {
-        self.auth.checked(token).await
     }
 
     /// Ends an access token's sign-in, if it has not ended yet.

@@ -1,7 +1,6 @@
 //! Extractors for small JSON or form bodies, and for the client's address.
 
 use crate::extract::{is_json, media_type, parse_json, parse_object, read_body};
-use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use axum::body::Body;
 use axum::extract::{ConnectInfo, Form, FromRef, FromRequest, FromRequestParts, Request};
@@ -24,12 +23,8 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
     type Rejection = Problem;
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
-        let limits = RequestLimits {
-            body_bytes_max: BODY_BYTES_MAX,
-            ..RequestLimits::default()
-        };
         let media_type = media_type(request.headers());
-        let bytes = read_body(request, limits).await?;
+        let bytes = read_body(request, BODY_BYTES_MAX).await?;
         let value = if bytes.iter().all(u8::is_ascii_whitespace) {
             Value::Object(Map::new())
         } else if is_json(&media_type) {
@@ -86,9 +81,6 @@ pub struct Proxies(Arc<[IpNet]>);
 
 impl Proxies {
     /// Parses a list of networks (`35.191.0.0/16`) and addresses.
-    ///
-    /// # Errors
-    /// Fails if an entry is neither; the message names it.
     pub fn new(networks: &[String]) -> Result<Self, String> {
         let parse = |text: &String| {
             let network = text.parse::<IpNet>();

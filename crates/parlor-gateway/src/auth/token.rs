@@ -139,9 +139,6 @@ impl Verifier {
     }
 
     /// Verifies that a token is valid at `now`, and returns its contents.
-    ///
-    /// # Errors
-    /// Returns the reason why the token is invalid.
     pub fn read(&self, token: &str, now: DateTime<Utc>) -> Result<VerifiedToken, TokenError> {
         let (signed, signature) = token.rsplit_once('.').ok_or(TokenError::Malformed)?;
         let (head, claims) = signed.split_once('.').ok_or(TokenError::Malformed)?;

@@ -62,9 +62,6 @@ impl GrpcCourier {
     }
 
     /// Checks that a process accepts pushes at this address, without delivering any.
-    ///
-    /// # Errors
-    /// Fails if nothing answers there, or the peer doesn't accept pushes.
     pub async fn reach(&self, address: &str) -> PortResult<()> {
         let mut client = self.client(address)?;
         let asked = deliver(&mut client, DeliverRequest::default());

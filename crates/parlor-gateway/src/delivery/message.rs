@@ -1,7 +1,7 @@
 //! The messages of `proto/delivery.proto`, and what they mean.
 
 use chrono::DateTime;
-use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
+use parlor_model::{ConversationId, LineChanges, SessionLine, SpeakerRole};
 use parlor_ports::chat::SessionPush;
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -77,11 +77,8 @@ impl From<SessionPush> for WirePush {
                 (session, PushKind::Line(line))
             }
             SessionPush::Piece(session, answers, content) => {
-                let piece = WirePiece {
-                    answers: answers.to_string(),
-                    content,
-                };
-                (session, PushKind::Piece(piece))
+                let answers = answers.to_string();
+                (session, PushKind::Piece(WirePiece { answers, content }))
             }
             SessionPush::Notice(session, notice) => {
                 let json = serde_json::to_string(&notice).expect("it has only texts and numbers");
@@ -102,9 +99,8 @@ impl WirePush {
         let session: ConversationId = self.session_id.parse().ok()?;
         Some(match self.what? {
             PushKind::Line(line) => {
-                let id: MessageId = line.message_id.parse().ok()?;
                 let line = SessionLine {
-                    id,
+                    id: line.message_id.parse().ok()?,
                     order: line.order,
                     role: if line.ai {
                         SpeakerRole::Ai
@@ -132,6 +128,7 @@ impl WirePush {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use parlor_model::MessageId;
     use prost::Message;
     use uuid::Uuid;
 

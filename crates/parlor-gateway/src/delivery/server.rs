@@ -20,22 +20,16 @@ use tonic_prost::ProstCodec;
 
 /// Receives pushes for this process until `shutdown`, and passes them to `courier`, which knows the process as
 /// `here`.
-///
-/// # Errors
-/// Fails if the listener fails.
 pub async fn serve_deliveries(
     listener: TcpListener,
     here: SessionHolder,
     courier: Arc<dyn Courier>,
     shutdown: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
-    let service = DeliveryService { here, courier };
+    let incoming = TcpIncoming::from(listener).with_nodelay(Some(true));
     Server::builder()
-        .add_service(service)
-        .serve_with_incoming_shutdown(
-            TcpIncoming::from(listener).with_nodelay(Some(true)),
-            shutdown.cancelled_owned(),
-        )
+        .add_service(DeliveryService { here, courier })
+        .serve_with_incoming_shutdown(incoming, shutdown.cancelled_owned())
         .await
 }
 

@@ -109,15 +109,9 @@ impl FrameBatch {
 
 fn write(buffer: &mut BytesMut, change: Change) {
     let (event, data) = match change.what {
-        Happening::Message(message) => ("message", to_json(&json::Message::from(message))),
-        Happening::Opened(conversation) => (
-            "conversation.opened",
-            to_json(&json::Conversation::from(conversation)),
-        ),
-        Happening::Closed(conversation) => (
-            "conversation.closed",
-            to_json(&json::Conversation::from(conversation)),
-        ),
+        Happening::Message(message) => ("message", to_json(&message)),
+        Happening::Opened(conversation) => ("conversation.opened", to_json(&conversation)),
+        Happening::Closed(conversation) => ("conversation.closed", to_json(&conversation)),
         Happening::Paced(pace) => {
             let (world, pace) = (change.world.to_string(), pace.to_string());
             let changed = json::WorldChanged { world, pace };

@@ -12,7 +12,7 @@ use tokio::sync::broadcast::error::RecvError;
 
 /// Follows the log from its own cursor.
 pub(crate) struct EventReader {
-    view: LiveView,
+    view: Arc<LiveView>,
     filter: EventFilter,
     /// Everything up to here has been sent or filtered out.
     cursor: Cursor,
@@ -27,13 +27,13 @@ pub(crate) struct EventReader {
 impl LiveView {
     /// Creates a reader for the changes after `after` (by default, from now on) that match `filter`.
     pub(crate) async fn join(
-        &self,
+        self: &Arc<Self>,
         filter: EventFilter,
         after: Option<Cursor>,
     ) -> Result<EventReader, Problem> {
         let slot = self.take_slot()?;
-        let batches = self.0.batches.subscribe();
-        let now = self.0.store.latest_change().await?;
+        let batches = self.batches.subscribe();
+        let now = self.store.latest_change().await?;
         Ok(EventReader {
             view: self.clone(),
             filter,
@@ -78,11 +78,11 @@ impl EventReader {
 
     /// Reads the next part of the log from the store.
     async fn catch_up(&mut self) -> Option<Bytes> {
-        match self.view.0.store.changes(self.cursor, BATCH_MAX).await {
+        match self.view.store.changes(self.cursor, BATCH_MAX).await {
             Ok(changes) => {
                 self.retry.succeeded();
                 self.caught_up = changes.len() < BATCH_MAX as usize;
-                let batch = FrameBatch::render(self.cursor, changes, &self.view.0.worlds);
+                let batch = FrameBatch::render(self.cursor, changes, &self.view.worlds);
                 Some(self.take(&batch))
             }
             // The tail task has already logged the error.
@@ -95,7 +95,7 @@ impl EventReader {
 
     /// Waits for the next batch; keeps the connection alive meanwhile.
     async fn listen(&mut self) -> Option<Bytes> {
-        match tokio::time::timeout(self.view.0.keep_alive, self.batches.recv()).await {
+        match tokio::time::timeout(self.view.keep_alive, self.batches.recv()).await {
             Ok(Ok(batch)) if batch.from <= self.cursor => Some(self.take(&batch)),
             // There is a gap between the cursor and this batch, or we fell behind the ring buffer.
             Ok(Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed)) => {

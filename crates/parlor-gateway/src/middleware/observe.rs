@@ -4,7 +4,6 @@ use crate::access_log;
 use crate::extract::header_text;
 use crate::middleware::request_span::RequestSpan;
 use crate::problem::Problem;
-use axum::Json;
 use axum::extract::{MatchedPath, Request};
 use axum::http::{StatusCode, header};
 use axum::middleware::Next;
@@ -108,9 +107,4 @@ pub(crate) fn panicked(panic: Box<dyn Any + Send>) -> Response {
         .unwrap_or("no message");
     tracing::error!(reason, "a handler panicked");
     Problem::internal().into_response()
-}
-
-/// A JSON response with a status.
-pub(crate) fn json(status: StatusCode, body: impl serde::Serialize) -> Response {
-    (status, Json(body)).into_response()
 }

@@ -47,12 +47,12 @@ pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
             })
         }
         ["chat", id, ..] => {
-            let (world, character) = find(&stranger, &app.options.worlds, None, id)?;
+            let (world, character) = find(&stranger, &app.worlds, None, id)?;
             Some(of_character(&world, &character))
         }
         ["conversations", id] => {
             let talk = app.conversation(&stranger, id.parse().ok()?).await.ok()?;
-            let world = app.options.worlds.get(&talk.world)?;
+            let world = app.worlds.get(&talk.world)?;
             let title = format!("{} · {}", talk.participants.join(" and "), world.title);
             let topic = talk
                 .topic

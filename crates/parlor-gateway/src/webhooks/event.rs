@@ -27,9 +27,7 @@ pub(super) async fn of(
         WebhookKind::Line => ("session.line", line(&latest(store, delivery, 1).await?)),
         WebhookKind::Mood => {
             let world = worlds.get(&session.world);
-            let me = world
-                .as_ref()
-                .and_then(|world| world.character(&session.character));
+            let me = world.and_then(|world| world.character(&session.character).cloned());
             let lines = latest(store, delivery, TREATED_LINES_MAX).await?;
             ("session.mood", me.and_then(|me| new_mood(&lines, &me.name)))
         }
@@ -52,9 +50,8 @@ async fn latest(
     most: usize,
 ) -> PortResult<Vec<SessionLine>> {
     let count = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
-    store
-        .session_lines(delivery.session, delivery.order - count, count)
-        .await
+    let after = delivery.order - count;
+    store.session_lines(delivery.session, after, count).await
 }
 
 fn line(lines: &[SessionLine]) -> Option<Value> {

@@ -45,23 +45,14 @@ pub fn is_url(text: &str) -> bool {
     reqwest::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
 }
 
-/// Sends the deliveries that are due.
+/// Sends the deliveries that are due, for all webhooks in the store, including those added later.
 pub struct WebhookSender {
-    store: Arc<dyn Store>,
-    worlds: Worlds,
-    clock: Arc<dyn Clock>,
+    pub store: Arc<dyn Store>,
+    pub worlds: Worlds,
+    pub clock: Arc<dyn Clock>,
 }
 
 impl WebhookSender {
-    /// A sender for all webhooks in this store, including those added later.
-    pub fn new(store: Arc<dyn Store>, worlds: Worlds, clock: Arc<dyn Clock>) -> Self {
-        Self {
-            store,
-            worlds,
-            clock,
-        }
-    }
-
     /// Runs until cancelled. Each webhook has its own task, so a slow one doesn't delay the others.
     pub async fn run(self, cancel: CancellationToken) {
         let this = Arc::new(self);

@@ -12,7 +12,6 @@ pub(crate) enum ClientFrame {
         content: String,
         id: Option<MessageId>,
     },
-    /// Anything else.
     Command(SessionCommand),
 }
 
@@ -22,11 +21,10 @@ pub(crate) struct FrameMistake(pub(crate) &'static str, pub(crate) String);
 
 impl From<FrameMistake> for ServerFrame<'_> {
     fn from(FrameMistake(code, message): FrameMistake) -> Self {
-        let retry_after = None;
         Self::Error {
             code,
             message,
-            retry_after,
+            retry_after: None,
         }
     }
 }
@@ -59,12 +57,8 @@ pub(crate) fn read(
         Some("choose") => {
             let version = sent.get("version").and_then(Value::as_u64);
             let version = version.and_then(|version| usize::try_from(version).ok());
-            let wrong = || {
-                mistake(
-                    "invalid_version",
-                    "'version' must be a whole number, 0 or more",
-                )
-            };
+            let form = "'version' must be a whole number, 0 or more";
+            let wrong = || mistake("invalid_version", form);
             SessionCommand::Edit(line()?, LineEdit::Choose(version.ok_or_else(wrong)?))
         }
         Some("stop") => SessionCommand::Stop,
@@ -99,10 +93,8 @@ pub(crate) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, Fra
         let id = id.as_str().and_then(|id| id.parse().ok());
         id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID that you generate"))
     };
-    sent.get("id")
-        .filter(|id| !id.is_null())
-        .map(read)
-        .transpose()
+    let id = sent.get("id").filter(|id| !id.is_null());
+    id.map(read).transpose()
 }
 
 /// Validates the text of a line.
@@ -112,10 +104,8 @@ pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, Frame
         return Err(mistake("invalid_content", form));
     }
     if content.len() > bytes_max {
-        return Err(FrameMistake(
-            "too_long",
-            format!("'content' is longer than {bytes_max} bytes"),
-        ));
+        let why = format!("'content' is longer than {bytes_max} bytes");
+        return Err(FrameMistake("too_long", why));
     }
     Ok(content)
 }

@@ -3,7 +3,7 @@
 use super::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::crisis::HelpThrottle;
-use parlor_model::{ConversationId, CrisisHelp, SessionLine};
+use parlor_model::{ConversationId, CrisisHelp};
 use parlor_ports::chat::{SessionNotice, SessionUpdate};
 use std::sync::Arc;
 
@@ -22,60 +22,50 @@ impl FrameEncoder {
         crisis: Option<Arc<CrisisHelp>>,
         has_notices: bool,
     ) -> Self {
-        let help_shown = HelpThrottle::default();
         Self {
             session,
             crisis,
-            help_shown,
+            help_shown: HelpThrottle::default(),
             has_notices,
         }
     }
 
     /// The frames for an update; there may be none.
     pub(crate) fn frames(&mut self, update: &SessionUpdate) -> Vec<Utf8Bytes> {
-        let (session_id, crisis) = (self.session, self.crisis.as_deref());
-        let (frame, help) = match update {
-            SessionUpdate::Line(line) => {
-                let help = help(crisis, &mut self.help_shown, session_id, line);
-                (ServerFrame::line(session_id, line), help)
-            }
-            SessionUpdate::Typing => (ServerFrame::Typing { session_id }, None),
-            SessionUpdate::Piece { answers, text } => (
-                ServerFrame::Delta {
-                    session_id,
-                    answers: *answers,
-                    content: text,
-                },
-                None,
-            ),
+        let session_id = self.session;
+        let frame = match update {
+            SessionUpdate::Line(line) => ServerFrame::line(session_id, line),
+            SessionUpdate::Typing => ServerFrame::Typing { session_id },
+            SessionUpdate::Piece { answers, text } => ServerFrame::Delta {
+                session_id,
+                answers: *answers,
+                content: text,
+            },
             SessionUpdate::Notice(notice) if self.has_notices => {
-                let help = match notice {
-                    SessionNotice::Changed(line) => {
-                        help(crisis, &mut HelpThrottle::default(), session_id, line)
-                    }
-                    _ => None,
-                };
-                (ServerFrame::notice(session_id, notice), help)
+                ServerFrame::notice(session_id, notice)
             }
             SessionUpdate::Notice(_) | SessionUpdate::Gone => return Vec::new(),
         };
+        let help = self.help(update);
         [frame.text()].into_iter().chain(help).collect()
     }
-}
 
-/// The crisis help frame, if this line calls for one.
-fn help(
-    crisis: Option<&CrisisHelp>,
-    shown: &mut HelpThrottle,
-    session_id: ConversationId,
-    line: &SessionLine,
-) -> Option<Utf8Bytes> {
-    let language = shown.with(crisis?, line)?;
-    let frame = ServerFrame::Help {
-        session_id,
-        answers: line.id,
-        language: &language.tag,
-        content: &language.help,
-    };
-    Some(frame.text())
+    /// The crisis help frame, if this update calls for one. An edited line gets it however recently it was shown.
+    fn help(&mut self, update: &SessionUpdate) -> Option<Utf8Bytes> {
+        let (line, shown) = match update {
+            SessionUpdate::Line(line) => (line, &mut self.help_shown),
+            SessionUpdate::Notice(SessionNotice::Changed(line)) => {
+                (line, &mut HelpThrottle::default())
+            }
+            _ => return None,
+        };
+        let language = shown.with(self.crisis.as_deref()?, line)?;
+        let frame = ServerFrame::Help {
+            session_id: self.session,
+            answers: line.id,
+            language: &language.tag,
+            content: &language.help,
+        };
+        Some(frame.text())
+    }
 }

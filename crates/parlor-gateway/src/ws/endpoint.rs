@@ -1,9 +1,12 @@
 //! The chat endpoint: `GET /ws/{character}`.
 
-use super::connection::Connection;
-use super::frame::ServerFrame;
+mod connection;
+
+use self::connection::Connection;
+use super::encoder::FrameEncoder;
+use super::frame::{ServerFrame, time};
 use super::handshake;
-use super::socket::{CloseReason, close};
+use super::socket::{CloseReason, TimedSocket, close};
 use crate::access::Viewer;
 use crate::access_log;
 use crate::auth::{Auth, Person};
@@ -19,6 +22,7 @@ use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::session::character_id;
 use parlor_model::{Character, Clock, ConversationId, World};
 use parlor_ports::PortResult;
 use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
@@ -108,48 +112,31 @@ async fn upgrade_connection(
 
 impl ChatEndpoint {
     async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
-        let send_time_max = self.limits.send_time_max;
         let signed_in = self.auth.ended.watch(person.sign_in);
-        let joined = async {
-            let visitor = self.visitor(&person).await;
-            let visitor = visitor.map_err(|error| CloseReason::of(&error))?;
-            let viewer = Viewer::from(person);
-            let joining = self.join(&viewer, visitor.clone(), character, &query);
-            let (joined, greeting) = joining.await?;
-            Ok((viewer, visitor, joined, greeting))
-        };
-        let (viewer, visitor, joined, greeting) = match joined.await {
+        let viewer = Viewer::from(person.clone());
+        let joining = self.join(&person, &viewer, character, &query);
+        let (visitor, joined, greeting) = match joining.await {
             Ok(joined) => joined,
-            Err(end) => return close(socket, end, send_time_max).await,
+            Err(end) => return close(socket, end, self.limits.send_time_max).await,
         };
         let world = self.worlds.get(&joined.session.world);
-        let (worlds, session) = (self.worlds, joined.session.clone());
-        // If the character has left the cast, the chat service reports that itself.
-        let may_meet = move || {
-            let world = worlds.get(&session.world);
-            world.is_none_or(|world| {
-                let me = world.character(&session.character);
-                me.is_none_or(|me| viewer.may_see(me))
-            })
-        };
-        let session = joined.session.id;
+        let crisis = world.and_then(|world| world.crisis.clone());
+        let (session, has_commands) = (joined.slot.session, query.has_commands());
         if access_log::may_log() {
             let character = &joined.session.character;
             tracing::info!(%session, character.slug = %character, "a client joined a session");
         }
         let connection = Connection {
-            chat: self.chat,
+            socket: TimedSocket::new(socket, self.limits),
+            encoder: FrameEncoder::new(session, crisis, has_commands),
+            last: joined.session.lines,
+            endpoint: self,
+            viewer,
             visitor,
-            signed_in,
-            may_meet: Box::new(may_meet),
-            limits: self.limits,
-            text_bytes_max: self.text_bytes_max,
-            ids: self.ids,
-            crisis: world.and_then(|world| world.crisis.clone()),
-            has_commands: query.has_commands(),
-            shutdown: self.shutdown,
+            joined,
+            has_commands,
         };
-        connection.serve(socket, joined, greeting).await;
+        connection.serve(greeting, signed_in.ended()).await;
         if access_log::may_log() {
             tracing::info!(%session, "a client left a session");
         }
@@ -181,20 +168,18 @@ impl ChatEndpoint {
 
     async fn join(
         &self,
+        person: &Person,
         viewer: &Viewer,
-        visitor: Visitor,
         character: &str,
         query: &ChatQuery,
-    ) -> Result<(JoinResult, Utf8Bytes), CloseReason> {
-        let found = self
-            .partner(viewer, query.world.as_deref(), character)
-            .await;
-        let gone = if query.session.is_some() {
-            CloseReason::LEFT
-        } else {
-            CloseReason::UNKNOWN
-        };
-        let (world, me) = found.ok_or(gone)?;
+    ) -> Result<(Visitor, JoinResult, Utf8Bytes), CloseReason> {
+        let visitor = self.visitor(person).await;
+        let visitor = visitor.map_err(|error| CloseReason::of(&error))?;
+        let found = self.partner(viewer, query.world.as_deref(), character);
+        let (world, me) = found.await.ok_or(match query.session {
+            Some(_) => CloseReason::LEFT,
+            None => CloseReason::UNKNOWN,
+        })?;
         let choice = match &query.session {
             None => SessionChoice::New(ConversationId((self.ids)())),
             Some(session) => SessionChoice::Resume {
@@ -202,13 +187,8 @@ impl ChatEndpoint {
                 after: query.after.as_deref().and_then(|id| id.parse().ok()),
             },
         };
-        let resumed = matches!(choice, SessionChoice::Resume { .. });
-        let first_words = query
-            .has_commands()
-            .then(|| first_words(&me, &visitor))
-            .flatten();
         let join = JoinRequest {
-            visitor,
+            visitor: visitor.clone(),
             world: world.name.clone(),
             character: me.slug.clone(),
             choice,
@@ -226,10 +206,20 @@ impl ChatEndpoint {
             ChatError::Full(_) | ChatError::TooFast(_) => CloseReason::FULL,
             ChatError::Port(error) => CloseReason::of(&error),
         })?;
-        let now = self.clock.now();
-        let greeting =
-            ServerFrame::greeting(&joined.session, &me.name, first_words, resumed, now).text();
-        Ok((joined, greeting))
+        let session = &joined.session;
+        let first_words = query.has_commands().then(|| first_words(&me, &visitor));
+        let greeting = ServerFrame::Connection {
+            message: "Connected to chat",
+            session_id: session.id,
+            username: &session.username,
+            character_id: character_id(&session.world, &session.character),
+            character: &me.name,
+            resumed: query.session.is_some(),
+            timestamp: time(self.clock.now()),
+            greeting: first_words.flatten(),
+        };
+        let greeting = greeting.text();
+        Ok((visitor, joined, greeting))
     }
 }
 

@@ -1,14 +1,11 @@
 //! The frames that the server sends: JSON objects, each with a `type`.
 
+use crate::problem::Problem;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, SecondsFormat, Utc};
-use parlor_model::session::character_id;
-use parlor_model::{
-    AnswerState, ConversationId, LineChanges, MessageId, Session, SessionLine, SpeakerRole,
-};
+use parlor_model::{AnswerState, ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::chat::{ChatError, SessionNotice};
 use serde::Serialize;
-use std::time::Duration;
 use uuid::Uuid;
 
 #[derive(Debug, Serialize)]
@@ -73,7 +70,6 @@ pub(crate) enum ServerFrame<'a> {
         language: &'a str,
         content: &'a str,
     },
-    /// A request failed.
     Error {
         code: &'static str,
         message: String,
@@ -129,26 +125,6 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
 }
 
 impl<'a> ServerFrame<'a> {
-    /// The greeting for somebody who has joined.
-    pub(crate) fn greeting(
-        session: &'a Session,
-        character: &'a str,
-        greeting: Option<String>,
-        resumed: bool,
-        now: DateTime<Utc>,
-    ) -> Self {
-        Self::Connection {
-            message: "Connected to chat",
-            session_id: session.id,
-            username: &session.username,
-            character_id: character_id(&session.world, &session.character),
-            character,
-            greeting,
-            resumed,
-            timestamp: time(now),
-        }
-    }
-
     pub(crate) fn line(session_id: ConversationId, line: &'a SessionLine) -> Self {
         let said = LineFrame::of(session_id, line);
         match line.role {
@@ -184,21 +160,13 @@ impl<'a> ServerFrame<'a> {
     /// The error frame for a line that failed.
     pub(crate) fn failure(error: &ChatError) -> Self {
         let (code, retry_after) = match error {
-            ChatError::UnknownCharacter(_) | ChatError::CharacterLeft => {
-                ("unknown_character", None)
-            }
-            ChatError::UnknownSession(_) => ("unknown_session", None),
-            ChatError::UnknownLine(_) => ("unknown_line", None),
-            ChatError::Impossible(_) => ("impossible", None),
             ChatError::NoAccount => ("no_account", None),
-            ChatError::GuestLinesSpent => ("guest_lines_spent", None),
-            ChatError::AccountRequired => ("account_required", None),
-            ChatError::Full(_) => ("full", Some(Duration::from_secs(5))),
-            ChatError::TooFast(wait) => ("too_fast", Some(*wait)),
-            ChatError::Port(error) if error.is_retryable() => {
-                ("unavailable", Some(Duration::from_secs(1)))
-            }
+            ChatError::Full(_) => ("full", Some(5)),
+            ChatError::TooFast(wait) => ("too_fast", Some(wait.as_secs().max(1))),
+            ChatError::Port(error) if error.is_retryable() => ("unavailable", Some(1)),
             ChatError::Port(_) => ("internal", None),
+            // The others have the same code as over HTTP.
+            other => (Problem::from(other.clone()).code(), None),
         };
         let message = match error {
             // A port's error message is only for the log.
@@ -211,7 +179,7 @@ impl<'a> ServerFrame<'a> {
         Self::Error {
             code,
             message,
-            retry_after: retry_after.map(|wait| wait.as_secs().max(1)),
+            retry_after,
         }
     }
 
@@ -221,7 +189,7 @@ impl<'a> ServerFrame<'a> {
     }
 }
 
-fn time(time: DateTime<Utc>) -> String {
+pub(super) fn time(time: DateTime<Utc>) -> String {
     time.to_rfc3339_opts(SecondsFormat::Micros, true)
 }
 

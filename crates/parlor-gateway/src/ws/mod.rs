@@ -1,9 +1,8 @@
-//! Talking with characters over a WebSocket: who may connect ([`endpoint`]), what is sent and received
-//! ([`frame`], [`client_frame`]), and how long a connection lives ([`connection`], [`socket`]). Rooms use the same
+//! Talking with characters over a WebSocket: a connection ([`endpoint`]), what is sent and received
+//! ([`frame`], [`client_frame`]), and how long a socket stays open ([`socket`]). Rooms use the same
 //! parts in `api/rooms/connection/`.
 
 pub(crate) mod client_frame;
-mod connection;
 pub(crate) mod encoder;
 pub(crate) mod endpoint;
 pub(crate) mod frame;

@@ -35,13 +35,11 @@ async fn a_persona_is_shown_in_an_open_world_only() {
 #[tokio::test]
 async fn conversations_and_messages_have_the_shape_of_the_model() {
     let told = serde_json::to_value(message(TALK, 1)).unwrap();
-    assert_eq!(
-        serde_json::to_value(json::Message::from(message(TALK, 1))).unwrap(),
-        told
-    );
+    let described: json::Message = serde_json::from_value(told.clone()).unwrap();
+    assert_eq!(serde_json::to_value(described).unwrap(), told);
     let talk = serde_json::to_value(conversation(TALK)).unwrap();
-    let shape = serde_json::to_value(json::Conversation::from(conversation(TALK))).unwrap();
-    assert_eq!(shape, talk);
+    let described: json::Conversation = serde_json::from_value(talk.clone()).unwrap();
+    assert_eq!(serde_json::to_value(described).unwrap(), talk);
 
     let (_, app) = app();
     let got = get(&app, &format!("/api/conversations/{TALK}"))

@@ -19,7 +19,6 @@ use parlor_model::recall::Reminder;
 use parlor_model::words;
 use parlor_model::world::{
     Access, ExchangeKind, InboxKind, Llm, Memory, Pace, Routing, Template, Topology, Trigger,
-    WorldParts,
 };
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Effects,
@@ -71,7 +70,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         dialect: "banter".to_owned(),
         ..Character::new(Slug::of_name(name).unwrap(), name)
     };
-    Arc::new(World::new(WorldParts {
+    let world = World {
         visiting: parlor_model::world::Visiting::default(),
         name: slug(name),
         title: "Central Perk".to_owned(),
@@ -114,10 +113,14 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         cast: ["Ross", "Rachel", "Joey"]
             .into_iter()
             .map(character)
+            .map(Arc::new)
             .collect(),
         places: Vec::new(),
         topics: Vec::new(),
-    }))
+        index: Default::default(),
+        setting: Arc::default(),
+    };
+    Arc::new(world.indexed())
 }
 
 pub(crate) fn conversation(id: ConversationId) -> Conversation {
@@ -492,6 +495,8 @@ fn not_here<T>() -> PortResult<T> {
         "the gateway does not need this",
     ))
 }
+
+impl parlor_ports::store::Store for House {}
 
 #[async_trait]
 impl StepStore for House {

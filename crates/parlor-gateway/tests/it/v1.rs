@@ -30,7 +30,7 @@ impl CharacterCompletion for House {
         None
     }
 
-    async fn answer_to(
+    async fn answer(
         &self,
         asked: CompletionRequest,
         listener: CompletionListener,

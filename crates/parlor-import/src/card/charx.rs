@@ -97,7 +97,8 @@ fn check_count(bytes: &[u8]) -> Result<(), CardError> {
 
 /// Unpacks the file at `path`. The sizes in the directory are checked but not trusted.
 fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, CardError> {
-    let damaged = |reason: String| CardError::Charx(format!("'{}': {reason}", shorten(path)));
+    let shown: String = path.chars().filter(|c| !c.is_control()).take(100).collect();
+    let damaged = |reason: String| CardError::Charx(format!("'{shown}': {reason}"));
     let mut file = archive.by_name(path).map_err(|error| match error {
         zip::result::ZipError::FileNotFound => damaged("there is no such file in it".to_owned()),
         other => damaged(other.to_string()),
@@ -118,8 +119,4 @@ fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, Ca
         .map_err(|e| damaged(e.to_string()))?;
     limits::check("a file of the CHARX archive", bytes.len(), max)?;
     Ok(bytes)
-}
-
-fn shorten(path: &str) -> String {
-    path.chars().filter(|c| !c.is_control()).take(100).collect()
 }

@@ -3,7 +3,7 @@
 //! Each format is mapped to card fields. Anything without a matching field is kept in `extensions`, under the
 //! program's name.
 
-use parlor_model::card::{CardError, Members, TEXTS_V1};
+use parlor_model::card::{Card, CardError, Members, TEXTS_V1};
 use serde_json::json;
 
 /// Maximum number of texts read from a list.
@@ -26,16 +26,8 @@ const CARD_FIELDS: [&str; 9] = [
     "tags",
 ];
 
-/// A character converted to the card format.
-pub(super) struct ForeignCharacter {
-    /// What the file is: "a character of Agnai".
-    pub(super) what: &'static str,
-    pub(super) data: Members,
-    /// Warnings that name the unused fields.
-    pub(super) warnings: Vec<String>,
-}
-
 struct ForeignFormat {
+    /// What the file is: "a character of Agnai".
     what: &'static str,
     /// The key in `extensions` under which the rest of the file is kept.
     key: &'static str,
@@ -181,18 +173,15 @@ const OTHERS: [(&[&str], &str); 14] = [
 ///
 /// # Errors
 /// [`CardError::NoCharacter`] for a file of another kind.
-pub(super) fn read(file: &Members) -> Result<Option<ForeignCharacter>, CardError> {
+pub(super) fn read(file: &Members) -> Result<Option<Card>, CardError> {
     // Some programs write several formats side by side; prefer the standard one, which is best known.
     if file.has("first_mes") {
         return Ok(None);
     }
     if let Some(form) = FORMS.iter().find(|form| (form.is_it)(file)) {
-        let foreign = form.read(file.clone());
-        if ESSENTIAL_TEXTS
-            .iter()
-            .any(|key| !foreign.data.text(key).is_empty())
-        {
-            return Ok(Some(foreign));
+        let (data, warnings) = form.read(file.clone());
+        if ESSENTIAL_TEXTS.iter().any(|key| !data.text(key).is_empty()) {
+            return Card::from_foreign(form.what, data, warnings).map(Some);
         }
     }
     let texts = TEXTS_V1.iter().filter(|key| file.has(key)).count();
@@ -225,7 +214,8 @@ pub(super) fn lorebook() -> CardError {
 }
 
 impl ForeignFormat {
-    fn read(&self, mut file: Members) -> ForeignCharacter {
+    /// The fields of the card, and a warning that names the unused ones.
+    fn read(&self, mut file: Members) -> (Members, Vec<String>) {
         let mut data = Members::default();
         data.put("name", &name(&mut file));
         for (to, from) in self.texts {
@@ -257,22 +247,17 @@ impl ForeignFormat {
         let mut extensions = data.object("extensions").unwrap_or_default();
         extensions.put(self.key, &file);
         data.put("extensions", &extensions);
-        ForeignCharacter {
-            what: self.what,
-            data,
-            warnings,
-        }
+        (data, warnings)
     }
 }
 
 /// Replaces the speaker "You" in examples with the card format's `{{user}}` macro.
 fn with_macros(examples: &str) -> String {
-    let lines = examples
-        .split('\n')
-        .map(|line| match line.strip_prefix("You:") {
-            Some(words) => format!("{{{{user}}}}:{words}"),
-            None => line.to_owned(),
-        });
+    let lines = examples.split('\n');
+    let lines = lines.map(|line| match line.strip_prefix("You:") {
+        Some(words) => format!("{{{{user}}}}:{words}"),
+        None => line.to_owned(),
+    });
     lines.collect::<Vec<_>>().join("\n")
 }
 
@@ -370,10 +355,8 @@ fn eliza(file: &mut Members, data: &mut Members) {
     data.put("description", &parts.join("\n"));
     let me = data.text("name");
     let mut examples = String::new();
-    for talk in file
-        .get::<Vec<Vec<Members>>>("messageExamples")
-        .unwrap_or_default()
-    {
+    let talks: Vec<Vec<Members>> = file.get("messageExamples").unwrap_or_default();
+    for talk in talks {
         examples.push_str("<START>\n");
         for said in talk {
             let who = said.text("user") + &said.text("name");

@@ -5,9 +5,6 @@ use parlor_model::card::{CardError, Lorebook, Members, limits};
 
 /// Reads a lorebook from SillyTavern, Chub, Risu, Agnai or NovelAI, a standalone one in version 3 of the card
 /// format, or the one embedded in a card.
-///
-/// # Errors
-/// [`CardError`] if the file has no lorebook, or is damaged or too large.
 pub fn read_lorebook(bytes: &[u8]) -> Result<Lorebook, CardError> {
     limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
     if text::is_json(bytes) {

@@ -22,9 +22,6 @@ pub const READERS: CardReaders = CardReaders {
 };
 
 /// Reads a card from a file's bytes: JSON, PNG or CHARX, detected from the content.
-///
-/// # Errors
-/// [`CardError`] if the file is none of these, is damaged or too large, or the card has no name.
 pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
     limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
     match Media::of(bytes) {
@@ -53,9 +50,6 @@ pub fn read_cards(bytes: &[u8]) -> Result<Vec<Result<Card, CardError>>, CardErro
 }
 
 /// Reads a card from any program's JSON.
-///
-/// # Errors
-/// [`CardError`] if it is not a card's JSON, is too large or nested too deep, or has no name.
 pub fn from_json(json: &[u8]) -> Result<Card, CardError> {
     let mut objects = objects(json)?;
     match objects.len() {
@@ -80,9 +74,9 @@ fn card_of(object: Members) -> Result<Card, CardError> {
         return Err(foreign::lorebook());
     }
     if object.object("data").is_none()
-        && let Some(character) = foreign::read(&object)?
+        && let Some(card) = foreign::read(&object)?
     {
-        return Card::from_foreign(character.what, character.data, character.warnings);
+        return Ok(card);
     }
     Card::from_members(object)
 }

@@ -1,8 +1,9 @@
 //! The messages of one import, stored compactly. They arrive in file order, but a dialect that speaks them needs
 //! them grouped by conversation.
 
-use super::{ChatFormat, ExportMessage, Pseudonyms, Skips, plain, redact};
+use super::{ChatFormat, ExportMessage, Pseudonyms, Skips, redact, written_name};
 use chrono::{NaiveDateTime, TimeDelta};
+use indexmap::IndexMap;
 use std::borrow::Cow;
 use std::collections::HashMap;
 use std::io::{self, Write};
@@ -24,13 +25,6 @@ const SILENCE: TimeDelta = TimeDelta::hours(6);
 )]
 pub struct Full;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ExportAuthor {
-    /// The name in the export.
-    pub name: String,
-    pub messages: u64,
-}
-
 #[derive(Debug, Clone, Copy)]
 struct CollectedMessage {
     thread: u32,
@@ -49,8 +43,8 @@ pub struct Collection {
     entries: Vec<CollectedMessage>,
     /// The number of entries from previous files.
     entries_before: usize,
-    people: Vec<ExportAuthor>,
-    by_name: HashMap<String, u32>,
+    /// The number of messages by each name in the export.
+    people: IndexMap<String, u64>,
     /// The number of threads in previous files.
     threads_before: u32,
     threads: u32,
@@ -61,9 +55,6 @@ pub struct Collection {
 
 impl Collection {
     /// Adds a message of the current file.
-    ///
-    /// # Errors
-    /// [`Full`] when there are too many.
     pub fn add(&mut self, message: &ExportMessage) -> Result<(), Full> {
         self.bytes += message.text.len();
         if self.entries.len() >= MESSAGES_MAX || self.bytes > TEXT_BYTES_MAX {
@@ -87,21 +78,13 @@ impl Collection {
     }
 
     fn person(&mut self, name: &str) -> Result<u32, Full> {
-        let id = match self.by_name.get(name) {
-            Some(id) => *id,
+        let id = match self.people.get_index_of(name) {
+            Some(id) => id,
             None if self.people.len() >= PEOPLE_MAX => return Err(Full),
-            None => {
-                let id = self.people.len() as u32;
-                self.by_name.insert(name.to_owned(), id);
-                self.people.push(ExportAuthor {
-                    name: name.to_owned(),
-                    messages: 0,
-                });
-                id
-            }
+            None => self.people.insert_full(name.to_owned(), 0).0,
         };
-        self.people[id as usize].messages += 1;
-        Ok(id)
+        self.people[id] += 1;
+        Ok(id as u32)
     }
 
     fn store(&mut self, text: &str) -> (u32, u32) {
@@ -154,9 +137,9 @@ impl Collection {
         self.skips
     }
 
-    /// The authors, in order of their first message.
-    pub fn people(&self) -> &[ExportAuthor] {
-        &self.people
+    /// Each author's name and number of messages, in order of their first message.
+    pub fn people(&self) -> impl Iterator<Item = (&str, u64)> + Clone {
+        self.people.iter().map(|(name, count)| (&**name, *count))
     }
 
     /// The earliest and the latest timestamp.
@@ -180,9 +163,9 @@ impl Collection {
         pseudonyms: Option<&Pseudonyms>,
         redacted: bool,
     ) -> Result<Self, Full> {
-        let names = self.people.iter().map(|person| match pseudonyms {
-            Some(pseudonyms) => pseudonyms.name(&person.name),
-            None => person.name.clone(),
+        let names = self.people.keys().map(|name| match pseudonyms {
+            Some(pseudonyms) => pseudonyms.name(name),
+            None => name.clone(),
         });
         let names: Vec<String> = names.collect();
         let mut out = Self {
@@ -219,18 +202,13 @@ impl Collection {
 
     /// Keeps only one person's lines, each with the line that it answers.
     pub fn keep_only(&mut self, who: &str) {
-        let who = self.by_name.get(who).copied();
-        let is_theirs = |entry: &CollectedMessage| Some(entry.from) == who;
-        let keeps: Vec<bool> = (0..self.entries.len())
-            .map(|at| {
-                let entry = &self.entries[at];
-                let answered = self.entries.get(at + 1);
-                let is_answered =
-                    answered.is_some_and(|next| is_theirs(next) && next.thread == entry.thread);
-                is_theirs(entry) || is_answered
-            })
-            .collect();
-        let mut keeps = keeps.into_iter();
+        let who = self.people.get_index_of(who);
+        let is_theirs = |entry: &CollectedMessage| Some(entry.from as usize) == who;
+        let keeps = self.entries.iter().enumerate().map(|(at, entry)| {
+            let answers = |next: &CollectedMessage| is_theirs(next) && next.thread == entry.thread;
+            is_theirs(entry) || self.entries.get(at + 1).is_some_and(answers)
+        });
+        let mut keeps = keeps.collect::<Vec<_>>().into_iter();
         self.entries.retain(|_| keeps.next().unwrap_or(false));
     }
 
@@ -247,20 +225,14 @@ impl Collection {
     }
 
     fn name(&self, entry: &CollectedMessage) -> &str {
-        &self.people[entry.from as usize].name
+        let found = self.people.get_index(entry.from as usize);
+        found.map_or("", |(name, _)| name)
     }
 
     /// Writes them in the form [`super::ChatFormat::Plain`], one conversation after the other, at most
     /// `bytes_max` bytes: the oldest are left out. Returns the number of messages written.
-    ///
-    /// # Errors
-    /// Those of `out`.
     pub fn write_plain(&self, out: &mut impl Write, bytes_max: usize) -> io::Result<usize> {
-        let names: Vec<String> = self
-            .people
-            .iter()
-            .map(|person| plain::written_name(&person.name))
-            .collect();
+        let names: Vec<_> = self.people().map(|(name, _)| written_name(name)).collect();
         let oldest = self.oldest_that_fits(&names, bytes_max);
         let mut last: Option<&CollectedMessage> = None;
         let mut written = 0;

@@ -51,12 +51,10 @@ pub(super) struct StampFormat {
 /// What the words around the time indicate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum DayPeriod {
-    /// Nothing.
+    /// Nothing that needs attention.
     Plain,
     /// The part of the day, in US style ("PM").
     American,
-    /// The part of the day, in any other style.
-    Halves,
     /// Unrecognised words, which may be the part of the day.
     Unknown,
 }
@@ -191,12 +189,10 @@ fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
             continue;
         }
         if let Some(known) = day_period(words) {
-            let is_american = is_behind && matches!(words, "AM" | "PM");
             from = Some(known);
-            clock = if is_american {
-                DayPeriod::American
-            } else {
-                DayPeriod::Halves
+            clock = match words {
+                "AM" | "PM" if is_behind => DayPeriod::American,
+                _ => DayPeriod::Plain,
             };
         } else if words.chars().filter(|c| c.is_alphabetic()).count() > WORD_CHARS_MAX {
             return None;
@@ -288,8 +284,8 @@ impl DateOrderGuess {
         }
     }
 
-    /// The order, once the dates have left no doubt.
-    pub(super) fn certain(&self) -> Option<DateOrder> {
+    /// Whether the dates have left no doubt about their order.
+    pub(super) fn is_certain(&self) -> bool {
         let [day, month, year] = self.evidence.map(|evidence| evidence.impossible == 0);
         let is_written_out = self.last.is_some_and(|numbers| numbers[0] > 99);
         // A leading year can be distinguished from a leading day by the second date at the latest.
@@ -298,7 +294,7 @@ impl DateOrderGuess {
             (false, false, _) => year,
             _ => !year || self.dates > 1,
         };
-        (is_written_out || is_clear).then(|| self.likeliest())
+        is_written_out || is_clear
     }
 
     pub(super) fn likeliest(&self) -> DateOrder {

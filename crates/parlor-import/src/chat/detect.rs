@@ -6,23 +6,19 @@ use parlor_model::encoding;
 /// How many lines are searched for a message's date.
 const LINES_LOOKED_AT: usize = 50;
 
-/// Detects the format from the beginning of a file.
-///
-/// # Errors
-/// [`ImportError::Unknown`], saying what the file is (if recognisable) and what to do.
+/// Detects the format from the beginning of a file. An error says what the file is (if recognisable) and what to do.
 pub fn detect(head: &[u8]) -> Result<ChatFormat, ImportError> {
-    if let Some(what) = no_text(head) {
-        return Err(ImportError::Unknown(what));
-    }
-    let text = encoding::decode(head).map_err(ImportError::Encoding)?.text;
-    format_of(&text)
+    refuse_archive(head)?;
+    format_of(&encoding::decode(head).map_err(ImportError::Encoding)?.text)
 }
 
-/// The error message for a file that is recognisably not text.
-pub(super) fn no_text(head: &[u8]) -> Option<&'static str> {
-    head.starts_with(b"PK\x03\x04").then_some(
-        "this is a zip archive: unpack it, and give the .txt, .xml, .html or .json inside",
-    )
+pub(super) fn refuse_archive(head: &[u8]) -> Result<(), ImportError> {
+    if head.starts_with(b"PK\x03\x04") {
+        return Err(ImportError::Unknown(
+            "this is a zip archive: unpack it, and give the .txt, .xml, .html or .json inside",
+        ));
+    }
+    Ok(())
 }
 
 /// Like [`detect`], but for decoded text.
@@ -35,7 +31,7 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     }
     let found = match head.as_bytes().first() {
         Some(b'<') => markup(head),
-        Some(b'{' | b'[') => json(head),
+        Some(b'{' | b'[') => json(head).map(Ok),
         _ => None,
     };
     if let Some(found) = found {
@@ -62,9 +58,7 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     }
 }
 
-type FormatGuess = Option<Result<ChatFormat, &'static str>>;
-
-fn markup(head: &str) -> FormatGuess {
+fn markup(head: &str) -> Option<Result<ChatFormat, &'static str>> {
     let has = |part: &str| head.contains(part);
     if has("<smses") {
         Some(Ok(ChatFormat::Sms))
@@ -82,7 +76,7 @@ fn markup(head: &str) -> FormatGuess {
 }
 
 /// Checks the keys unique to one program before those that several use.
-fn json(head: &str) -> FormatGuess {
+fn json(head: &str) -> Option<ChatFormat> {
     const KEYS: [(&[&str], ChatFormat); 13] = [
         (&["conversationId", "createdAt"], ChatFormat::Parlor),
         (&["chat_metadata"], ChatFormat::SillyTavern),
@@ -99,16 +93,12 @@ fn json(head: &str) -> FormatGuess {
         (&["chats"], ChatFormat::Telegram),
     ];
     let has = |key: &&str| head.contains(&format!("\"{key}\""));
-    let is_slack = head.starts_with('[') && ["ts", "type"].iter().all(has);
+    if head.starts_with('[') && ["ts", "type"].iter().all(has) {
+        return Some(ChatFormat::Slack);
+    }
+    if let Some((_, format)) = KEYS.iter().find(|(keys, _)| keys.iter().all(has)) {
+        return Some(*format);
+    }
     // A full Telegram account export starts with contacts, which may be longer than the part examined.
-    let is_account = head.contains("\"about\"") && head.contains("Telegram");
-    let mut matching = KEYS.iter().filter(|(keys, _)| keys.iter().all(has));
-    let format = if is_slack {
-        Some(ChatFormat::Slack)
-    } else {
-        matching.next().map(|(_, format)| *format)
-    };
-    format
-        .or(is_account.then_some(ChatFormat::Telegram))
-        .map(Ok)
+    (has(&"about") && head.contains("Telegram")).then_some(ChatFormat::Telegram)
 }

@@ -1,6 +1,6 @@
 //! Chats as HTML pages, the default export format of Telegram Desktop and DiscordChatExporter.
 
-use super::input::BoundedReader;
+use super::input::{BoundedReader, markup_reader};
 use super::sms::{entity, unescaped};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use chrono::NaiveDateTime;
@@ -89,11 +89,8 @@ pub(super) struct HtmlReader<R: Read> {
 
 impl<R: Read> HtmlReader<R> {
     pub(super) fn new(input: Utf8Reader<R>, layout: Layout) -> Self {
-        let mut reader = Reader::from_reader(BoundedReader::new(input, ELEMENT_BYTES_MAX));
-        let config = reader.config_mut();
-        config.check_end_names = false;
-        config.allow_unmatched_ends = true;
-        config.allow_dangling_amp = true;
+        let mut reader = markup_reader(input, ELEMENT_BYTES_MAX);
+        reader.config_mut().allow_dangling_amp = true;
         Self {
             reader,
             buffer: Vec::new(),
@@ -113,14 +110,12 @@ impl<R: Read> HtmlReader<R> {
         let event = self.reader.read_event_into(&mut buffer);
         let input = self.reader.get_ref();
         let event = event.map_err(|error| input.fault(format!("malformed page: {error}")))?;
-        let mut raw_until = None;
-        let mut is_over = false;
         match event {
             Event::Start(element) => {
                 let tag = element.name().as_ref().to_lowercase();
                 self.begin(&element, &tag, skips);
                 if matches!(tag.as_str(), "script" | "style") {
-                    raw_until = Some(format!("</{tag}>"));
+                    self.skip_raw_text(&format!("</{tag}>"))?;
                 }
             }
             Event::Empty(element) => {
@@ -140,25 +135,21 @@ impl<R: Read> HtmlReader<R> {
             },
             Event::Eof => {
                 self.finish(skips);
-                is_over = true;
+                return Ok(false);
             }
             _ => {}
         }
-        if let Some(end) = raw_until {
-            self.skip_raw_text(&end, &mut buffer)?;
-        }
         self.buffer = buffer;
-        Ok(!is_over)
+        Ok(true)
     }
 
     /// Skips the content of a script or style element, which is not markup.
-    fn skip_raw_text(&mut self, end: &str, buffer: &mut Vec<u8>) -> Result<(), ImportError> {
+    fn skip_raw_text(&mut self, end: &str) -> Result<(), ImportError> {
+        let mut buffer = Vec::new();
         loop {
             buffer.clear();
-            let read = self.reader.stream().read_until(b'>', buffer)?;
-            let tail = buffer
-                .get(buffer.len().saturating_sub(end.len())..)
-                .unwrap_or_default();
+            let read = self.reader.stream().read_until(b'>', &mut buffer)?;
+            let tail = &buffer[buffer.len().saturating_sub(end.len())..];
             if read == 0 || tail.eq_ignore_ascii_case(end.as_bytes()) {
                 return Ok(());
             }
@@ -284,6 +275,6 @@ impl<R: Read> FormatReader for HtmlReader<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        super::notes_of(self.reader.get_ref().input())
+        super::notes_of(&self.reader.get_ref().input)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{ImportError, Skips};
 use parlor_model::encoding::Utf8Reader;
+use quick_xml::Reader;
 use std::io::{self, BufRead, Read};
 
 /// Longest line, in bytes; the rest is skipped.
@@ -9,8 +10,9 @@ const LINE_BYTES_MAX: usize = 64 << 10;
 
 /// The lines of a text, numbered from 1. Accepts Windows, Unix and classic Mac line endings.
 pub(super) struct LineReader<R> {
-    input: Utf8Reader<R>,
-    line: u64,
+    pub(super) input: Utf8Reader<R>,
+    /// The number of the line that was read last.
+    pub(super) line: u64,
     /// The last line ended with a carriage return, so a following line feed is part of that ending.
     is_after_return: bool,
     /// The text began with a Markdown code fence.
@@ -35,15 +37,6 @@ impl<R: Read> LineReader<R> {
             is_after_return: false,
             is_fenced: false,
         }
-    }
-
-    /// The number of the line that was read last.
-    pub(super) fn line(&self) -> u64 {
-        self.line
-    }
-
-    pub(super) fn input(&self) -> &Utf8Reader<R> {
-        &self.input
     }
 
     /// Reads the next line into `line`, without its line ending; returns false at the end. Code fences and terminal
@@ -140,30 +133,33 @@ fn goes_on(open: &str, next: &str) -> bool {
 /// Input for a parser. Counts the lines consumed, and fails once more than `most` bytes are consumed in one go, so a
 /// parser that buffers its input can't be made to hold a gigabyte.
 pub(super) struct BoundedReader<R> {
-    input: Utf8Reader<R>,
+    pub(super) input: Utf8Reader<R>,
     line: u64,
     consumed: usize,
     most: usize,
 }
 
-impl<R: Read> BoundedReader<R> {
-    pub(super) fn new(input: Utf8Reader<R>, most: usize) -> Self {
-        Self {
-            input,
-            line: 1,
-            consumed: 0,
-            most,
-        }
-    }
+/// A parser that tolerates unbalanced tags, for elements of at most `most` bytes.
+pub(super) fn markup_reader<R: Read>(
+    input: Utf8Reader<R>,
+    most: usize,
+) -> Reader<BoundedReader<R>> {
+    let mut reader = Reader::from_reader(BoundedReader {
+        input,
+        line: 1,
+        consumed: 0,
+        most,
+    });
+    reader.config_mut().check_end_names = false;
+    reader.config_mut().allow_unmatched_ends = true;
+    reader
+}
 
+impl<R: Read> BoundedReader<R> {
     /// An error in the line that is being read.
     pub(super) fn fault(&self, what: impl Into<String>) -> ImportError {
         let (line, what) = (self.line, what.into());
         ImportError::Malformed { line, what }
-    }
-
-    pub(super) fn input(&self) -> &Utf8Reader<R> {
-        &self.input
     }
 
     /// Resets the count, allowing another `most` bytes.

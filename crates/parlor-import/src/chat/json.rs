@@ -82,10 +82,7 @@ impl<R: Read> Scanner<R> {
 
     /// The next message; `None` when the document has ended.
     pub(super) fn next(&mut self) -> Result<Option<Object<'_>>, ImportError> {
-        loop {
-            let Some(byte) = self.input.next()? else {
-                return self.end();
-            };
+        while let Some(byte) = self.input.next()? {
             match byte {
                 b' ' | b'\t' | b'\r' | b'\n' => {}
                 b'{' if self.is_at_message() => {
@@ -99,7 +96,11 @@ impl<R: Read> Scanner<R> {
                     }));
                 }
                 b'{' => self.begin(OpenContainer::Object)?,
-                b'[' => self.begin_array()?,
+                b'[' if self.is_value && self.key == MESSAGES => {
+                    self.arrays = self.arrays.saturating_add(1);
+                    self.begin(OpenContainer::Messages)?;
+                }
+                b'[' => self.begin(OpenContainer::Array)?,
                 b'}' | b']' => self.close(byte)?,
                 b'"' => self.string()?,
                 b':' => self.is_value = true,
@@ -108,9 +109,6 @@ impl<R: Read> Scanner<R> {
                 _ => return Err(self.fault(format!("'{}' is not valid here in JSON", show(byte)))),
             }
         }
-    }
-
-    fn end(&self) -> Result<Option<Object<'_>>, ImportError> {
         if self.started && self.open.is_empty() {
             return Ok(None);
         }
@@ -139,18 +137,6 @@ impl<R: Read> Scanner<R> {
         self.is_value = false;
         self.open.push(what);
         Ok(())
-    }
-
-    fn begin_array(&mut self) -> Result<(), ImportError> {
-        let is_messages = self.is_value && self.key == MESSAGES;
-        if is_messages {
-            self.arrays = self.arrays.saturating_add(1);
-        }
-        self.begin(if is_messages {
-            OpenContainer::Messages
-        } else {
-            OpenContainer::Array
-        })
     }
 
     fn close(&mut self, byte: u8) -> Result<(), ImportError> {

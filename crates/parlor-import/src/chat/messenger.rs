@@ -6,7 +6,6 @@ use super::objects::{JsonFormat, ObjectContent, RichText, from_milliseconds};
 use super::{ExportMessage, clean_name};
 use unicode_normalization::UnicodeNormalization;
 
-/// Meta's JSON.
 pub(super) struct Messenger;
 
 /// A message as it appears in the files; the aliases are the keys used in encrypted chats.
@@ -36,10 +35,8 @@ impl JsonFormat for Messenger {
             kind.as_str(),
             "" | "generic" | "share" | "text" | "link" | "media"
         );
-        let (from, mut text) = (
-            repair_encoding(raw.sender_name.0),
-            repair_encoding(raw.content.0),
-        );
+        let from = repair_encoding(raw.sender_name.0);
+        let mut text = repair_encoding(raw.content.0);
         if raw.is_unsent || !is_words || is_reaction(&text) {
             return Ok(ObjectContent::Notice);
         }

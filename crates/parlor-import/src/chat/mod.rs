@@ -47,7 +47,7 @@ mod sms;
 mod telegram;
 mod whatsapp;
 
-pub use collection::{Collection, ExportAuthor, Full};
+pub use collection::{Collection, Full};
 pub use detect::detect;
 pub use input::paragraphs;
 pub use plain::written_name;
@@ -56,7 +56,7 @@ pub use redact::redact;
 pub use slack::slack_users;
 
 use chrono::NaiveDateTime;
-use objects::JsonReader;
+use objects::json_reader;
 use parlor_model::encoding::{UnreadableText, Utf8Reader};
 use std::collections::HashMap;
 use std::fmt;
@@ -197,8 +197,7 @@ trait FormatReader {
 
 /// Notes on how a text was decoded.
 fn notes_of<R: Read>(input: &Utf8Reader<R>) -> Vec<String> {
-    let encoding = input.encoding();
-    let encoding = encoding.map(|name| format!("it is not UTF-8 and was read as {name}"));
+    let encoding = input.encoding().map(crate::encoding_note);
     let damage = input.has_replaced();
     let damage = damage.then(|| "some of its letters are damaged: they became \u{fffd}".to_owned());
     encoding.into_iter().chain(damage).collect()
@@ -234,16 +233,11 @@ pub struct Messages<'a> {
 }
 
 impl<'a> Messages<'a> {
-    /// Opens an export.
-    ///
-    /// # Errors
-    /// [`ImportError`]: no format fits, or the bytes can't be read.
+    /// Fails if no format fits, or the bytes can't be read.
     pub fn open(mut input: impl Read + 'a, options: &ReadOptions) -> Result<Self, ImportError> {
         let mut start = Vec::with_capacity(4);
         input.by_ref().take(4).read_to_end(&mut start)?;
-        if let Some(what) = detect::no_text(&start) {
-            return Err(ImportError::Unknown(what));
-        }
+        detect::refuse_archive(&start)?;
         let mut input = Utf8Reader::new(io::Cursor::new(start).chain(input));
         let head = input.peek(DETECT_BYTES)?.to_owned();
         let format = match options.format {
@@ -280,51 +274,30 @@ fn source<'a, R: Read + 'a>(
     format: ChatFormat,
     options: &ReadOptions,
 ) -> Box<dyn FormatReader + 'a> {
-    let is_page = head.trim_start().starts_with('<');
-    if is_page {
-        skip_declaration(&mut input, head);
+    let start = head.trim_start();
+    let is_page = start.starts_with('<');
+    // The text is UTF-8 by now, whatever an XML declaration says.
+    if start.starts_with("<?xml")
+        && let Some(end) = head.find("?>")
+    {
+        io::BufRead::consume(&mut input, end + 2);
     }
     match format {
         ChatFormat::Sms => Box::new(sms::Sms::new(input, &options.me)),
         ChatFormat::WhatsApp => Box::new(whatsapp::WhatsApp::new(input)),
         ChatFormat::Telegram if is_page => Box::new(html::HtmlReader::new(input, html::TELEGRAM)),
-        ChatFormat::Telegram => Box::new(JsonReader::new(input, telegram::Telegram)),
-        ChatFormat::Messenger => Box::new(JsonReader::new(input, messenger::Messenger)),
+        ChatFormat::Telegram => json_reader(input, telegram::Telegram),
+        ChatFormat::Messenger => json_reader(input, messenger::Messenger),
         ChatFormat::Discord if is_page => Box::new(html::HtmlReader::new(input, html::DISCORD)),
-        ChatFormat::Discord => Box::new(JsonReader::new(input, discord::Discord)),
-        ChatFormat::Signal => Box::new(JsonReader::new(input, signal::Signal::new(&options.me))),
-        ChatFormat::Slack => Box::new(JsonReader::new(
-            input,
-            slack::Slack::new(options.names.clone()),
-        )),
-        ChatFormat::SillyTavern => {
-            Box::new(JsonReader::new(input, silly_tavern::SillyTavern::default()))
-        }
-        ChatFormat::Parlor if head.trim_start().starts_with('{') => {
-            Box::new(JsonReader::new(input, own::ParlorJson::default()))
+        ChatFormat::Discord => json_reader(input, discord::Discord),
+        ChatFormat::Signal => json_reader(input, signal::Signal::new(&options.me)),
+        ChatFormat::Slack => json_reader(input, slack::Slack::new(options.names.clone())),
+        ChatFormat::SillyTavern => json_reader(input, silly_tavern::SillyTavern::default()),
+        ChatFormat::Parlor if start.starts_with('{') => {
+            json_reader(input, own::ParlorJson::default())
         }
         ChatFormat::Parlor => Box::new(own::ParlorMarkdown::new(input)),
         ChatFormat::Plain => Box::new(plain::PlainReader::new(input, head)),
-    }
-}
-
-/// Skips `<?xml .. ?>`: the text is UTF-8 by now, whatever the declaration says.
-fn skip_declaration<R: Read>(input: &mut Utf8Reader<R>, head: &str) {
-    let start = head.len() - head.trim_start().len();
-    if let Some(end) = head[start..]
-        .find("?>")
-        .filter(|_| head[start..].starts_with("<?xml"))
-    {
-        io::BufRead::consume(input, start + end + 2);
-    }
-}
-
-impl fmt::Debug for Messages<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Messages")
-            .field("format", &self.format)
-            .field("skips", &self.skips)
-            .finish_non_exhaustive()
     }
 }
 
@@ -387,12 +360,10 @@ fn is_line(text: &[u8]) -> bool {
 /// Collapses a name to one line, truncating it if it is too long. Decomposed letters, as macOS writes them, are
 /// composed.
 fn clean_name(name: &str) -> String {
-    let composed: String;
     let name = if name.is_ascii() {
         name
     } else {
-        composed = name.nfc().collect();
-        &composed
+        &name.nfc().collect::<String>()
     };
     let words = name
         .split(|c: char| is_space_or_mark(c) || c.is_control())

@@ -30,19 +30,18 @@ pub(super) trait JsonFormat {
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent>;
 }
 
-/// Reads a chat in one program's JSON format.
-pub(super) struct JsonReader<R, S> {
+struct JsonReader<R, S> {
     scanner: Scanner<R>,
     format: S,
 }
 
-impl<R: Read, S: JsonFormat> JsonReader<R, S> {
-    pub(super) fn new(input: Utf8Reader<R>, format: S) -> Self {
-        Self {
-            scanner: Scanner::new(input, S::LOCATION),
-            format,
-        }
-    }
+/// A reader for a chat in one program's JSON format.
+pub(super) fn json_reader<'a, S: JsonFormat + 'a>(
+    input: Utf8Reader<impl Read + 'a>,
+    format: S,
+) -> Box<dyn FormatReader + 'a> {
+    let scanner = Scanner::new(input, S::LOCATION);
+    Box::new(JsonReader { scanner, format })
 }
 
 impl<R: Read, S: JsonFormat> FormatReader for JsonReader<R, S> {

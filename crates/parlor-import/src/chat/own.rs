@@ -111,6 +111,6 @@ impl<R: Read> FormatReader for ParlorMarkdown<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        super::notes_of(self.lines.input())
+        super::notes_of(&self.lines.input)
     }
 }

@@ -62,13 +62,13 @@ impl<R: Read> FormatReader for PlainReader<R> {
                 match &mut self.open {
                     Some(open) if open.text.len() < TEXT_BYTES_MAX => {
                         if halves(&self.line).is_some_and(|(name, _)| can_be_name(name)) {
-                            self.doubtful_line.get_or_insert(self.lines.line());
+                            self.doubtful_line.get_or_insert(self.lines.line);
                         }
                         open.text.push(' ');
                         open.text.push_str(&in_one_line(&self.line, skips));
                     }
                     Some(_) => skips.cut += 1,
-                    None => skips.malformed_at(self.lines.line()),
+                    None => skips.malformed_at(self.lines.line),
                 }
                 continue;
             };
@@ -90,7 +90,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        let mut notes = super::notes_of(self.lines.input());
+        let mut notes = super::notes_of(&self.lines.input);
         notes.extend(self.doubtful_line.map(|line| {
             format!(
                 "line {line} was read as part of the message before it: if the text before its colon is a name, \
@@ -112,12 +112,8 @@ pub fn written_name(name: &str) -> String {
     if is_read(&name) {
         return name;
     }
-    let is_kept = |c: &char| !NOT_IN_NAMES.contains(c) && !".#<{[：".contains(*c);
-    let kept: String = name
-        .chars()
-        .map(|c| if is_kept(&c) { c } else { ' ' })
-        .collect();
-    let kept = clean_name(&kept);
+    let is_dropped = |c: char| NOT_IN_NAMES.contains(&c) || ".#<{[：".contains(c);
+    let kept = clean_name(&name.replace(is_dropped, " "));
     if is_read(&kept) {
         kept
     } else {

@@ -97,11 +97,11 @@ fn has_digit(word: &str) -> bool {
 
 /// Drops the words of a street around its number: `12 Old Mill Road`, `Lange Gasse 7`, `12 rue X`.
 fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
+    let is_name = |at: &usize| words[*at].starts_with(char::is_uppercase);
     let behind = words.len().min(number + 1 + STREET_WORDS_MAX);
     if let Some(end) = (number + 1..behind).find(|at| is_street(words[*at])) {
         // "12 Old Mill Road" or "12 rue Mozart": the capitalised name is in between or follows.
         let is_first = end == number + 1;
-        let is_name = |at: &usize| words[*at].starts_with(char::is_uppercase);
         let last = if is_first {
             (end + 1..behind).take_while(is_name).last().unwrap_or(end)
         } else {
@@ -114,17 +114,15 @@ fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
     let before = number.saturating_sub(2);
     if let Some(start) = (before..number).rev().find(|at| is_street(words[*at])) {
         let is_word = STREETS.contains(&bare(words[start]).as_str());
-        let with_name = start > 0 && is_word && words[start - 1].starts_with(char::is_uppercase);
+        let with_name = start > 0 && is_word && is_name(&(start - 1));
         let first = start - usize::from(with_name);
         drops[first..=number].fill(true);
     }
     // "10115 Berlin": the town after a postal code.
     let digits = words[number].chars().filter(|c| c.is_ascii_digit()).count();
-    if (4..=6).contains(&digits) && bare(words[number]).len() == digits {
-        let is_town = |word: &&str| word.starts_with(char::is_uppercase);
-        if words.get(number + 1).is_some_and(is_town) {
-            drops[number + 1] = true;
-        }
+    let is_code = (4..=6).contains(&digits) && bare(words[number]).len() == digits;
+    if is_code && number + 1 < words.len() && is_name(&(number + 1)) {
+        drops[number + 1] = true;
     }
 }
 

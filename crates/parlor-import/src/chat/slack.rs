@@ -116,9 +116,6 @@ fn seconds(text: &str) -> Option<NaiveDateTime> {
 }
 
 /// The names in the `users.json` of an export, by id.
-///
-/// # Errors
-/// Fails if `json` is not a valid `users.json`.
 pub fn slack_users(json: &[u8]) -> serde_json::Result<HashMap<String, String>> {
     #[derive(serde::Deserialize)]
     struct User {

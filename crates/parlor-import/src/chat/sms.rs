@@ -1,10 +1,9 @@
 //! The XML of SMS Backup & Restore: `<sms>` and `<mms>` elements of all conversations in one file.
 
 use super::date::digit;
-use super::input::BoundedReader;
+use super::input::{BoundedReader, markup_reader};
 use super::objects::{NOBODY, from_milliseconds};
 use super::{BROKEN_OFF, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
-use chrono::NaiveDateTime;
 use parlor_model::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
@@ -39,12 +38,8 @@ pub(super) struct Sms<R: Read> {
     has_ended: bool,
 }
 
-#[derive(Default)]
 struct Mms {
-    sent: Option<bool>,
-    address: String,
-    name: String,
-    at: Option<NaiveDateTime>,
+    attributes: Attributes,
     text: String,
     sender: Option<String>,
 }
@@ -72,14 +67,12 @@ impl Contacts {
         let name = known_name(name);
         let digits: String = address.chars().filter_map(digit).collect();
         let is_number = digits.len() >= SAME_DIGITS && !address.contains(char::is_alphabetic);
-        let number = if is_number {
-            digits.trim_start_matches('0').to_owned()
+        let (number, key) = if is_number {
+            let number = digits.trim_start_matches('0');
+            (number.to_owned(), number.len().saturating_sub(SAME_DIGITS))
         } else {
-            address.trim().to_lowercase()
+            (address.trim().to_lowercase(), 0)
         };
-        let key = number
-            .len()
-            .saturating_sub(if is_number { SAME_DIGITS } else { number.len() });
         let same = self.by_digits.entry(number[key..].to_owned()).or_default();
         let is_same = |index: &&u32| {
             let known = &self.known[**index as usize];
@@ -108,11 +101,10 @@ impl Contacts {
     }
 
     fn name(&self, index: u32) -> String {
-        let known = self.known.get(index as usize);
-        known.map_or_else(
-            || NOBODY.to_owned(),
-            |known| name_of(&known.name, &known.shown),
-        )
+        match self.known.get(index as usize) {
+            Some(known) => name_of(&known.name, &known.shown),
+            None => NOBODY.to_owned(),
+        }
     }
 }
 
@@ -132,11 +124,8 @@ fn known_name(name: &str) -> String {
 
 impl<R: Read> Sms<R> {
     pub(super) fn new(input: Utf8Reader<R>, me: &str) -> Self {
-        let mut reader = Reader::from_reader(BoundedReader::new(input, ELEMENT_BYTES_MAX));
-        reader.config_mut().check_end_names = false;
-        reader.config_mut().allow_unmatched_ends = true;
         Self {
-            reader,
+            reader: markup_reader(input, ELEMENT_BYTES_MAX),
             buffer: Vec::new(),
             me: name_of(me, "Me"),
             contacts: Contacts::default(),
@@ -153,52 +142,37 @@ impl<R: Read> Sms<R> {
     }
 
     /// Returns the message that this element completes, if any.
-    fn element(
-        &mut self,
-        element: &BytesStart<'_>,
-        is_empty: bool,
-        skips: &mut Skips,
-    ) -> Option<ExportMessage> {
-        match element.name().as_ref() {
-            "sms" => self.sms(&Attributes::read(element), skips),
-            "mms" => {
-                self.open = Some(mms(&Attributes::read(element)));
-                if is_empty {
-                    self.close_mms(skips)
-                } else {
-                    None
-                }
+    fn element(&mut self, element: &BytesStart<'_>, skips: &mut Skips) -> Option<ExportMessage> {
+        match (element.name().as_ref(), &mut self.open) {
+            ("sms", _) => return self.sms(&Attributes::read(element), skips),
+            ("mms", open) => {
+                *open = Some(Mms {
+                    attributes: Attributes::read(element),
+                    text: String::new(),
+                    sender: None,
+                });
             }
-            "part" => {
+            ("part", Some(open)) => {
                 let attributes = Attributes::read(element);
-                if let Some(open) = &mut self.open
-                    && attributes.get("ct") == "text/plain"
-                    && open.text.len() < BODY_BYTES_MAX
-                {
+                if attributes.get("ct") == "text/plain" && open.text.len() < BODY_BYTES_MAX {
                     open.text.push(' ');
                     open.text.push_str(attributes.get("text"));
                 }
-                None
             }
-            "addr" => {
+            ("addr", Some(open)) => {
                 let attributes = Attributes::read(element);
                 // 137 is "from" in the header fields of MMS.
-                if let Some(open) = &mut self.open
-                    && attributes.get("type") == "137"
-                {
+                if attributes.get("type") == "137" {
                     open.sender = Some(attributes.get("address").to_owned());
                 }
-                None
             }
-            _ => None,
+            _ => {}
         }
+        None
     }
 
     fn sms(&mut self, attributes: &Attributes, skips: &mut Skips) -> Option<ExportMessage> {
-        let Some(sent) = is_sent(attributes.get("type")) else {
-            skips.system += 1;
-            return None;
-        };
+        let sent = is_sent(attributes.get("type"), skips)?;
         let address = attributes.get("address");
         let contact = self.contacts.find(address, attributes.get("contact_name"));
         let from = if sent {
@@ -207,36 +181,29 @@ impl<R: Read> Sms<R> {
             self.contacts.name(contact)
         };
         let text = attributes.get("body");
-        self.message(vec![contact], from, text, date(attributes), skips)
+        self.message(vec![contact], from, text, attributes, skips)
     }
 
     fn close_mms(&mut self, skips: &mut Skips) -> Option<ExportMessage> {
         let mms = self.open.take()?;
-        let Some(sent) = mms.sent else {
-            skips.system += 1;
-            return None;
-        };
+        let get = |name| mms.attributes.get(name);
+        let sent = is_sent(get("msg_box"), skips)?;
         // A group's address lists several numbers; the sender is one of them.
-        let is_group = mms.address.contains('~');
-        let name = if is_group { "" } else { mms.name.as_str() };
-        let mut people: Vec<u32> = mms
-            .address
-            .split('~')
-            .map(|address| self.contacts.find(address, name))
-            .collect();
+        let is_group = get("address").contains('~');
+        let name = if is_group { "" } else { get("contact_name") };
+        let addresses = get("address").split('~');
+        let mut people: Vec<u32> = addresses.map(|one| self.contacts.find(one, name)).collect();
         let from = match &mms.sender {
             _ if sent => self.me.clone(),
             Some(sender) if is_group => {
                 let sender = self.contacts.find(sender, "");
                 self.contacts.name(sender)
             }
-            _ => self
-                .contacts
-                .name(people.first().copied().unwrap_or(u32::MAX)),
+            _ => self.contacts.name(*people.first()?),
         };
         people.sort_unstable();
         people.dedup();
-        self.message(people, from, &mms.text, mms.at, skips)
+        self.message(people, from, &mms.text, &mms.attributes, skips)
     }
 
     fn message(
@@ -244,7 +211,7 @@ impl<R: Read> Sms<R> {
         people: Vec<u32>,
         from: String,
         text: &str,
-        at: Option<NaiveDateTime>,
+        attributes: &Attributes,
         skips: &mut Skips,
     ) -> Option<ExportMessage> {
         let text = in_one_line(text, skips);
@@ -265,7 +232,7 @@ impl<R: Read> Sms<R> {
             thread,
             from,
             text,
-            at,
+            at: from_milliseconds(attributes.get("date")),
         })
     }
 
@@ -293,9 +260,13 @@ impl<R: Read> Sms<R> {
                 if self.depth > DEPTH_MAX {
                     return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
                 }
-                self.element(&element, false, skips)
+                self.element(&element, skips)
             }
-            Event::Empty(element) => self.element(&element, true, skips),
+            Event::Empty(element) if element.name().as_ref() == "mms" => {
+                self.element(&element, skips);
+                self.close_mms(skips)
+            }
+            Event::Empty(element) => self.element(&element, skips),
             Event::End(element) => {
                 self.depth = self.depth.saturating_sub(1);
                 if element.name().as_ref() == "mms" {
@@ -328,31 +299,15 @@ impl<R: Read> FormatReader for Sms<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        super::notes_of(self.reader.get_ref().input())
+        super::notes_of(&self.reader.get_ref().input)
     }
 }
 
-/// Whether a message in this box was sent or received; `None` for drafts and the like.
-fn is_sent(message_box: &str) -> Option<bool> {
-    match message_box {
-        "1" => Some(false),
-        "2" => Some(true),
-        _ => None,
-    }
-}
-
-fn mms(attributes: &Attributes) -> Mms {
-    Mms {
-        sent: is_sent(attributes.get("msg_box")),
-        address: attributes.get("address").to_owned(),
-        name: attributes.get("contact_name").to_owned(),
-        at: date(attributes),
-        ..Mms::default()
-    }
-}
-
-fn date(attributes: &Attributes) -> Option<NaiveDateTime> {
-    from_milliseconds(attributes.get("date"))
+/// Whether a message in this box was sent or received. Drafts and the like are counted as skipped.
+fn is_sent(message_box: &str, skips: &mut Skips) -> Option<bool> {
+    let is_message = matches!(message_box, "1" | "2");
+    skips.system += u64::from(!is_message);
+    is_message.then_some(message_box == "2")
 }
 
 fn name_of(name: &str, address: &str) -> String {
@@ -376,18 +331,14 @@ impl Attributes {
             "text",
             "type",
         ];
-        let mut attributes = element.attributes();
-        let found = attributes
-            .with_checks(false)
-            .filter_map(Result::ok)
-            .filter_map(|attribute| {
-                let name = KNOWN
-                    .iter()
-                    .find(|known| **known == attribute.key.as_ref())?;
+        let mut found = Vec::new();
+        for attribute in element.attributes().with_checks(false).flatten() {
+            if let Some(name) = KNOWN.iter().find(|name| **name == attribute.key.as_ref()) {
                 let end = attribute.value.floor_char_boundary(BODY_BYTES_MAX);
-                Some((*name, unescaped(&attribute.value[..end]).into_owned()))
-            });
-        Self(found.collect())
+                found.push((*name, unescaped(&attribute.value[..end]).into_owned()));
+            }
+        }
+        Self(found)
     }
 
     /// The value, or an empty string if it is missing.

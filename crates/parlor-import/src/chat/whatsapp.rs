@@ -173,13 +173,12 @@ impl<R: Read> WhatsApp<R> {
             let is_quoted = self.style.is_some() && style != self.style;
             let Some(head) = head.filter(|_| !is_quoted) else {
                 self.quoted += u64::from(style.is_some());
-                append_line(&mut self.open, &self.line, self.lines.line(), skips);
+                append_line(&mut self.open, &self.line, self.lines.line, skips);
                 continue;
             };
             self.style = style;
             self.guess.see(&head.stamp);
-            let message = head.message();
-            let next = message.and_then(|(name, text)| {
+            let next = head.message().and_then(|(name, text)| {
                 Some(PendingMessage {
                     stamp: head.stamp,
                     from: sender_of(&mut self.senders, name, text)?,
@@ -198,15 +197,12 @@ impl<R: Read> WhatsApp<R> {
 
     /// Reads ahead until the date order is clear, through the whole file if necessary.
     fn look_ahead(&mut self, skips: &mut Skips) -> Result<DateOrder, ImportError> {
-        while self.guess.certain().is_none() {
-            let Some(pending) = self.pending(skips)? else {
-                break;
-            };
+        while !self.guess.is_certain()
+            && let Some(pending) = self.pending(skips)?
+        {
             self.waiting.push_back(pending);
         }
-        let order = self.guess.likeliest();
-        self.order = Some(order);
-        Ok(order)
+        Ok(*self.order.insert(self.guess.likeliest()))
     }
 }
 
@@ -274,7 +270,7 @@ impl<R: Read> FormatReader for WhatsApp<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        let mut notes = super::notes_of(self.lines.input());
+        let mut notes = super::notes_of(&self.lines.input);
         notes.extend(self.guess.notes());
         if self.quoted > 0 {
             notes.push(format!(

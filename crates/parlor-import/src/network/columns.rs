@@ -41,8 +41,7 @@ const AROUND: [&str; 9] = [
 pub(super) struct ColumnLayout {
     /// The first data row.
     pub(super) first: usize,
-    /// The row of headings, if there is one.
-    pub(super) heading: Option<usize>,
+    pub(super) has_headings: bool,
     pub(super) columns: [usize; 2],
     /// The column that says whether a follow is mutual, as Gephi writes it.
     pub(super) kind: Option<usize>,
@@ -52,60 +51,54 @@ pub(super) struct ColumnLayout {
 impl ColumnLayout {
     pub(super) fn find(top: &[StringRecord]) -> Result<Self, String> {
         for (number, row) in top.iter().enumerate().take(TITLE_ROWS_MAX) {
-            let columns = columns_of(row).filter(|columns| {
-                let below = top.get(number + 1);
-                below.is_none_or(|below| !is_like(row, below, *columns))
-            });
-            if let Some(columns) = columns {
-                let ends = columns.map(|column| row[column].to_owned());
+            let below = top.get(number + 1);
+            if let Some(columns) = columns_of(row)
+                && below.is_none_or(|below| !is_like(row, below, columns))
+            {
                 return Ok(Self {
-                    first: number + 1,
-                    heading: Some(number),
-                    columns,
                     kind: row.iter().position(|heading| word(heading) == "type"),
-                    ends,
+                    ..Self::under(number, row, columns)
                 });
             }
         }
         let first = top.iter().position(|row| !is_blank(row)).unwrap_or(0);
         let body = top.get(first + 1..).unwrap_or_default();
         if let Some(heading) = top.get(first).filter(|row| is_heading(row, body)) {
-            return Self::by_content(first, heading);
+            return Ok(Self::under(first, heading, by_content(heading)?));
         }
         let columns = like_columns(top.get(first..).unwrap_or_default());
         Ok(Self {
             first,
-            heading: None,
+            has_headings: false,
             columns,
             kind: None,
             ends: columns.map(|column| format!("column {}", column + 1)),
         })
     }
 
-    /// Picks the columns under unrecognized headings. There must be exactly two candidates.
-    fn by_content(first: usize, heading: &StringRecord) -> Result<Self, String> {
-        let is_name = |column: &usize| {
-            let known = word(&heading[*column]);
-            !known.is_empty() && !is_aside(&known)
-        };
-        let names: Vec<usize> = (0..heading.len()).filter(is_name).collect();
-        let [follower, followed] = names.as_slice() else {
-            let shown: Vec<&str> = heading.iter().collect();
-            return Err(format!(
-                "its columns are called {}: name the column of the followers 'source', and that of the \
-                 followed 'target'",
-                shown.join(", ")
-            ));
-        };
-        let columns = [*follower, *followed];
-        Ok(Self {
-            first: first + 1,
-            heading: Some(first),
+    /// These columns, under the headings in the row with this number.
+    fn under(number: usize, headings: &StringRecord, columns: [usize; 2]) -> Self {
+        Self {
+            first: number + 1,
+            has_headings: true,
             columns,
             kind: None,
-            ends: columns.map(|column| heading[column].to_owned()),
-        })
+            ends: columns.map(|column| headings[column].to_owned()),
+        }
     }
+}
+
+/// Picks the columns under unrecognized headings. There must be exactly two candidates.
+fn by_content(headings: &StringRecord) -> Result<[usize; 2], String> {
+    let is_name = |column: &usize| !is_aside(&word(&headings[*column]));
+    let names: Vec<usize> = (0..headings.len()).filter(is_name).collect();
+    names.try_into().map_err(|_| {
+        let shown = Vec::from_iter(headings).join(", ");
+        format!(
+            "its columns are called {shown}: name the column of the followers 'source', and that of the \
+             followed 'target'"
+        )
+    })
 }
 
 /// A heading in lower case, without separators.

@@ -36,14 +36,13 @@ struct GmlItem {
     target: Option<String>,
 }
 
-pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
-    let mut tokens = GmlLexer { rest: text };
+pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let (mut nodes, mut edges) = (Nodes::default(), Vec::new());
     // The keys of the lists that are open.
     let mut open: Vec<&str> = Vec::new();
     let mut item = GmlItem::default();
     let mut is_directed = false;
-    while let Some(token) = tokens.next() {
+    while let Some(token) = next_token(&mut text) {
         let key = match token {
             GmlToken::Close => {
                 match open.pop() {
@@ -65,7 +64,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 return Err("this is not GML: a value has no key".to_owned());
             }
         };
-        let value = match tokens.next() {
+        let value = match next_token(&mut text) {
             Some(GmlToken::Open) if open.len() < DEPTH_MAX => {
                 if open.len() == 1 {
                     item = GmlItem::default();
@@ -97,36 +96,25 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     nodes.connect(edges, graph)
 }
 
-struct GmlLexer<'a> {
-    rest: &'a str,
-}
-
-impl<'a> GmlLexer<'a> {
-    fn next(&mut self) -> Option<GmlToken<'a>> {
-        loop {
-            self.rest = self.rest.trim_start();
-            if !self.rest.starts_with('#') {
-                break;
-            }
-            let end = self.rest.find(['\n', '\r']).unwrap_or(self.rest.len());
-            self.rest = &self.rest[end..];
-        }
-        let first = self.rest.chars().next()?;
-        let (token, rest) = match first {
-            '[' => (GmlToken::Open, &self.rest[1..]),
-            ']' => (GmlToken::Close, &self.rest[1..]),
-            '"' => {
-                let inside = &self.rest[1..];
-                let (text, rest) = inside.split_once('"').unwrap_or((inside, ""));
-                (GmlToken::Text(text), rest)
-            }
-            _ => {
-                let is_end = |c: char| c.is_whitespace() || c == '[' || c == ']';
-                let end = self.rest.find(is_end).unwrap_or(self.rest.len());
-                (GmlToken::Word(&self.rest[..end]), &self.rest[end..])
-            }
-        };
-        self.rest = rest;
-        Some(token)
+/// Takes the next token off the text.
+fn next_token<'a>(text: &mut &'a str) -> Option<GmlToken<'a>> {
+    let mut start = text.trim_start();
+    while start.starts_with('#') {
+        start = start[start.find(['\n', '\r'])?..].trim_start();
     }
+    let (token, rest) = match start.chars().next()? {
+        '[' => (GmlToken::Open, &start[1..]),
+        ']' => (GmlToken::Close, &start[1..]),
+        '"' => {
+            let (inside, rest) = start[1..].split_once('"').unwrap_or((&start[1..], ""));
+            (GmlToken::Text(inside), rest)
+        }
+        _ => {
+            let is_end = |c: char| c.is_whitespace() || c == '[' || c == ']';
+            let end = start.find(is_end).unwrap_or(start.len());
+            (GmlToken::Word(&start[..end]), &start[end..])
+        }
+    };
+    *text = rest;
+    Some(token)
 }

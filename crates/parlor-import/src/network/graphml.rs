@@ -20,10 +20,8 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let (mut is_graph, mut is_mutual) = (false, false);
     loop {
         let event = reader.read_event().map_err(|error| {
-            let before = usize::try_from(reader.error_position())
-                .unwrap_or(0)
-                .min(text.len());
-            let line = 1 + memchr::memchr_iter(b'\n', &text.as_bytes()[..before]).count();
+            let before = text.bytes().take(reader.error_position() as usize);
+            let line = 1 + before.filter(|byte| *byte == b'\n').count();
             format!("line {line} is not well-formed XML: {error}")
         })?;
         let is_empty = matches!(event, Event::Empty(_));
@@ -34,10 +32,8 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                     is_mutual = attribute(&element, "edgedefault").as_deref() == Some("undirected");
                 }
                 "key" => {
-                    let name = attribute(&element, "attr.name")
-                        .unwrap_or_default()
-                        .to_lowercase();
-                    let rank = LABELS.iter().position(|label| *label == name);
+                    let name = attribute(&element, "attr.name").unwrap_or_default();
+                    let rank = LABELS.iter().position(|one| *one == name.to_lowercase());
                     labels.extend(attribute(&element, "id").zip(rank));
                 }
                 "node" => {

@@ -6,6 +6,9 @@ mod graphml;
 mod pajek;
 mod table;
 
+pub(crate) use table::csv_reader;
+
+use crate::encoding_note;
 use indexmap::IndexSet;
 use parlor_model::encoding;
 use parlor_model::text::grouped;
@@ -49,11 +52,7 @@ impl EdgeList {
     pub fn parse(bytes: &[u8]) -> Result<Self, String> {
         let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
         let mut graph = GraphBuilder::default();
-        if let Some(name) = decoded.encoding {
-            graph
-                .notes
-                .push(format!("it is not UTF-8 and was read as {name}"));
-        }
+        graph.notes.extend(decoded.encoding.map(encoding_note));
         let text = decoded.text.trim_start();
         if text.starts_with('<') {
             graphml::read(text, &mut graph)?;
@@ -87,10 +86,8 @@ struct GraphBuilder {
     names: IndexSet<String, foldhash::fast::FixedState>,
     follows: Vec<(u32, u32)>,
     ends: Option<[String; 2]>,
-    /// The number of self-follows.
-    loops: usize,
-    /// The location of the first self-follow.
-    first_loop: Option<String>,
+    /// The location of the first self-follow, and the number of them.
+    loops: Option<(String, usize)>,
     notes: Vec<String>,
 }
 
@@ -124,8 +121,8 @@ impl GraphBuilder {
         place: impl Fn() -> String,
     ) -> Result<(), String> {
         if follower == followed {
-            self.loops += 1;
-            self.first_loop.get_or_insert_with(place);
+            let (_, count) = self.loops.get_or_insert_with(|| (place(), 0));
+            *count += 1;
             return Ok(());
         }
         if self.follows.len() + usize::from(is_mutual) >= FOLLOWS_MAX {
@@ -171,22 +168,18 @@ impl GraphBuilder {
         self.follows.sort_unstable();
         self.follows.dedup();
         let again = count - self.follows.len();
-        if let Some(place) = &self.first_loop {
-            let who = if self.loops == 1 {
-                "somebody follows"
-            } else {
-                "some follow"
+        if let Some((place, count)) = &self.loops {
+            let who = match count {
+                1 => "somebody follows",
+                _ => "some follow",
             };
-            self.notes.push(format!(
-                "{who} themselves ({}, the first in {place}): left out",
-                grouped(self.loops)
-            ));
+            let count = grouped(count);
+            let note = format!("{who} themselves ({count}, the first in {place}): left out");
+            self.notes.push(note);
         }
         if again > 0 {
-            self.notes.push(format!(
-                "{} follows are duplicates, and count once",
-                grouped(again)
-            ));
+            let note = format!("{} follows are duplicates, and count once", grouped(again));
+            self.notes.push(note);
         }
         let spelling_note = self.names_alike().map(|(one, other)| {
             format!("'{one}' and '{other}' are two accounts: spell them alike if they are one")
@@ -233,10 +226,8 @@ struct Nodes {
 
 impl Nodes {
     fn add(&mut self, id: &str, label: Option<String>) {
-        self.listed.push((
-            id.to_owned(),
-            label.filter(|label| !label.trim().is_empty()),
-        ));
+        let label = label.filter(|label| !label.trim().is_empty());
+        self.listed.push((id.to_owned(), label));
     }
 
     /// Maps each account's id to its index. Labels are used as names if every account has a unique one.

@@ -17,7 +17,8 @@ enum PajekSection {
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let end = if text.contains('\n') { '\n' } else { '\r' };
     let mut part = PajekSection::Others;
-    let mut nodes = Some((Nodes::default(), 0));
+    // The vertices as they are listed, until the first ties; and the number that their heading gives.
+    let (mut nodes, mut count) = (Some(Nodes::default()), 0);
     let mut places: HashMap<String, u32> = HashMap::new();
     for (number, line) in (1..).zip(text.split(end)) {
         let line = line.trim();
@@ -28,45 +29,40 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         if line.starts_with('*') {
             part = part_of(line).map_err(wrong)?;
             if part == PajekSection::Vertices {
-                let count = line.split_whitespace().nth(1);
-                let count = count.and_then(|count| count.parse().ok()).unwrap_or(0);
+                let written = line.split_whitespace().nth(1);
+                count = written.and_then(|count| count.parse().ok()).unwrap_or(0);
                 if count > ACCOUNTS_MAX as usize {
                     return Err(wrong(format!(
                         "has more than {ACCOUNTS_MAX} accounts, which is the limit"
                     )));
                 }
-                nodes = nodes.map(|(nodes, _)| (nodes, count));
             } else if matches!(part, PajekSection::Ties { .. })
-                && let Some((nodes, count)) = nodes.take()
+                && let Some(nodes) = nodes.take()
             {
                 places = all(nodes, count).places(graph)?;
             }
             continue;
         }
         match (part, &mut nodes) {
-            (PajekSection::Vertices, Some((nodes, _))) => {
+            (PajekSection::Vertices, Some(nodes)) => {
                 let (id, label) = vertex(line);
                 nodes.add(id, label);
             }
             (PajekSection::Ties { is_mutual, is_list }, _) => {
-                let mut ids = line.split_whitespace();
-                let place = |id: Option<&str>| {
-                    let id =
-                        id.ok_or_else(|| wrong("has one account, but two are needed".to_owned()))?;
-                    let place = places.get(id).copied();
-                    place.ok_or_else(|| {
-                        wrong(format!("names '{id}', which is not one of the vertices"))
-                    })
+                let place = |id: &str| {
+                    let unknown = || format!("names '{id}', which is not one of the vertices");
+                    places.get(id).copied().ok_or_else(|| wrong(unknown()))
                 };
-                let follower = place(ids.next())?;
-                // Anything after a pair is a weight.
-                let count = if is_list { usize::MAX } else { 1 };
-                let mut followed = ids.take(count).peekable();
-                if followed.peek().is_none() {
-                    place(None)?;
+                let (follower, followed) =
+                    line.split_once(char::is_whitespace).unwrap_or((line, ""));
+                let follower = place(follower)?;
+                if followed.is_empty() {
+                    return Err(wrong("has one account, but two are needed".to_owned()));
                 }
-                for id in followed {
-                    let ends = (follower, place(Some(id))?);
+                // Anything after a pair is a weight.
+                let most = if is_list { usize::MAX } else { 1 };
+                for id in followed.split_whitespace().take(most) {
+                    let ends = (follower, place(id)?);
                     let shown = || format!("line {number}");
                     graph.follow(ends, is_mutual, shown).map_err(wrong)?;
                 }

@@ -18,16 +18,16 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let matrix_market = text.starts_with("%%MatrixMarket");
     let separator = separator(text);
     let top = top(text, separator);
-    if let Some(matrix) = Matrix::find(&top) {
-        return matrix.read(Rows::new(text, separator), graph);
+    let mut rows = Rows::new(text, separator);
+    if let Some(heading) = matrix_heading(&top) {
+        return read_matrix(rows, heading, &top[heading], graph);
     }
     let mut plan = ColumnLayout::find(&top)?;
-    if matrix_market && plan.heading.is_none() {
+    if matrix_market && !plan.has_headings {
         // Its first line has the size of the matrix.
         plan.first += 1;
     }
     graph.ends = Some(plan.ends.clone());
-    let mut rows = Rows::new(text, separator);
     while let Some((number, line, row)) = rows.next()? {
         if number <= plan.first || is_blank(row) {
             continue;
@@ -37,7 +37,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         let cell = |column: usize| row.get(column).unwrap_or_default().trim();
         let [follower, followed] = plan.columns.map(cell);
         let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1;
-        if is_empty || plan.heading.is_some() && [follower, followed] == plan.ends {
+        if is_empty || plan.has_headings && [follower, followed] == plan.ends {
             // Skip rows of units or only separators, and the headings of a second, concatenated file.
             continue;
         }
@@ -46,11 +46,8 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 "has one name, but needs two: who follows, and who is followed".to_owned(),
             ));
         }
-        let mut account = |name| graph.account(unquoted(name)?);
-        let ends = (
-            account(follower).map_err(wrong)?,
-            account(followed).map_err(wrong)?,
-        );
+        let mut account = |name| graph.account(unquoted(name).map_err(wrong)?).map_err(wrong);
+        let ends = (account(follower)?, account(followed)?);
         let is_undirected = |column| cell(column).eq_ignore_ascii_case("undirected");
         let is_mutual = plan.kind.is_some_and(is_undirected);
         graph.follow(ends, is_mutual, place).map_err(wrong)?;
@@ -133,24 +130,25 @@ fn separator(text: &str) -> Option<char> {
         let with = lines.iter().filter(|line| splits(line, *separator)).count();
         with > 0 && with * 4 >= lines.len() * 3
     };
-    let most = || {
-        SEPARATORS
-            .into_iter()
-            .find(|separator| lines.iter().any(|line| line.contains(*separator)))
-    };
-    let has_pairs = || {
-        lines
-            .iter()
-            .all(|line| line.split_whitespace().nth(1).is_some())
-    };
-    SEPARATORS
-        .into_iter()
-        .find(has)
-        .or_else(|| if has_pairs() { None } else { most() })
+    let occurs = |separator: &char| lines.iter().any(|line| line.contains(*separator));
+    let is_pair = |line: &&str| line.split_whitespace().nth(1).is_some();
+    match SEPARATORS.into_iter().find(has) {
+        None if !lines.iter().all(is_pair) => SEPARATORS.into_iter().find(occurs),
+        found => found,
+    }
 }
 
 fn is_remark(line: &str) -> bool {
     line.is_empty() || line.starts_with(['#', '%']) || line.starts_with("```")
+}
+
+/// A reader for which headings are a row like any other, and rows may differ in length.
+pub(crate) fn csv_reader(text: &str, separator: u8) -> Reader<&[u8]> {
+    ReaderBuilder::new()
+        .has_headers(false)
+        .flexible(true)
+        .delimiter(separator)
+        .from_reader(text.as_bytes())
 }
 
 /// The rows of a table, skipping comments.
@@ -176,11 +174,7 @@ impl<'a> Rows<'a> {
         let byte = separator.and_then(|separator| u8::try_from(separator).ok());
         let byte = byte.filter(|_| memchr::memchr(b'"', text.as_bytes()).is_some());
         let source = match byte {
-            Some(byte) => {
-                let mut builder = ReaderBuilder::new();
-                let builder = builder.has_headers(false).flexible(true).delimiter(byte);
-                RowReader::Quoted(Box::new(builder.from_reader(text.as_bytes())))
-            }
+            Some(byte) => RowReader::Quoted(Box::new(csv_reader(text, byte))),
             None => RowReader::Lines {
                 lines: text.split('\n'),
                 line: 0,
@@ -239,57 +233,46 @@ fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
             c.is_whitespace() && !is_quoted
         });
         let names = names.map(|name| name.trim_matches('"'));
-        names
-            .filter(|name| !name.is_empty())
-            .for_each(|name| row.push_field(name));
+        row.extend(names.filter(|name| !name.is_empty()));
         return;
     };
     if !line.is_empty() {
-        line.split(separator).for_each(|cell| row.push_field(cell));
+        row.extend(line.split(separator));
     }
 }
 
-/// A table with a row and a column for each account.
-struct Matrix {
-    /// The number of rows up to and including the one with the names.
-    first: usize,
-    names: StringRecord,
+/// The index of the row with the names, if the table has a row and a column for each account.
+fn matrix_heading(top: &[StringRecord]) -> Option<usize> {
+    let heading = top.iter().position(|row| !is_blank(row))?;
+    let (names, rows) = (&top[heading], &top[heading + 1..]);
+    let mut left: HashSet<&str> = names.iter().skip(1).collect();
+    let is_row = |row: &StringRecord| {
+        let is_known = row.get(0).is_some_and(|name| left.remove(name));
+        is_known && row.len() == names.len() && row.iter().skip(1).all(is_number)
+    };
+    (rows.len() > 1 && names.len() > 2 && rows.iter().all(is_row)).then_some(heading)
 }
 
-impl Matrix {
-    fn find(top: &[StringRecord]) -> Option<Self> {
-        let heading = top.iter().position(|row| !is_blank(row))?;
-        let names = &top[heading];
-        let mut left: HashSet<&str> = names.iter().skip(1).collect();
-        let rows = &top[heading + 1..];
-        let is_row = |row: &StringRecord| {
-            let is_known = row.get(0).is_some_and(|name| left.remove(name));
-            is_known && row.len() == names.len() && row.iter().skip(1).all(is_number)
-        };
-        let is_matrix = rows.len() > 1 && names.len() > 2 && rows.iter().all(is_row);
-        is_matrix.then(|| Self {
-            first: heading + 1,
-            names: names.clone(),
-        })
-    }
-
-    fn read(&self, mut rows: Rows<'_>, graph: &mut GraphBuilder) -> Result<(), String> {
-        graph.ends = Some(["the rows", "the columns"].map(str::to_owned));
-        while let Some((number, line, row)) = rows.next()? {
-            if number <= self.first || is_blank(row) {
-                continue;
-            }
-            let place = || format!("line {line}");
-            let wrong = |what: String| format!("line {line} {what}");
-            let follower = graph.account(&row[0]).map_err(wrong)?;
-            for (name, tie) in self.names.iter().zip(row).skip(1) {
-                if tie.trim_matches([' ', '0', '.', ',']).is_empty() {
-                    continue;
-                }
+fn read_matrix(
+    mut rows: Rows<'_>,
+    heading: usize,
+    names: &StringRecord,
+    graph: &mut GraphBuilder,
+) -> Result<(), String> {
+    graph.ends = Some(["the rows", "the columns"].map(str::to_owned));
+    while let Some((number, line, row)) = rows.next()? {
+        if number <= heading + 1 || is_blank(row) {
+            continue;
+        }
+        let place = || format!("line {line}");
+        let wrong = |what: String| format!("line {line} {what}");
+        let follower = graph.account(&row[0]).map_err(wrong)?;
+        for (name, tie) in names.iter().zip(row).skip(1) {
+            if !tie.trim_matches([' ', '0', '.', ',']).is_empty() {
                 let ends = (follower, graph.account(name).map_err(wrong)?);
                 graph.follow(ends, false, place).map_err(wrong)?;
             }
         }
-        Ok(())
     }
+    Ok(())
 }

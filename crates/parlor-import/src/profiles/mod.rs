@@ -101,16 +101,13 @@ pub struct Profiles {
 }
 
 impl Profiles {
-    /// Parses a file into the usable profiles and the problems found, by line.
-    ///
-    /// # Errors
-    /// Fails if the file is not text.
+    /// Parses a file into the usable profiles and the problems found, by line. Fails if the file is not text.
     pub fn parse(bytes: &[u8]) -> Result<(Self, Vec<LineFinding>), String> {
         let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
         let mut reader = ProfileReader::default();
         if let Some(name) = decoded.encoding {
-            let message = format!("it is not UTF-8 and was read as {name}");
-            let note = LineFinding::new(1, message, "save it as UTF-8 if letters look wrong");
+            let help = "save it as UTF-8 if letters look wrong";
+            let note = LineFinding::new(1, crate::encoding_note(name), help);
             reader.profiles.notes.push(note);
         }
         let (table, problems) = records::read(&decoded.text);
@@ -240,28 +237,22 @@ impl ProfileReader {
     /// Validates and registers the name of a new account.
     fn name(&mut self, name: &str, line: usize) -> Option<String> {
         let (name, key) = (composed(name), name_key(name));
-        let (message, help) = if key.is_empty() {
-            (
-                "this profile has no name".to_owned(),
-                "write one, or take the line out",
-            )
+        if key.is_empty() {
+            let help = "write one, or take the line out";
+            self.problem(line, "this profile has no name", help);
         } else if name.len() > NAME_BYTES_MAX {
-            (
-                format!("the name has more than {NAME_BYTES_MAX} bytes"),
-                "write a shorter one",
-            )
+            let message = format!("the name has more than {NAME_BYTES_MAX} bytes");
+            self.problem(line, message, "write a shorter one");
         } else if let Some(first) = self.profiles.by_name.get(&key) {
             let first = self.profiles.accounts[*first as usize].line;
-            (
-                format!("'{name}' is there twice, first in line {first}"),
-                "give each a name of its own, or take one out",
-            )
+            let message = format!("'{name}' is there twice, first in line {first}");
+            let help = "give each a name of its own, or take one out";
+            self.problem(line, message, help);
         } else {
             let place = u32::try_from(self.profiles.accounts.len()).ok()?;
             self.profiles.by_name.insert(key, place);
             return Some(name);
-        };
-        self.problem(line, message, help);
+        }
         None
     }
 
@@ -316,26 +307,22 @@ impl ProfileReader {
         let accounts = &self.profiles.accounts;
         let wrong: foldhash::HashSet<usize> =
             self.problems.iter().map(|problem| problem.line).collect();
-        for (field, has) in fields
-            .into_iter()
-            .filter(|(_, has)| accounts.iter().any(has))
-        {
+        for (field, has) in fields {
+            if !accounts.iter().any(has) {
+                continue;
+            }
             let lacking = accounts.iter().filter(|own| !has(own));
-            let gap = |own: &AccountProfile, help| {
+            let gap = |own: &AccountProfile, help: &str| {
                 LineFinding::new(own.line, format!("'{}' has no {field}", own.name), help)
             };
             if field == "group" {
                 let help = format!("write one, such as '{}'", self.profiles.groups[0]);
-                self.problems
-                    .extend(lacking.map(|own| gap(own, help.clone())));
+                self.problems.extend(lacking.map(|own| gap(own, &help)));
                 continue;
             }
             let mut lacking = lacking.filter(|own| !wrong.contains(&own.line));
             if let Some(first) = lacking.next() {
-                let note = gap(
-                    first,
-                    "fill it in, or their group's value is used".to_owned(),
-                );
+                let note = gap(first, "fill it in, or their group's value is used");
                 self.profiles.notes.push(note.and_others(lacking.count()));
             }
         }

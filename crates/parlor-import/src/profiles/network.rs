@@ -16,25 +16,19 @@ impl Profiles {
     /// graph file; `file` is the name of the profiles file.
     pub fn network(&self, list: EdgeList, text: &str, file: &str) -> (EdgeList, Vec<LineFinding>) {
         let index = self.best_index(list.names.iter(), false);
-        let places: Vec<Option<u32>> = list
-            .names
-            .iter()
-            .map(|name| index.get(&name_key(name)).copied())
-            .collect();
-        let unknown_names = list
-            .names
-            .iter()
-            .zip(&places)
-            .filter(|(_, place)| place.is_none());
-        let unknown_names = unknown_names.enumerate().map(|(count, (name, _))| {
-            let message = format!("'{name}' has no profile in '{file}'");
-            if count < LOOKED_UP_MAX {
-                LineFinding::new(line_of(name, text), message, self.remedy(name))
-            } else {
-                LineFinding::new(usize::MAX, message, "")
+        let (mut places, mut unknown_names) = (Vec::new(), Vec::new());
+        for name in &list.names {
+            let place = index.get(&name_key(name)).copied();
+            places.push(place);
+            if place.is_none() {
+                let message = format!("'{name}' has no profile in '{file}'");
+                unknown_names.push(if unknown_names.len() < LOOKED_UP_MAX {
+                    LineFinding::new(line_of(name, text), message, self.remedy(name))
+                } else {
+                    LineFinding::new(usize::MAX, message, "")
+                });
             }
-        });
-        let unknown_names = unknown_names.collect();
+        }
         let follows = list
             .follows
             .iter()

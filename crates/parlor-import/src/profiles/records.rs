@@ -2,7 +2,7 @@
 
 use super::fields::ProfileLayout;
 use super::{LineFinding, ProfileRecord};
-use crate::network::is_space_or_invisible;
+use crate::network::{csv_reader, is_space_or_invisible};
 use indexmap::IndexSet;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -55,22 +55,13 @@ fn is_remark(line: &str) -> bool {
 }
 
 fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
-    let mut builder = csv::ReaderBuilder::new();
-    let builder = builder
-        .has_headers(false)
-        .flexible(true)
-        .delimiter(separator);
-    let records = builder.from_reader(text.as_bytes()).into_records();
+    let records = csv_reader(text, separator).into_records();
     let rows = records.map_while(Result::ok).map(move |row| {
         // The reader reports the position before any empty lines that it skipped.
         let (line, byte) = row.position().map_or((1, 0), |at| (at.line(), at.byte()));
-        let rest = text
-            .as_bytes()
-            .get(usize::try_from(byte).unwrap_or(0)..)
-            .unwrap_or_default();
+        let rest = text.as_bytes().get(byte as usize..).unwrap_or_default();
         ProfileRecord {
-            line: usize::try_from(line).unwrap_or(0)
-                + rest.iter().take_while(|byte| **byte == b'\n').count(),
+            line: line as usize + rest.iter().take_while(|byte| **byte == b'\n').count(),
             cells: row
                 .iter()
                 .map(|cell| cell.trim_matches(is_space_or_invisible).to_owned())
@@ -109,11 +100,8 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
     let Some((_, _, separator, heading)) =
         tried.max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))
     else {
-        problems.push(LineFinding::new(
-            1,
-            "the file is empty",
-            "write headings, and a profile in each line",
-        ));
+        let help = "write headings, and a profile in each line";
+        problems.push(LineFinding::new(1, "the file is empty", help));
         return ProfileTable::default();
     };
     let text = closed_up(text, separator);
@@ -125,31 +113,16 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         if is_note || row.cells == heading.cells {
             continue;
         }
-        if row
-            .cells
-            .iter()
-            .skip(heading.cells.len())
-            .any(|cell| !cell.is_empty())
-        {
-            let message = format!(
-                "this line has {} cells under {} headings",
-                row.cells.len(),
-                heading.cells.len()
-            );
-            let help = format!(
-                "put quotes around a text that has {:?} in it",
-                char::from(separator)
-            );
+        let (count, columns) = (row.cells.len(), heading.cells.len());
+        if row.cells.iter().skip(columns).any(|cell| !cell.is_empty()) {
+            let separator = char::from(separator);
+            let message = format!("this line has {count} cells under {columns} headings");
+            let help = format!("put quotes around a text that has {separator:?} in it");
             problems.push(LineFinding::new(row.line, message, help));
-        } else if (has_odd_quotes || row.cells.len() < heading.cells.len())
-            && swallows_rows(&row, separator, heading.cells.len())
-        {
+        } else if (has_odd_quotes || count < columns) && swallows_rows(&row, separator, columns) {
+            let message = "quotes begin here that are not closed in this profile";
             let help = "close them, and write a quote inside a text twice";
-            problems.push(LineFinding::new(
-                row.line,
-                "quotes begin here that are not closed in this profile",
-                help,
-            ));
+            problems.push(LineFinding::new(row.line, message, help));
         }
         records.push(row);
     }
@@ -178,11 +151,8 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
                     .err()
                     .map(|error| format!(" (at character {})", error.column()));
                 let message = format!("this is not a JSON object{}", place.unwrap_or_default());
-                problems.push(LineFinding::new(
-                    line,
-                    message,
-                    r#"write one in each line: {"name": "ann", "persona": ".."}"#,
-                ));
+                let help = r#"write one in each line: {"name": "ann", "persona": ".."}"#;
+                problems.push(LineFinding::new(line, message, help));
                 continue;
             }
         };
@@ -213,15 +183,10 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
 fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'t str)> {
     let entries = if text.trim_start().starts_with('[') {
         serde_json::from_str::<Vec<&RawValue>>(text).unwrap_or_else(|error| {
-            let message = format!(
-                "the JSON list can't be read at character {}",
-                error.column()
-            );
-            problems.push(LineFinding::new(
-                error.line(),
-                message,
-                "look for an extra or missing comma, or a missing quote",
-            ));
+            let (line, column) = (error.line(), error.column());
+            let message = format!("the JSON list can't be read at character {column}");
+            let help = "look for an extra or missing comma, or a missing quote";
+            problems.push(LineFinding::new(line, message, help));
             Vec::new()
         })
     } else if let Some(entries) = wrapped_list(text) {

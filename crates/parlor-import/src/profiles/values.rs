@@ -86,23 +86,17 @@ pub(super) fn interests(cell: &str) -> Vec<Result<(String, f64), CellProblem>> {
                 .rsplit_once(':')
                 .filter(|(_, value)| cell.starts_with('{') || is_number(value))
         });
-        let (topic, value) = pair.map_or((entry.as_str(), None), |(topic, value)| {
-            (topic.trim(), Some(value.trim()))
-        });
+        let topic = pair.map_or(entry.as_str(), |(topic, _)| topic.trim());
         if topic.is_empty() || is_number(topic) {
-            let message = format!(
-                "the interest '{}' names no topic",
-                shorten(&composed(&entry), 40)
-            );
+            let shown = shorten(&composed(&entry), 40);
+            let message = format!("the interest '{shown}' names no topic");
             return Err((message, "write health=0.6; sport=-0.2".to_owned()));
         }
-        let value = value
-            .map(|value| number(value, "interest", -1.0..=1.0))
-            .transpose()?;
-        Ok((
-            topic.to_owned(),
-            value.map_or(LISTED_INTEREST, |value| value.unwrap_or(0.0)),
-        ))
+        let value = match pair {
+            Some((_, value)) => number(value.trim(), "interest", -1.0..=1.0)?.unwrap_or(0.0),
+            None => LISTED_INTEREST,
+        };
+        Ok((topic.to_owned(), value))
     };
     list(cell).into_iter().map(interest).collect()
 }

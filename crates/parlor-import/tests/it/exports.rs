@@ -281,7 +281,8 @@ fn one_contact_has_one_conversation_however_the_number_is_written() {
 #[test]
 fn what_people_read_is_told_from_what_programs_read() {
     let text = "====\nGuild: Lake\nChannel: boats\n====\n\n[1/1/2024 10:00] ann\nhello\n";
-    let error = Messages::open(text.as_bytes(), &ReadOptions::default()).unwrap_err();
+    let opened = Messages::open(text.as_bytes(), &ReadOptions::default());
+    let error = opened.err().unwrap();
     assert!(error.to_string().contains("JSON or HTML"), "{error}");
 }
 

@@ -359,7 +359,7 @@ fn one_persons_lines_keep_what_they_answer() {
 fn names_and_addresses_can_be_taken_out() {
     let chat = "Ann Lee: Ben, call me: +49 170 1234567\nBen: ok ann, or ann.lee@example.com?\nAnn Lee: 4711\n";
     let collection = collection(chat);
-    let pseudonyms = Pseudonyms::new(collection.people().iter().map(|p| p.name.as_str()), "Me");
+    let pseudonyms = Pseudonyms::new(collection.people().map(|(name, _)| name), "Me");
     let text = written(
         &collection.concealed(Some(&pseudonyms), true).unwrap(),
         1 << 20,

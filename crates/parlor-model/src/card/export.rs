@@ -1,10 +1,8 @@
-//! Exports cards for other programs: version 3 JSON, and pictures that embed versions 2 and 3.
+//! Exports cards for other programs: JSON of versions 2 and 3.
 
 use super::lore::{forms, without_decorators};
 use super::members::Members;
-use super::picture::BASE64;
-use super::{Card, CardError, CardFields, TEXTS_V1, Version, png};
-use base64::Engine as _;
+use super::{Card, CardFields, TEXTS_V1, Version};
 use serde_json::json;
 
 /// List fields that version 2 or 3 requires.
@@ -25,8 +23,6 @@ const TEXTS: [&str; 11] = [
 ];
 /// The notice for version 2 readers when the card uses newer features.
 const NEWER: &str = "This character card is of version 3 of the format. A program that reads version 2 does not show all of it.";
-/// Size and colour of the placeholder for a card without a picture.
-const PLAIN: (u32, u32, [u8; 3]) = (400, 600, [0x6f, 0x4e, 0x37]);
 
 impl Card {
     /// A card of version 3 with these fields, which Parlor has written itself.
@@ -98,27 +94,6 @@ impl Card {
                 .as_ref()
                 .is_some_and(|book| book.has_decorators())
     }
-}
-
-/// Embeds `card` in the PNG `picture`, replacing any existing card: `chara` (version 2) for older programs, and
-/// `ccv3` (version 3).
-///
-/// # Errors
-/// [`CardError::Png`] if the picture is damaged.
-pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
-    png::with_texts(
-        picture,
-        &[
-            ("chara", BASE64.encode(card.to_v2_json())),
-            ("ccv3", BASE64.encode(card.to_v3_json())),
-        ],
-    )
-}
-
-/// A solid-colour picture to carry a card that has no picture of its own.
-pub fn plain_picture() -> Vec<u8> {
-    let (width, height, colour) = PLAIN;
-    png::plain(width, height, colour)
 }
 
 /// Adds the fields that the format requires and the card lacks.

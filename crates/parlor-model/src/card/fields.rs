@@ -2,7 +2,7 @@
 
 use super::display_name;
 use super::limits::GREETINGS_MAX;
-use super::lore::{Book, LoreRole, count};
+use super::lore::{Book, LoreRole};
 use super::members::Members;
 use std::sync::Arc;
 
@@ -65,10 +65,7 @@ impl DepthPrompt {
         let text = prompt.text("prompt");
         (!text.trim().is_empty()).then(|| Self {
             text,
-            depth: prompt
-                .number("depth")
-                .and_then(count)
-                .unwrap_or(Self::DEPTH),
+            depth: prompt.count("depth").unwrap_or(Self::DEPTH),
             role: LoreRole::read(&prompt.text("role")).unwrap_or_default(),
         })
     }
@@ -82,18 +79,13 @@ pub struct Asset {
     pub uri: String,
     /// Distinguishes assets of the same kind.
     pub name: String,
-    /// File extension without the dot.
-    pub ext: String,
 }
 
 impl CardFields {
     pub(super) fn read(data: &Members, warnings: &mut Vec<String>) -> Self {
         let nickname = display_name(&data.text("nickname"));
-        let assets: Vec<Asset> = data
-            .objects("assets", LIST_MAX)
-            .iter()
-            .map(Asset::read)
-            .collect();
+        let assets = data.objects("assets", LIST_MAX);
+        let assets: Vec<Asset> = assets.iter().map(Asset::read).collect();
         warn_of_remote(&assets, warnings);
         Self {
             name: data.text("name").trim().to_owned(),
@@ -139,7 +131,6 @@ impl Asset {
             kind: object.text("type"),
             uri: object.text("uri"),
             name: object.text("name"),
-            ext: object.text("ext"),
         }
     }
 

@@ -41,9 +41,6 @@ pub const GREETINGS_MAX: usize = 500;
 pub const TEXT_BYTES_MAX: usize = 256 << 10;
 
 /// Refuses what is larger than it may be.
-///
-/// # Errors
-/// [`CardError::TooLarge`]
 pub fn check(what: &'static str, bytes: usize, max: usize) -> Result<(), CardError> {
     if bytes > max {
         return Err(CardError::TooLarge { what, max });

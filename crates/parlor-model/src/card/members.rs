@@ -96,6 +96,10 @@ impl Members {
         number(&self.text(key))
     }
 
+    pub(super) fn count(&self, key: &str) -> Option<u32> {
+        count(&self.text(key))
+    }
+
     #[must_use]
     pub fn object(&self, key: &str) -> Option<Self> {
         self.get(key)
@@ -197,6 +201,12 @@ pub(super) fn truth(text: &str) -> Option<bool> {
 pub(super) fn number(text: &str) -> Option<f64> {
     let number = text.trim().parse().ok();
     number.filter(|n: &f64| n.is_finite())
+}
+
+/// Parses a count; `None` if the number is negative or too large.
+pub(super) fn count(text: &str) -> Option<u32> {
+    let fits = |number: &f64| (0.0..=f64::from(u32::MAX)).contains(number);
+    number(text).filter(fits).map(|number| number as u32)
 }
 
 /// Rejects JSON that is nested too deeply, before anything recurses into it.

@@ -21,14 +21,14 @@ pub mod png;
 mod words;
 
 pub use error::CardError;
-pub use export::{into_png, plain_picture};
 pub use extension::{ParlorExtension, Style, TRAITS, Visibility};
 pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::file::Lorebook;
 pub use macros::MacroValues;
 pub use members::Members;
-pub use picture::{BASE64, Media, Picture};
-pub use words::{Example, ExampleLine, Greetings};
+pub use picture::{Media, Picture};
+pub use png::{BASE64, into_png, plain_picture};
+pub use words::ExampleLine;
 
 use crate::dice::Dice;
 use crate::name::{NAME_CHARS_MAX, Slug};
@@ -48,21 +48,11 @@ pub const TEXTS_V1: [&str; 5] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Version {
     /// Six fields, without an envelope.
-    V1,
+    V1 = 1,
     /// `chara_card_v2`.
-    V2,
+    V2 = 2,
     /// `chara_card_v3`, or something newer.
-    V3,
-}
-
-impl Version {
-    pub fn number(self) -> u8 {
-        match self {
-            Self::V1 => 1,
-            Self::V2 => 2,
-            Self::V3 => 3,
-        }
-    }
+    V3 = 3,
 }
 
 #[derive(Debug, Clone)]
@@ -105,10 +95,7 @@ impl Card {
         }
     }
 
-    /// The card that an object of version 1, 2 or 3 describes.
-    ///
-    /// # Errors
-    /// [`CardError::NoName`]
+    /// The card that an object of version 1, 2 or 3 describes. It must have a name.
     pub fn from_members(mut outer: Members) -> Result<Self, CardError> {
         let Some(mut data) = outer.take_object("data") else {
             return Self::new(Version::V1, Members::default(), outer, Vec::new());
@@ -131,9 +118,6 @@ impl Card {
 
     /// A card with fields that were taken from another program's file. `what` names that file ("a character of
     /// Agnai"); `warnings` say what was left out.
-    ///
-    /// # Errors
-    /// [`CardError::NoName`]
     pub fn from_foreign(
         what: &'static str,
         data: Members,

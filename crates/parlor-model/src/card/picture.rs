@@ -1,20 +1,11 @@
 //! Pictures of characters: stored as they are, identified by their first bytes, never decoded.
 
+use super::Card;
 use super::limits::PICTURE_BYTES_MAX;
-use super::{Card, png};
+use super::png::{self, BASE64};
 use base64::Engine as _;
-use base64::engine::DecodePaddingMode;
-use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig};
 use std::fmt;
 use std::sync::Arc;
-
-/// Base64 as found in real cards: with or without padding.
-pub const BASE64: GeneralPurpose = GeneralPurpose::new(
-    &base64::alphabet::STANDARD,
-    GeneralPurposeConfig::new()
-        .with_decode_allow_trailing_bits(true)
-        .with_decode_padding_mode(DecodePaddingMode::Indifferent),
-);
 
 /// The kinds of picture that are kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

@@ -1,7 +1,10 @@
 //! The chunks of a PNG picture (PNG, third edition, section 5), some of which may hold a card. No pixel is decoded.
 
-use super::CardError;
 use super::limits::{PICTURE_BYTES_MAX, PICTURE_SIDE_MAX};
+use super::{Card, CardError};
+use base64::Engine as _;
+use base64::engine::DecodePaddingMode;
+use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig};
 use std::io::Read;
 
 const SIGNATURE: &[u8; 8] = b"\x89PNG\r\n\x1a\n";
@@ -9,6 +12,14 @@ const SIGNATURE: &[u8; 8] = b"\x89PNG\r\n\x1a\n";
 pub const CARD_KEYWORDS: [&str; 2] = ["ccv3", "chara"];
 /// Keyword prefix of text chunks that hold a card's assets.
 const ASSET_KEYWORD: &str = "chara-ext-asset_";
+
+/// Base64 as found in real cards: with or without padding.
+pub const BASE64: GeneralPurpose = GeneralPurpose::new(
+    &base64::alphabet::STANDARD,
+    GeneralPurposeConfig::new()
+        .with_decode_allow_trailing_bits(true)
+        .with_decode_padding_mode(DecodePaddingMode::Indifferent),
+);
 
 pub fn is_png(bytes: &[u8]) -> bool {
     bytes.starts_with(SIGNATURE)
@@ -22,29 +33,29 @@ pub(super) fn picture(bytes: &[u8]) -> Result<Vec<u8>, String> {
     Ok(assemble(&chunks))
 }
 
-/// The picture with any existing card replaced by these (keyword, text) chunks.
-pub(super) fn with_texts(bytes: &[u8], texts: &[(&str, String)]) -> Result<Vec<u8>, CardError> {
-    let bodies: Vec<Vec<u8>> = texts
-        .iter()
-        .map(|(keyword, text)| [keyword.as_bytes(), b"\0", text.as_bytes()].concat())
-        .collect();
-    let mut all = chunks(bytes).map_err(CardError::Png)?;
+/// Embeds `card` in the PNG `picture`, replacing any existing card: `chara` (version 2) for older programs, and
+/// `ccv3` (version 3). Fails if the picture is damaged.
+pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
+    let texts = [("chara", card.to_v2_json()), ("ccv3", card.to_v3_json())];
+    let bodies = texts.map(|(keyword, json)| format!("{keyword}\0{}", BASE64.encode(json)));
+    let mut all = chunks(picture).map_err(CardError::Png)?;
     all.retain(|chunk| !chunk.is_of_card());
     // Before the pixels: some readers look no further.
     let index = all
         .iter()
         .position(|chunk| &chunk.kind == b"IDAT")
         .unwrap_or(all.len() - 1);
-    let added = bodies.iter().map(|data| Chunk {
+    let added = bodies.iter().map(|body| Chunk {
         kind: *b"tEXt",
-        data,
+        data: body.as_bytes(),
     });
     all.splice(index..index, added);
     Ok(assemble(&all))
 }
 
-/// A solid-colour picture (red, green, blue) to carry a card that has no picture of its own.
-pub(super) fn plain(width: u32, height: u32, colour: [u8; 3]) -> Vec<u8> {
+/// A solid-colour picture to carry a card that has no picture of its own.
+pub fn plain_picture() -> Vec<u8> {
+    let (width, height, colour) = (400_u32, 600_u32, [0x6f_u8, 0x4e, 0x37]);
     let mut header = Vec::with_capacity(13);
     header.extend(width.to_be_bytes());
     header.extend(height.to_be_bytes());

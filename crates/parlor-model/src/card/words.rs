@@ -7,13 +7,7 @@ use crate::dice::Dice;
 /// Maximum number of example dialogues, and of lines in each.
 const EXAMPLES_MAX: usize = 200;
 
-/// An example dialogue: how the character talks.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Example {
-    /// The lines, in order; never empty.
-    pub lines: Vec<ExampleLine>,
-}
-
+/// A line of an example dialogue, which shows how the character talks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExampleLine {
     /// True for the character's own lines.
@@ -22,45 +16,25 @@ pub struct ExampleLine {
     pub text: String,
 }
 
-/// The greetings that a conversation may be opened with.
-#[derive(Debug, Clone, Copy)]
-pub struct Greetings<'a> {
-    card: &'a Card,
-    /// True if there are more than two participants.
-    in_group: bool,
-}
-
-impl<'a> Greetings<'a> {
-    /// The greetings for a one-to-one conversation, or for a group.
-    pub fn new(card: &'a Card, in_group: bool) -> Self {
-        Self { card, in_group }
-    }
-
-    /// The first message (0), the alternate greetings (from 1) and, in a group, the group-only ones. Skips empty
-    /// ones; each comes with its index in the format.
-    pub fn all(&self) -> impl Iterator<Item = (usize, &'a str)> {
-        let fields = self.card.fields();
-        let group: &[String] = if self.in_group {
-            &fields.group_only_greetings
-        } else {
-            &[]
-        };
+impl Card {
+    /// The first message (0), the alternate greetings (from 1) and, with more than two participants (`in_group`),
+    /// the group-only ones. Skips empty ones; each comes with its index in the format.
+    pub fn greetings(&self, in_group: bool) -> impl Iterator<Item = (usize, &str)> {
+        let fields = self.fields();
         std::iter::once(&fields.first_mes)
             .chain(&fields.alternate_greetings)
-            .chain(group)
+            .chain(fields.group_only_greetings.iter().filter(move |_| in_group))
             .map(String::as_str)
             .enumerate()
             .filter(|(_, text)| !text.trim().is_empty())
     }
 
     /// The greeting that the dice of a conversation choose; always the same for the same dice.
-    pub fn choose(&self, lasting: Dice) -> Option<(usize, &'a str)> {
-        let all: Vec<_> = self.all().collect();
+    pub(crate) fn choose_greeting(&self, in_group: bool, lasting: Dice) -> Option<(usize, &str)> {
+        let all: Vec<_> = self.greetings(in_group).collect();
         lasting.roll("card/greeting").pick(&all).copied()
     }
-}
 
-impl Card {
     /// Instructions for a model in place of the program's own (`original`, which the card may quote
     /// as `{{original}}`); `None` when the card has none.
     pub fn system(&self, filling: &MacroValues, original: &str) -> Option<String> {
@@ -90,11 +64,12 @@ impl Card {
     /// The words that open a conversation, if the card greets: the first message or an alternate
     /// one, as the dice of the conversation choose.
     pub fn greeting(&self, filling: &MacroValues, in_group: bool) -> Option<String> {
-        let (_, text) = Greetings::new(self, in_group).choose(filling.lasting)?;
+        let (_, text) = self.choose_greeting(in_group, filling.lasting)?;
         filled(filling, "greeting", text, None)
     }
 
-    pub fn examples(&self, filling: &MacroValues) -> Vec<Example> {
+    /// The example dialogues; none of them is empty.
+    pub fn examples(&self, filling: &MacroValues) -> Vec<Vec<ExampleLine>> {
         let text = cut(&self.fields().mes_example, super::limits::TEXT_BYTES_MAX);
         let mut examples = Vec::new();
         let mut lines: Vec<ExampleLine> = Vec::new();
@@ -110,7 +85,7 @@ impl Card {
             }
         }
         push_example(&mut examples, lines);
-        for (index, line) in examples.iter_mut().flat_map(|e| &mut e.lines).enumerate() {
+        for (index, line) in examples.iter_mut().flatten().enumerate() {
             line.text = filling.fill(&format!("mes_example/{index}"), line.text.trim());
         }
         examples
@@ -134,10 +109,10 @@ impl Card {
     }
 }
 
-fn push_example(examples: &mut Vec<Example>, mut lines: Vec<ExampleLine>) {
+fn push_example(examples: &mut Vec<Vec<ExampleLine>>, mut lines: Vec<ExampleLine>) {
     lines.truncate(EXAMPLES_MAX);
     if !lines.is_empty() && examples.len() < EXAMPLES_MAX {
-        examples.push(Example { lines });
+        examples.push(lines);
     }
 }
 

@@ -5,7 +5,7 @@ mod redelivery;
 
 pub use redelivery::{Redelivery, TYPE_AGAIN};
 
-use crate::conversation::Message;
+use crate::conversation::{Conversation, Message};
 use crate::id::{ConversationId, EventId};
 use crate::name::Slug;
 use crate::session::SessionEvent;
@@ -68,12 +68,26 @@ impl EventBody {
         }
     }
 
-    /// The session event, if this body is one.
-    pub fn in_session(&self) -> Option<&SessionEvent> {
+    /// What a redelivery carries, or else this body itself.
+    pub fn original(&self) -> &Self {
         match self {
+            Self::Again(again) => &again.body,
+            _ => self,
+        }
+    }
+
+    pub fn in_session(&self) -> Option<&SessionEvent> {
+        match self.original() {
             Self::Wrote(event) | Self::Answered(event) => Some(event),
-            Self::Again(again) => again.body.in_session(),
-            Self::Opening(_) | Self::Said(_) | Self::Overheard(_) | Self::Arrival(_) => None,
+            _ => None,
+        }
+    }
+
+    /// The message that the event is about.
+    pub fn message(&self) -> Option<&Message> {
+        match self.original() {
+            Self::Said(message) | Self::Overheard(message) => Some(message),
+            _ => None,
         }
     }
 
@@ -165,23 +179,32 @@ impl Envelope {
         self.body.kind()
     }
 
-    /// Tells `recipient` that this was said to it, in the trace `trace_id`.
-    pub fn said(world: &Slug, message: &Arc<Message>, recipient: &Slug, trace_id: Uuid) -> Self {
-        let id = EventId::derive(message.id.0, recipient.as_str());
-        let body = EventBody::Said(Arc::clone(message));
-        Self::of_message(id, world, message, recipient, trace_id, body)
+    /// Asks `first` to open a conversation, with `text` as its first line if there is one.
+    pub fn opening(conversation: &Conversation, first: &Slug, text: Option<String>) -> Self {
+        let id = EventId::derive(conversation.id.0, "opening");
+        Self {
+            id,
+            world: conversation.world.clone(),
+            conversation: conversation.id,
+            recipient: first.clone(),
+            time: conversation.created_at,
+            traceparent: SpanContext::made(conversation.id.0, id),
+            body: EventBody::Opening(Opening { text }),
+        }
     }
 
-    /// Tells `recipient` that it overheard this, in the trace `trace_id`.
-    pub fn overheard(
-        world: &Slug,
-        message: &Arc<Message>,
-        recipient: &Slug,
-        trace_id: Uuid,
-    ) -> Self {
+    /// Tells `recipient` that this was said to it.
+    pub fn said(world: &Slug, message: &Arc<Message>, recipient: &Slug, trace: Uuid) -> Self {
+        let id = EventId::derive(message.id.0, recipient.as_str());
+        let body = EventBody::Said(Arc::clone(message));
+        Self::of_message(id, world, message, recipient, trace, body)
+    }
+
+    /// Tells `recipient` that it overheard this.
+    pub fn overheard(world: &Slug, message: &Arc<Message>, recipient: &Slug, trace: Uuid) -> Self {
         let id = EventId::derive(message.id.0, "overheard");
         let body = EventBody::Overheard(Arc::clone(message));
-        Self::of_message(id, world, message, recipient, trace_id, body)
+        Self::of_message(id, world, message, recipient, trace, body)
     }
 
     /// Delivers a move's travellers to their destination, in the trace of their group.
@@ -219,16 +242,14 @@ impl Envelope {
     /// The CloudEvents attributes, unprefixed, without `datacontenttype` and `traceparent`, for which transports
     /// have their own fields.
     pub fn attributes(&self) -> Vec<(&'static str, String)> {
+        let time = self.time.to_rfc3339_opts(SecondsFormat::Micros, true);
         let mut attributes = vec![
             ("specversion", SPEC_VERSION.to_owned()),
             ("id", self.id.to_string()),
             ("source", format!("/worlds/{}", self.world)),
             ("type", self.kind().to_owned()),
             ("subject", self.conversation.to_string()),
-            (
-                "time",
-                self.time.to_rfc3339_opts(SecondsFormat::Micros, true),
-            ),
+            ("time", time),
             ("recipient", self.recipient.to_string()),
         ];
         if let EventBody::Wrote(event) | EventBody::Answered(event) = &self.body {
@@ -256,9 +277,6 @@ impl Envelope {
     }
 
     /// Decodes an envelope. `attribute` looks up an attribute by its unprefixed name (`traceparent` too).
-    ///
-    /// # Errors
-    /// [`EnvelopeError`] says which part is missing or invalid.
     pub fn decode<'a>(
         attribute: impl Fn(&'static str) -> Option<&'a str>,
         data: &[u8],
@@ -296,12 +314,11 @@ impl Envelope {
                 kind: kind.to_owned(),
                 reason: error.to_string(),
             })?;
-        if let (EventBody::Wrote(event) | EventBody::Answered(event), Some(order)) =
-            (&mut body, attribute("order"))
+        if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut body
+            && let Some(order) = attribute("order")
         {
-            event.order = order
-                .parse()
-                .map_err(|_| invalid("order", order, "a number"))?;
+            let no_number = |_| invalid("order", order, "a number");
+            event.order = order.parse().map_err(no_number)?;
         }
         let traceparent = attribute("traceparent")
             .and_then(SpanContext::parse)
@@ -317,7 +334,6 @@ impl Envelope {
         })
     }
 
-    /// The id of the trace that this envelope belongs to.
     pub fn trace_id(&self) -> Uuid {
         self.traceparent.trace
     }

@@ -82,12 +82,8 @@ impl Envelope {
 
     /// The move of an arrival, even a redelivered one; `None` for anything else.
     pub fn arriving(&self) -> Option<&Move> {
-        match &self.body {
+        match self.body.original() {
             EventBody::Arrival(made) => Some(made),
-            EventBody::Again(again) => match &again.body {
-                EventBody::Arrival(made) => Some(made),
-                _ => None,
-            },
             _ => None,
         }
     }

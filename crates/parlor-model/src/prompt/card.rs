@@ -1,9 +1,9 @@
 //! What the speaker's card adds to a prompt.
 
 use super::{Prompt, Purpose};
+use crate::card::MacroValues;
 use crate::card::limits::LORE_TOKENS_MAX;
 use crate::card::lore::{Book, Lore, LoreContext, LorePlace, active};
-use crate::card::{Greetings, MacroValues};
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
@@ -52,7 +52,7 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
     let in_group = prompt.present.len() > 2;
     let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
     let card = prompt.speaker.card.as_deref().filter(|_| is_mine);
-    let greeting = card.and_then(|card| Greetings::new(card, in_group).choose(filling.lasting));
+    let greeting = card.and_then(|card| card.choose_greeting(in_group, filling.lasting));
     let all_said = prompt.order.saturating_sub(1);
     let talk = LoreContext {
         lines: &lines,

@@ -20,7 +20,6 @@ pub const TITLE_CHARS_MAX: usize = 80;
 pub struct Session {
     pub id: ConversationId,
     pub world: Slug,
-    /// The character that the person talks with.
     pub character: Slug,
     /// The slug by which people found the character when it began ([`Character::address`]).
     ///
@@ -56,7 +55,6 @@ pub struct SessionLine {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fallback: bool,
     pub at: DateTime<Utc>,
-    /// The edits made to it since.
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
     pub changes: LineChanges,
 }

@@ -4,7 +4,7 @@ use super::words;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// An excerpt of a text around a search match.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Snippet {
     /// One line of text; `…` where something is left out.
     pub text: String,
@@ -16,17 +16,11 @@ pub struct Snippet {
 /// Cuts about `chars_max` characters out of `text`, around the first match of `wanted` (words as returned by
 /// [`super::query`]).
 pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
-    let found: Vec<(usize, usize)> = merged(
-        words(text)
-            .into_iter()
-            .filter(|word| wanted.contains(&word.text))
-            .map(|word| (word.start, word.end)),
-    );
+    let words = words(text);
+    let found = words.iter().filter(|word| wanted.contains(&word.text));
+    let found = merged(found.map(|word| (word.start, word.end)));
     let (from, to) = window(text, found.first().copied(), chars_max);
-    let mut piece = Snippet {
-        text: String::new(),
-        marks: Vec::new(),
-    };
+    let mut piece = Snippet::default();
     if from > 0 {
         piece.text.push('…');
     }
@@ -73,19 +67,15 @@ fn merged(ranges: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
 fn window(text: &str, first_match: Option<(usize, usize)>, chars_max: usize) -> (usize, usize) {
     let (start, end) = first_match.unwrap_or((0, 0));
     let before = text[..start].grapheme_indices(true).rev();
-    let from = before
-        .take(chars_max / 3)
-        .last()
-        .map_or(start, |(at, _)| at);
+    let first = before.take(chars_max / 3).last();
+    let from = first.map_or(start, |(at, _)| at);
     let from = match text[from..start].find(' ') {
         Some(space) if from > 0 => from + space + 1,
         _ => from,
     };
     let room = chars_max.saturating_sub(text[from..end].graphemes(true).count());
-    let to = text[end..]
-        .grapheme_indices(true)
-        .nth(room)
-        .map_or(text.len(), |(at, _)| end + at);
+    let beyond = text[end..].grapheme_indices(true).nth(room);
+    let to = beyond.map_or(text.len(), |(at, _)| end + at);
     let to = match text[end..to].rfind(' ') {
         Some(space) if to < text.len() && space > 0 => end + space,
         _ => to,

@@ -102,14 +102,20 @@ impl World {
         }
     }
 
-    /// The inbox of a conversation between `participants` (display names), if conversations have inboxes.
+    /// The inbox of a conversation between `participants` (display names, the opener first), if conversations have
+    /// inboxes.
     pub fn inbox_between(&self, participants: &[Name]) -> String {
         let slug = |at: usize| {
             let name = participants.get(at).map_or("", Name::as_str);
             // A bot that has left can't be looked up, but its name is its slug.
             self.named(name).map_or(name, |known| known.slug.as_str())
         };
-        self.routing.inbox_of_two(&self.name, slug(0), slug(1))
+        let values = [
+            ("a", slug(0)),
+            ("b", slug(1)),
+            ("world", self.name.as_str()),
+        ];
+        self.routing.queue.fill(&values)
     }
 
     /// What must exist on the bus for these conversation inboxes.

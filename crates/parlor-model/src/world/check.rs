@@ -26,7 +26,7 @@ use findings::Findings;
 pub use located_file::{LocatedFile, schema_of};
 pub use schema::schema;
 use shape::Extent;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fmt;
 
 /// What the file format borrows from elsewhere: the mechanics of the engine, the kinds of
@@ -93,11 +93,8 @@ pub struct FileProblem {
 
 impl fmt::Display for FileProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{}:{}:{}: {}",
-            self.file, self.line, self.column, self.message
-        )?;
+        write!(f, "{}:{}:{}: ", self.file, self.line, self.column)?;
+        f.write_str(&self.message)?;
         if let Some(help) = &self.help {
             write!(f, " ({help})")?;
         }
@@ -106,22 +103,9 @@ impl fmt::Display for FileProblem {
 }
 
 /// Everything that is wrong with a world file, in the file's order; never empty.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
 pub struct FileProblems(pub Vec<FileProblem>);
-
-impl fmt::Display for FileProblems {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (i, problem) in self.0.iter().enumerate() {
-            if i > 0 {
-                f.write_str("\n")?;
-            }
-            problem.fmt(f)?;
-        }
-        Ok(())
-    }
-}
-
-impl std::error::Error for FileProblems {}
 
 /// Reads a world from the text of its file. `file` is its name for messages; `read` returns the bytes of a
 /// referenced file, given its path relative to the world file (paths that leave that directory are rejected first).
@@ -156,6 +140,7 @@ pub fn load(
         vocabulary,
         read,
         dialects,
+        card_bytes: Cell::new(0),
         findings: RefCell::new(findings),
     };
     let world = match serde_json::from_value::<WorldFile>(json) {

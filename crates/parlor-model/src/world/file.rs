@@ -4,7 +4,6 @@
 //! Everything has a default, even what the schema requires: a file is first checked against the schema and its
 //! invalid values are removed, so that the rest can still be read and checked.
 
-use super::llm::OnFailure;
 use super::{
     Access, DialectKind, ExchangeKind, InboxKind, Llm, Topic, TriggerStart, WhenWatched, WorldStage,
 };
@@ -36,7 +35,7 @@ pub struct WorldFile {
     /// The world's name, and who may enter.
     pub world: WorldTable,
     /// What starts a conversation.
-    pub trigger: TriggerTable,
+    pub trigger: Trigger,
     /// The names of the exchange, queues and keys on the message bus.
     pub routing: RoutingTable,
     /// What a character remembers of a conversation.
@@ -57,7 +56,7 @@ pub struct WorldFile {
     #[schemars(with = "Vec<Topic>")]
     pub topics: Vec<Value>,
     /// The language model behind dialects of kind "llm".
-    pub llm: LlmTable,
+    pub llm: Llm,
     /// What happens when a person speaks of killing or harming themselves.
     pub crisis: CrisisTable,
     /// When a world with start = "cron" starts conversations.
@@ -108,7 +107,8 @@ pub struct WorldTable {
 /// [trigger]: what starts a conversation.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct TriggerTable {
+#[schemars(rename = "TriggerTable")]
+pub struct Trigger {
     /// "http" (on request), "always" (a new conversation whenever none is going on) or "cron" (at
     /// the times of [schedule]).
     pub start: TriggerStart,
@@ -360,50 +360,6 @@ pub struct PlaceTable {
     /// then go on. Only characters who like something about that place make it their destination.
     #[schemars(with = "String")]
     pub via: Option<String>,
-}
-
-/// [llm]: the language model behind dialects of kind "llm".
-#[derive(Debug, Clone, Deserialize, JsonSchema)]
-#[serde(default, deny_unknown_fields)]
-pub struct LlmTable {
-    /// Which model, as provider:model ("gemini:gemini-3.5-flash-lite"). Default: the server's setting. An address
-    /// after it ("openai:name@http://localhost:8080/v1") needs the operator's permission.
-    #[schemars(with = "String", length(min = 1, max = 200))]
-    pub model: Option<String>,
-    /// When the model fails: "fallback" (the dialect's fallback speaks) or "wait" (the line waits
-    /// until the model answers again).
-    pub on_failure: OnFailure,
-    /// The maximum number of calls per day. Default: no limit.
-    #[schemars(with = "u64")]
-    pub calls_per_day_max: Option<u64>,
-    /// The maximum number of tokens per day, input and output together. Default: no limit.
-    #[schemars(with = "u64")]
-    pub tokens_per_day_max: Option<u64>,
-    /// The maximum number of tokens in a prompt; the oldest lines are dropped first. Default: 4096, or in chats
-    /// with people the context size that the provider reports.
-    #[schemars(with = "u32", range(min = 1_024, max = 1_000_000))]
-    pub context_tokens_max: Option<u32>,
-    /// The maximum number of tokens in a reply, including a model's reasoning.
-    #[schemars(range(min = 16, max = 65_536))]
-    pub reply_tokens_max: u32,
-    /// The maximum number of characters in a line; a longer reply is cut at the end of a sentence.
-    #[schemars(range(min = 20, max = 2_000))]
-    pub line_chars_max: u32,
-}
-
-impl Default for LlmTable {
-    fn default() -> Self {
-        let llm = Llm::default();
-        Self {
-            model: llm.model,
-            on_failure: llm.on_failure,
-            calls_per_day_max: llm.calls_per_day_max,
-            tokens_per_day_max: llm.tokens_per_day_max,
-            context_tokens_max: None,
-            reply_tokens_max: llm.reply_tokens_max,
-            line_chars_max: llm.line_chars_max,
-        }
-    }
 }
 
 /// [schedule]: when a world with start = "cron" starts conversations.

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 /// Indexes into a cast. A cast may be a million bots, so this holds only what lookups need.
 #[derive(Debug, Clone, Default)]
-pub(super) struct CastIndex {
+pub struct CastIndex {
     by_slug: HashMap<Slug, usize>,
     /// By address, if that differs from the slug. A public address belongs to only one character.
     by_address: HashMap<Slug, usize>,
@@ -90,10 +90,7 @@ impl World {
     pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let index = self.index.by_address.get(slug);
         let found = index.and_then(|index| self.cast.get(*index));
-        found.or_else(|| {
-            let found = self.character(slug);
-            found.filter(|found| found.address.is_none())
-        })
+        found.or_else(|| self.character(slug).filter(|found| found.address.is_none()))
     }
 
     /// Finds a character by public slug, or by display name ignoring case.

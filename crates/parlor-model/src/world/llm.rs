@@ -21,21 +21,33 @@ pub enum OnFailure {
     Wait,
 }
 
-/// The language model of a world, and its limits.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// [llm]: the language model behind dialects of kind "llm".
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(rename = "LlmTable")]
 pub struct Llm {
-    /// Which model, as written in the file; `None` = the server's default.
+    /// Which model, as provider:model ("gemini:gemini-3.5-flash-lite"). Default: the server's setting. An address
+    /// after it ("openai:name@http://localhost:8080/v1") needs the operator's permission.
+    #[schemars(with = "String", length(min = 1, max = 200))]
     pub model: Option<String>,
+    /// When the model fails: "fallback" (the dialect's fallback speaks) or "wait" (the line waits
+    /// until the model answers again).
     pub on_failure: OnFailure,
-    /// Calls per UTC day; `None` = no limit.
+    /// The maximum number of calls per day. Default: no limit.
+    #[schemars(with = "u64")]
     pub calls_per_day_max: Option<u64>,
-    /// Tokens per day, input and output together; `None` = no limit.
+    /// The maximum number of tokens per day, input and output together. Default: no limit.
+    #[schemars(with = "u64")]
     pub tokens_per_day_max: Option<u64>,
-    /// Maximum tokens in a prompt, not counting the reply.
-    pub context_tokens_max: u32,
-    /// True if the world sets no context limit: chats then use the one the provider reports, if any.
-    pub context_by_provider: bool,
+    /// The maximum number of tokens in a prompt; the oldest lines are dropped first. Default: 4096, or in chats
+    /// with people the context size that the provider reports.
+    #[schemars(with = "u32", range(min = 1_024, max = 1_000_000))]
+    pub context_tokens_max: Option<u32>,
+    /// The maximum number of tokens in a reply, including a model's reasoning.
+    #[schemars(range(min = 16, max = 65_536))]
     pub reply_tokens_max: u32,
+    /// The maximum number of characters in a line; a longer reply is cut at the end of a sentence.
+    #[schemars(range(min = 20, max = 2_000))]
     pub line_chars_max: u32,
 }
 
@@ -46,11 +58,17 @@ impl Default for Llm {
             on_failure: OnFailure::default(),
             calls_per_day_max: None,
             tokens_per_day_max: None,
-            context_tokens_max: CONTEXT_TOKENS_DEFAULT,
-            context_by_provider: true,
+            context_tokens_max: None,
             reply_tokens_max: REPLY_TOKENS_DEFAULT,
             line_chars_max: LINE_CHARS_DEFAULT,
         }
+    }
+}
+
+impl Llm {
+    /// The token limit of a prompt, not counting the reply, unless the provider reports another.
+    pub fn context_tokens(&self) -> u32 {
+        self.context_tokens_max.unwrap_or(CONTEXT_TOKENS_DEFAULT)
     }
 }
 

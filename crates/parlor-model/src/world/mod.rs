@@ -17,7 +17,8 @@ mod visiting;
 
 pub use crate::card::Style;
 pub use crate::pace::{InvalidPace, Pace};
-pub use file::{Memory, PeopleMemory};
+pub use file::{Memory, PeopleMemory, Trigger};
+pub use index::CastIndex;
 pub use llm::{Llm, OnFailure};
 pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
@@ -30,7 +31,6 @@ use crate::crisis::CrisisHelp;
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
 use chrono::{DateTime, Utc};
-use index::CastIndex;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -70,8 +70,9 @@ pub struct World {
     /// Where they can be, in the file's order.
     pub places: Vec<Arc<Place>>,
     pub topics: Vec<Topic>,
-    index: CastIndex,
-    setting: Arc<Setting>,
+    /// Filled by [`World::indexed`], as is `setting`.
+    pub index: CastIndex,
+    pub setting: Arc<Setting>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -188,15 +189,6 @@ pub enum Access {
     Session,
 }
 
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Trigger {
-    pub start: TriggerStart,
-    /// Extra `GET` paths that start one (`/start-convo-bro`).
-    pub aliases: Vec<String>,
-    /// An extra TCP port on which the server listens for this world.
-    pub port: Option<u16>,
-}
-
 /// When a world starts conversations.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
@@ -294,61 +286,17 @@ pub struct Topic {
     pub until: Option<String>,
 }
 
-/// The fields of a [`World`] before they are indexed; what [`World::new`] takes.
-#[derive(Debug, Clone)]
-pub struct WorldParts {
-    pub name: Slug,
-    pub title: String,
-    pub about: String,
-    pub seed: Option<u64>,
-    pub access: Access,
-    pub visiting: Visiting,
-    pub pace: Option<Pace>,
-    pub trigger: Trigger,
-    pub schedule: Option<Schedule>,
-    pub faults: Vec<InjectedFault>,
-    pub routing: Routing,
-    pub memory: Memory,
-    pub mechanics: BTreeMap<String, serde_json::Value>,
-    pub dialects: BTreeMap<String, DialectSpec>,
-    pub llm: Llm,
-    pub crisis: Option<Arc<CrisisHelp>>,
-    pub cast: Vec<Character>,
-    pub places: Vec<Place>,
-    pub topics: Vec<Topic>,
-}
-
 impl World {
-    /// Indexes the parts. The caller has checked them ([`check::load`]).
-    pub fn new(parts: WorldParts) -> Self {
-        let cast: Vec<_> = parts.cast.into_iter().map(Arc::new).collect();
-        Self {
-            index: CastIndex::of(&cast),
-            setting: Arc::new(Setting {
-                world: parts.name.to_string(),
-                title: parts.title.clone(),
-                about: parts.about.clone(),
-            }),
-            name: parts.name,
-            title: parts.title,
-            about: parts.about,
-            seed: parts.seed,
-            access: parts.access,
-            visiting: parts.visiting,
-            pace: parts.pace,
-            trigger: parts.trigger,
-            schedule: parts.schedule,
-            faults: parts.faults,
-            routing: parts.routing,
-            memory: parts.memory,
-            mechanics: parts.mechanics,
-            dialects: parts.dialects,
-            llm: parts.llm,
-            crisis: parts.crisis,
-            cast,
-            places: parts.places.into_iter().map(Arc::new).collect(),
-            topics: parts.topics,
-        }
+    /// Derives `index` and `setting` from the other fields, which the caller has checked ([`check::load`]).
+    #[must_use]
+    pub fn indexed(mut self) -> Self {
+        self.index = CastIndex::of(&self.cast);
+        self.setting = Arc::new(Setting {
+            world: self.name.to_string(),
+            title: self.title.clone(),
+            about: self.about.clone(),
+        });
+        self
     }
 
     /// The public characters, which are the ones that talk with each other in public.

@@ -28,11 +28,10 @@ impl World {
 
     /// The dialect for a character that names none.
     fn usual_dialect(&self) -> String {
-        let dialects = self.dialects.iter();
-        let mut models = dialects.filter(|(_, spec)| spec.kind == DialectKind::Llm);
+        let mut dialects = self.dialects.iter();
+        let model = dialects.find(|(_, spec)| spec.kind == DialectKind::Llm);
         let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
-        models
-            .next()
+        model
             .map(|(name, _)| name)
             .or_else(|| own_cast.map(|character| &character.dialect))
             .map_or_else(|| DEFAULT_DIALECT.to_owned(), Clone::clone)

@@ -12,7 +12,7 @@ impl World {
             let Some(card) = &character.card else {
                 continue;
             };
-            for note in card.left_out(self.llm.context_tokens_max) {
+            for note in card.left_out(self.llm.context_tokens()) {
                 remarks.push(format!("the card of {}: {note}", character.name));
             }
         }

@@ -151,10 +151,8 @@ impl Template {
     fn each_part(&self, values: &[(&str, &str)], mut visit: impl FnMut(&str)) {
         for part in &self.parts {
             visit(&part.before);
-            let value = values
-                .iter()
-                .find(|(name, _)| Some(*name) == part.placeholder);
-            visit(value.map_or("", |(_, value)| value));
+            let is_its = |(name, _): &&(&str, &str)| Some(*name) == part.placeholder;
+            visit(values.iter().find(is_its).map_or("", |(_, value)| value));
         }
     }
 }
@@ -281,12 +279,6 @@ impl Routing {
             cast_group: format!("{}-cast", self.name_of(world)),
             passing: false,
         }
-    }
-
-    /// The inbox of a conversation between these two, by their slugs; the one who opened it comes first.
-    pub fn inbox_of_two(&self, world: &Slug, a: &str, b: &str) -> String {
-        self.queue
-            .fill(&[("a", a), ("b", b), ("world", world.as_str())])
     }
 }
 

@@ -14,8 +14,6 @@ pub struct Visiting {
     pub stage: Option<WorldStage>,
     /// Whether people may send their first lines without an account.
     pub guests: bool,
-    /// What happens while somebody is watching and nobody talks.
-    pub when_watched: WhenWatched,
     /// Pictures of the cast, by slug.
     pub faces: Arc<BTreeMap<Slug, Face>>,
 }

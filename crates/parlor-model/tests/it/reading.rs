@@ -137,7 +137,7 @@ fn what_a_world_says_of_its_model_is_read() {
     );
     assert_eq!(
         (
-            llm.context_tokens_max,
+            llm.context_tokens(),
             llm.reply_tokens_max,
             llm.line_chars_max
         ),

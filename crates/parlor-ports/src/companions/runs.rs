@@ -4,9 +4,9 @@ use super::{Notice, TalkDetails, TalkParticipant};
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::world::Topic;
+use parlor_model::world::{DEFAULT_BATCH, Topic};
 use parlor_model::{
-    AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastTalk, Slug, Tie,
+    AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastTalk, Slug, Tie, World,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -53,6 +53,22 @@ pub struct NewCompanionRun {
 }
 
 impl NewCompanionRun {
+    /// An unscheduled run for everybody in a world.
+    pub fn of(world: &World, seed: u64, at: DateTime<Utc>) -> Self {
+        let schedule = world.schedule.as_ref();
+        Self {
+            world: world.name.clone(),
+            seed,
+            at,
+            due_at: None,
+            percent: 100.0,
+            accounts_max: None,
+            batch: schedule.map_or(DEFAULT_BATCH, |schedule| schedule.batch),
+            only: None,
+            unless_running: false,
+        }
+    }
+
     /// Its id as run number `ordinal` of its world. The same seed gives the same id, and so the same dice.
     pub fn id(&self, ordinal: u64) -> Uuid {
         let name = format!("parlor generation {} {ordinal} {}", self.world, self.seed);

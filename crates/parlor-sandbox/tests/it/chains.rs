@@ -107,7 +107,7 @@ async fn chains_of_any_length_say_the_same_words_with_fewer_envelopes() {
         );
         for chain in [2, 3, 7, 32] {
             let mut cafe = Cafe::new(&scenario, Duration::ZERO).await;
-            cafe.runner.local_cast().add_all(&cafe.world);
+            cafe.runner.local_cast.add_all(&cafe.world);
             let sent = cafe.finish(chain).await;
             assert!(sent < all, "chains of {chain}: {sent} of {all} envelopes");
             assert_eq!(cafe.said().await, expected, "chains of {chain}");
@@ -119,7 +119,7 @@ async fn chains_of_any_length_say_the_same_words_with_fewer_envelopes() {
 async fn nobody_speaks_for_a_character_of_another_process() {
     let mut cafe = Cafe::new(&friends(), Duration::ZERO).await;
     let here = ["ross", "joey"].map(|slug| Slug::new(slug).unwrap());
-    cafe.runner.local_cast().add(&cafe.world, &here);
+    cafe.runner.local_cast.add(&cafe.world, &here);
     cafe.waiting.retain(|event| here.contains(&event.recipient));
     let openings = cafe.waiting.len();
     cafe.step(32).await;
@@ -133,7 +133,7 @@ async fn a_chain_that_is_delivered_twice_is_written_once() {
     let mut once = Cafe::new(&friends(), Duration::ZERO).await;
     once.finish(1).await;
     let mut cafe = Cafe::new(&friends(), Duration::ZERO).await;
-    cafe.runner.local_cast().add_all(&cafe.world);
+    cafe.runner.local_cast.add_all(&cafe.world);
     // Once within the same batch, and once after it.
     cafe.waiting = [cafe.waiting.clone(), cafe.waiting.clone()].concat();
     let again = cafe.waiting.clone();
@@ -146,7 +146,7 @@ async fn a_chain_that_is_delivered_twice_is_written_once() {
 #[tokio::test]
 async fn a_pause_between_lines_is_kept() {
     let mut cafe = Cafe::new(&friends(), Duration::from_secs(1)).await;
-    cafe.runner.local_cast().add_all(&cafe.world);
+    cafe.runner.local_cast.add_all(&cafe.world);
     cafe.step(32).await;
     assert_eq!(cafe.said().await.len(), CONVERSATIONS as usize);
 }

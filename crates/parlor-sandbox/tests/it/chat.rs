@@ -20,10 +20,10 @@ use parlor_sandbox::scenario::runtime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::chat::{
     ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, Hub, LocalCourier,
-    ResponderOptions, ResponderWorker,
+    ResponderWorker,
 };
 use parlor_workers::worker::character::Concurrency;
-use parlor_workers::{Relay, RelayOptions, StepRunner};
+use parlor_workers::{Relay, StepRunner};
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -77,7 +77,7 @@ impl Place {
         let runtimes = vec![runtime(&self.world, Duration::ZERO).unwrap()];
         let runner = Arc::new(StepRunner::new(runtimes, store.clone(), clock, false));
         let sweeps = vec![self.world.name.clone()];
-        let (service, relay) = Relay::new(runner.clone(), bus.clone(), RelayOptions { sweeps });
+        let (service, relay) = Relay::new(runner.clone(), bus.clone(), sweeps);
         let hub = Arc::new(Hub::default());
         let here = SessionHolder {
             instance: Uuid::from_u128(1),
@@ -103,11 +103,12 @@ impl Place {
         tasks.spawn(service.run(never.clone()));
         tasks.spawn(async move { writing.await.unwrap() });
         tasks.spawn(room.clone().watch(never.clone()));
-        let options = ResponderOptions {
+        let mind = ResponderWorker {
             world: world.clone(),
             load,
+            parts: parts.clone(),
+            bus: bus.clone(),
         };
-        let mind = ResponderWorker::new(options, parts.clone(), bus.clone());
         let stop = never.clone();
         tasks.spawn(async move { mind.run(stop).await.unwrap() });
         let dispatcher = DispatcherRole::new(DispatcherOptions { world, load }, parts, bus);
@@ -292,6 +293,30 @@ async fn nobody_joins_what_is_not_theirs() {
     let gone = say(&server, &tab, 4, "hi").await;
     assert_eq!(gone, Err(ChatError::UnknownSession(session())));
     assert_eq!(server.store.session(session()).await, Ok(None));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn joins_at_once_keep_to_the_limit_and_those_refused_leave_no_session() {
+    let options = ChatOptions {
+        connections_per_account_max: 2,
+        ..ChatOptions::default()
+    };
+    let place = Place::new();
+    let server = place.start(Arc::new(MemoryCache::default()), options).await;
+    let ids = [1, 2, 3, 4, 5].map(|n| ConversationId(Uuid::from_u128(n)));
+
+    let joins = ids.map(|id| server.room.join(join(ann(), SessionChoice::New(id))));
+    let results = futures::future::join_all(joins).await;
+
+    assert_eq!(results.iter().flatten().count(), 2);
+    for (id, result) in ids.into_iter().zip(&results) {
+        assert!(matches!(result, Ok(_) | Err(ChatError::Full(_))));
+        let stored = server.store.session(id).await.unwrap();
+        assert_eq!(stored.is_some(), result.is_ok());
+    }
+    let first = results.iter().flatten().next().unwrap();
+    server.room.leave(first.slot).await;
+    joined(&server, SessionChoice::New(session())).await;
 }
 
 /// Somebody with several tabs: their lines all wait for a cache that does not answer.

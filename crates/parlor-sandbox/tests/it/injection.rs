@@ -2,7 +2,7 @@
 //! happens stay the same.
 
 use parlor_dialect::llm::{ClientOptions, Clients, Models, Provider};
-use parlor_dialect::registry::{self, BuildOptions};
+use parlor_dialect::registry;
 use parlor_dialect::testkit::FakeProvider;
 use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
@@ -50,11 +50,7 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
         .with(calm)
         .world()
         .unwrap();
-    let dialects = registry::build(&world, &BuildOptions { models }).unwrap();
-    let dialects = dialects
-        .names()
-        .map(|name| (name.to_owned(), dialects.get(name).unwrap()))
-        .collect();
+    let dialects = registry::build(&world, models.as_deref()).unwrap();
     let engine = Engine::new(world.clone(), 7, Duration::from_secs(1)).unwrap();
     let clock = Arc::new(ManualClock::new(chrono::DateTime::UNIX_EPOCH));
     let store = SqliteStore::open(SqliteOptions::memory(), clock.clone())

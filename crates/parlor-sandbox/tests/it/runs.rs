@@ -7,7 +7,7 @@ use parlor_ports::companions::{Generation, NewCompanionRun, RunStatus};
 use parlor_ports::store::Upkeep;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
-use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole};
+use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{GenerationOptions, Producer};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -32,16 +32,18 @@ impl House {
         let books = registry::phrasing(&world).unwrap();
         let schedule = world.schedule.clone().unwrap();
         let due_at = schedule.next_after(begun).unwrap();
-        let options = ScheduleOptions {
+        let role = ScheduleRole {
             schedule: Some(schedule),
             seed: 7,
             holder: Uuid::from_u128(1),
             source: None,
             work: GenerationOptions::default(),
+            producer: Arc::new(Producer::new(world.clone(), &books).unwrap()),
+            store: store.clone(),
+            clock,
         };
-        let producer = Arc::new(Producer::new(world.clone(), &books).unwrap());
         Self {
-            role: ScheduleRole::new(options, producer, store.clone(), clock),
+            role,
             store,
             world: world.name.clone(),
             due_at,

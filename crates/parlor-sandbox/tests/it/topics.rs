@@ -7,11 +7,11 @@ use parlor_dialect::registry;
 use parlor_model::world::Topic;
 use parlor_model::{Clock, ManualClock};
 use parlor_ports::companions::Generation;
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::Upkeep;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
-use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole, TopicSource};
-use parlor_workers::companions::{GenerationOptions, Producer};
+use parlor_workers::companions::schedule::ScheduleRole;
+use parlor_workers::companions::{GenerationOptions, Producer, TopicSource};
 use std::sync::{Arc, Mutex};
 use uuid::Uuid;
 
@@ -73,15 +73,16 @@ impl House {
         let books = registry::phrasing(&world).unwrap();
         let producer = Arc::new(Producer::new(world, &books).unwrap());
         let feed = Arc::new(Feed::default());
-        let options = ScheduleOptions {
+        let role = ScheduleRole {
             schedule: None,
             seed: 7,
             holder: Uuid::from_u128(1),
             source: Some(feed.clone()),
             work: GenerationOptions::default(),
+            producer: producer.clone(),
+            store: store.clone(),
+            clock,
         };
-        let all: Arc<dyn Store> = store.clone();
-        let role = ScheduleRole::new(options, producer.clone(), all, clock);
         Self {
             feed,
             store,

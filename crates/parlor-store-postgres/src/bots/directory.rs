@@ -114,10 +114,8 @@ impl Directory for PostgresStore {
             })
             .await?;
         let taken: HashSet<&str> = taken.iter().map(String::as_str).collect();
-        Ok(bots
-            .iter()
-            .map(|bot| taken.contains(bot.name.as_str()))
-            .collect())
+        let is_taken = |bot: &NewBot| taken.contains(bot.name.as_str());
+        Ok(bots.iter().map(is_taken).collect())
     }
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
@@ -139,9 +137,8 @@ impl Directory for PostgresStore {
 
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.with_transaction("can't sweep the directory", |mut transaction| async move {
-            let gone = transaction
-                .rows(query!(GONE_SQL, now), decode::<(Slug, BotRecord)>)
-                .await?;
+            let sweep = query!(GONE_SQL, now);
+            let gone: Vec<(Slug, BotRecord)> = transaction.rows(sweep, decode).await?;
             let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
             for world in worlds {
                 advance(&mut transaction, world).await?;

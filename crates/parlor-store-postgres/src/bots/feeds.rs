@@ -1,14 +1,14 @@
 //! Public posts, and who follows whom.
 
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_fields};
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{array, bind, query};
-use crate::row::{count, first, message, message_columns, slug, word};
+use crate::row::{count, first, message_columns, slug, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::feed::{NewPost, Post, PostKind};
-use parlor_model::{ConversationStatus, MessageId, Slug};
+use parlor_model::{ConversationStatus, Message, MessageId, Slug};
 use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::{PortError, PortResult};
@@ -138,10 +138,8 @@ impl Feeds for PostgresStore {
                 return Ok(PostResult::Now);
             }
         }
-        Err(PortError::retryable(
-            WHAT,
-            "other processes keep opening the same feed",
-        ))
+        let reason = "other processes keep opening the same feed";
+        Err(PortError::retryable(WHAT, reason))
     }
 
     async fn find_post(&self, world: &Slug, id: MessageId) -> PortResult<Option<Post>> {
@@ -156,18 +154,13 @@ impl Feeds for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Post>> {
-        let sql = match which {
-            PostFilter::All => ALL_SQL,
-            PostFilter::Of(_) => OF_SQL,
-            PostFilter::FollowedBy(_) => FOLLOWED_SQL,
-            PostFilter::RepliesTo(_) => REPLIES_SQL,
-        };
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
-        let query = query!(sql, world, before, i64::from(limit) + 1);
+        let page = |sql: &'static str| query!(sql, world, before, i64::from(limit) + 1);
         let query = match which {
-            PostFilter::All => query,
-            PostFilter::Of(name) | PostFilter::FollowedBy(name) => bind!(query, name),
-            PostFilter::RepliesTo(id) => bind!(query, *id),
+            PostFilter::All => page(ALL_SQL),
+            PostFilter::Of(name) => bind!(page(OF_SQL), name),
+            PostFilter::FollowedBy(name) => bind!(page(FOLLOWED_SQL), name),
+            PostFilter::RepliesTo(id) => bind!(page(REPLIES_SQL), *id),
         };
         let post = |row: &PgRow| {
             let major = row.try_get(0)?;
@@ -207,11 +200,11 @@ impl Feeds for PostgresStore {
         follows: bool,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let sql = if follows { FOLLOW_SQL } else { UNFOLLOW_SQL };
-        let mut query = query!(sql, world, who, whom);
-        if follows {
-            query = bind!(query, now, FOLLOWING_MAX);
-        }
+        let query = if follows {
+            query!(FOLLOW_SQL, world, who, whom, now, FOLLOWING_MAX)
+        } else {
+            query!(UNFOLLOW_SQL, world, who, whom)
+        };
         self.changed("can't change who follows whom", query).await
     }
 
@@ -289,6 +282,6 @@ fn read(row: &PgRow) -> Result<Post, Error> {
         likes: count(row.try_get(4)?)?,
         replies: count(row.try_get(5)?)?,
         reposts: count(row.try_get(6)?)?,
-        message: message(row, POST_MESSAGE)?.into(),
+        message: decode_at::<Message>(row, POST_MESSAGE)?.into(),
     })
 }

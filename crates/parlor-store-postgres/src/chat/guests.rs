@@ -107,11 +107,7 @@ impl Guests for PostgresStore {
                 done => done? > 0,
             };
             transaction.commit_if(is_made).await?;
-            Ok(if is_made {
-                CreateResult::Created
-            } else {
-                CreateResult::Taken
-            })
+            Ok(CreateResult::created_if(is_made))
         })
         .await
     }

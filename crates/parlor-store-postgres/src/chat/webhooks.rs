@@ -2,15 +2,11 @@
 
 use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::count;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::ConversationId;
 use parlor_ports::PortResult;
-use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind, Webhooks};
-use sqlx::Row;
-use sqlx::postgres::PgRow;
+use parlor_ports::webhooks::{Webhook, WebhookDelivery, Webhooks};
 use uuid::Uuid;
 
 const ADD_SQL: &str =
@@ -30,6 +26,7 @@ UPDATE webhook_deliveries d SET due_at = again FROM ends WHERE d.number = ends.n
 
 decode_fields! {
     Webhook: id, url, secret, world;
+    WebhookDelivery: number, kind, session, order, at, tries;
 }
 
 #[async_trait]
@@ -63,18 +60,7 @@ impl Webhooks for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<WebhookDelivery>> {
         let take = query!(TAKE_SQL, webhook, now, until, limit);
-        let delivery = |row: &PgRow| {
-            Ok(WebhookDelivery {
-                number: row.try_get(0)?,
-                webhook,
-                kind: WebhookKind::of_word(row.try_get(1)?),
-                session: ConversationId(row.try_get(2)?),
-                order: count(row.try_get(3)?)?,
-                at: row.try_get(4)?,
-                tries: count(row.try_get(5)?)?,
-            })
-        };
-        self.rows("can't take deliveries of a webhook", take, delivery)
+        self.rows("can't take deliveries of a webhook", take, decode)
             .await
     }
 

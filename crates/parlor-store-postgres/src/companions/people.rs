@@ -228,11 +228,18 @@ impl Companions for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<TalkRecord>> {
-        self.list_talks(world, owner, after, limit).await
+        const WHAT: &str = "can't list somebody's conversations";
+        self.with_connection(WHAT, |mut connection| async move {
+            talks::list(&mut connection, world, owner, after, limit).await
+        })
+        .await
     }
 
     async fn talk(&self, owner: AccountId, id: ConversationId) -> PortResult<Option<TalkRecord>> {
-        self.find_talk(owner, id).await
+        self.with_connection("can't read a conversation", |mut connection| async move {
+            talks::find(&mut connection, owner, id).await
+        })
+        .await
     }
 
     async fn mark_read(
@@ -285,13 +292,8 @@ impl Companions for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Notice>> {
         let from = after.unwrap_or(Cursor::NEWEST);
-        let list = query!(
-            NOTICES_SQL,
-            owner,
-            talks::time_of(from),
-            from.minor,
-            i64::from(limit) + 1
-        );
+        let time = talks::time_of(from);
+        let list = query!(NOTICES_SQL, owner, time, from.minor, i64::from(limit) + 1);
         let notices: Vec<Notice> = self.rows("can't list notifications", list, decode).await?;
         Ok(Page::of_times(notices, limit, from, |n| n.created_at))
     }
@@ -324,9 +326,8 @@ impl PostgresStore {
                 for (number, companion) in free.zip(given) {
                     add(&mut rows, world, owner, number, companion, now);
                 }
-                rows.send(&mut transaction, COMPANIONS)
-                    .await
-                    .map_err(failed)?;
+                let sent = rows.send(&mut transaction, COMPANIONS).await;
+                sent.map_err(failed)?;
                 None
             }
         };
@@ -351,15 +352,12 @@ async fn numbers(
 ) -> Result<Option<Vec<(i16, bool)>>, Error> {
     let statement = query!(HOUSEHOLD_SQL, world, owner, now);
     connection.run(statement).await?;
-    let locked: Option<bool> = connection
-        .row(query!(LOCK_SQL, world, owner), first)
-        .await?;
-    if locked.is_none() {
+    let lock = query!(LOCK_SQL, world, owner);
+    if connection.row(lock, first::<bool>).await?.is_none() {
         return Ok(None);
     }
     let find = bind!(sqlx::query_as(NUMBERS_SQL), world, owner);
-    let taken = find.fetch_all(connection).await?;
-    Ok(Some(taken))
+    find.fetch_all(connection).await.map(Some)
 }
 
 /// Returns false if one of the members doesn't belong to the owner.
@@ -415,12 +413,8 @@ async fn seed(
     let ids: Vec<Uuid> = people.iter().map(|(owner, _)| owner.0).collect();
     let insert = query!(SEED_ACCOUNTS_SQL, array(&ids), now);
     insert.execute(&mut *connection).await?;
-    let insert = bind!(
-        sqlx::query_scalar(SEED_HOUSEHOLDS_SQL),
-        world,
-        array(&ids),
-        now
-    );
+    let insert = sqlx::query_scalar(SEED_HOUSEHOLDS_SQL);
+    let insert = bind!(insert, world, array(&ids), now);
     let new: Vec<Uuid> = insert.fetch_all(&mut *connection).await?;
     let new: std::collections::HashSet<Uuid> = new.into_iter().collect();
     let mut rows = Copy::new();
@@ -436,72 +430,32 @@ async fn try_to_win_back(
     connection: &mut TimedConnection,
     attempt: &Attempt,
 ) -> Result<AttemptOutcome, Error> {
+    let (world, owner, key) = (&attempt.world, attempt.owner, &attempt.key);
     // Lock the account's row first, so that one person's attempts run one at a time.
-    let find = query!(COINS_SQL, attempt.owner);
-    let coins: Option<i64> = connection.row(find, first).await?;
-    let find = query!(KEY_SQL, attempt.owner, &attempt.key);
-    if let Some(made) = connection.row(find, decode).await? {
+    let coins = connection.row(query!(COINS_SQL, owner), decode).await?;
+    if let Some(made) = connection.row(query!(KEY_SQL, owner, key), decode).await? {
         return Ok(AttemptOutcome::Made(made));
     }
-    let find = query!(
-        RUNAWAY_SQL,
-        &attempt.world,
-        attempt.owner,
-        attempt.companion
-    );
-    let attempts: Option<i64> = connection.row(find, first).await?;
-    let (Some(coins), Some(attempts)) = (coins, attempts) else {
-        return Ok(AttemptOutcome::Unknown);
-    };
-    if attempts != i64::from(attempt.attempts) {
-        return Ok(AttemptOutcome::Stale);
+    let find = query!(RUNAWAY_SQL, world, owner, attempt.companion);
+    let outcome = attempt.outcome(coins, connection.row(find, decode).await?);
+    if let AttemptOutcome::Made(made) = &outcome {
+        make(connection, attempt).await?;
+        let keep = query!(MADE_SQL, owner, key, Json(made), attempt.at);
+        connection.run(keep).await?;
     }
-    let price = i64::from(attempt.price);
-    if coins < price {
-        return Ok(AttemptOutcome::TooPoor(coins.unsigned_abs()));
-    }
-    make(connection, attempt, price).await?;
-    let made = attempt.made((coins - price).unsigned_abs());
-    let statement = query!(
-        MADE_SQL,
-        attempt.owner,
-        &attempt.key,
-        Json(&made),
-        attempt.at
-    );
-    connection.run(statement).await?;
-    Ok(AttemptOutcome::Made(made))
+    Ok(outcome)
 }
 
-async fn make(
-    connection: &mut TimedConnection,
-    attempt: &Attempt,
-    price: i64,
-) -> Result<(), Error> {
-    let statement = query!(
-        PAY_SQL,
-        attempt.owner,
-        attempt.payment_key(),
-        price,
-        attempt.at
-    );
-    connection.run(statement).await?;
+async fn make(connection: &mut TimedConnection, attempt: &Attempt) -> Result<(), Error> {
+    let (owner, id, at) = (attempt.owner, attempt.companion, attempt.at);
+    let pay = query!(PAY_SQL, owner, attempt.payment_key(), attempt.price, at);
+    connection.run(pay).await?;
     if !attempt.succeeds {
-        let statement = query!(HARDER_SQL, attempt.companion, attempt.difficulty.as_str());
-        connection.run(statement).await?;
-        return Ok(());
+        let harder = query!(HARDER_SQL, id, attempt.difficulty.as_str());
+        return connection.run(harder).await.map(drop);
     }
-    let statement = query!(RETURN_SQL, attempt.companion, attempt.at);
-    connection.run(statement).await?;
-    let statement = query!(
-        NOTICE_SQL,
-        attempt.notice_id(),
-        attempt.owner,
-        &attempt.world,
-        &attempt.text,
-        attempt.companion,
-        attempt.at
-    );
-    connection.run(statement).await?;
-    Ok(())
+    connection.run(query!(RETURN_SQL, id, at)).await?;
+    let (notice, world, text) = (attempt.notice_id(), &attempt.world, &attempt.text);
+    let notify = query!(NOTICE_SQL, notice, owner, world, text, id, at);
+    connection.run(notify).await.map(drop)
 }

@@ -2,14 +2,11 @@
 
 use super::rows::named;
 use crate::connection::TimedConnection;
+use crate::decode::decode;
 use crate::parameter::{array, query};
-use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, message, message_columns, slug,
-};
-use crate::store::PostgresStore;
+use crate::row::{CONVERSATION_COLUMNS, conversation_columns, message_columns, slug};
 use chrono::{DateTime, Datelike, Utc};
-use parlor_model::{AccountId, ConversationId, Slug};
-use parlor_ports::PortResult;
+use parlor_model::{AccountId, ConversationId, Message, Slug};
 use parlor_ports::companions::{TalkDetails, TalkParticipant, TalkRecord};
 use parlor_ports::page::{Cursor, Page};
 use sqlx::postgres::PgRow;
@@ -62,51 +59,34 @@ FROM conversations c JOIN conversation_participants p ON p.conversation_id = c.i
 WHERE c.owner = $1 AND c.world = $2 AND c.created_at >= $3
 ORDER BY c.created_at, c.seq, p.place";
 
-impl PostgresStore {
-    pub(super) async fn list_talks(
-        &self,
-        world: &Slug,
-        owner: AccountId,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<TalkRecord>> {
-        const WHAT: &str = "can't list somebody's conversations";
-        self.with_connection(WHAT, |mut connection| async move {
-            let last = after.unwrap_or(Cursor {
-                major: i64::MAX,
-                minor: i64::MAX,
-            });
-            let find = query!(
-                TALKS_SQL,
-                owner,
-                world,
-                time_of(last),
-                last.minor,
-                i64::from(limit) + 1
-            );
-            let mut rows = find.fetch_all(&mut *connection).await?;
-            let more = rows.len() > limit as usize;
-            rows.truncate(limit as usize);
-            Ok(Page {
-                next: rows.last().filter(|_| more).map(cursor).transpose()?,
-                items: records(&mut connection, &rows).await?,
-            })
-        })
-        .await
-    }
+pub(super) async fn list(
+    connection: &mut TimedConnection,
+    world: &Slug,
+    owner: AccountId,
+    after: Option<Cursor>,
+    limit: u32,
+) -> Result<Page<TalkRecord>, Error> {
+    let (time, seq) = after.map_or((END_OF_TIMES, i64::MAX), |last| (time_of(last), last.minor));
+    let list = query!(TALKS_SQL, owner, world, time, seq, i64::from(limit) + 1);
+    let placed = |row: &PgRow| {
+        let record = record(row)?;
+        let major = record.conversation.created_at.timestamp_micros();
+        let minor = row.try_get(CONVERSATION_COLUMNS + 2)?;
+        Ok((Cursor { major, minor }, record))
+    };
+    let mut page = Page::of_items(connection.rows(list, placed).await?, limit);
+    complete(connection, &mut page.items).await?;
+    Ok(page)
+}
 
-    pub(super) async fn find_talk(
-        &self,
-        owner: AccountId,
-        id: ConversationId,
-    ) -> PortResult<Option<TalkRecord>> {
-        self.with_connection("can't read a conversation", |mut connection| async move {
-            let find = query!(TALK_SQL, id, owner);
-            let rows = find.fetch_all(&mut *connection).await?;
-            Ok(records(&mut connection, &rows).await?.pop())
-        })
-        .await
-    }
+pub(super) async fn find(
+    connection: &mut TimedConnection,
+    owner: AccountId,
+    id: ConversationId,
+) -> Result<Option<TalkRecord>, Error> {
+    let mut found = connection.rows(query!(TALK_SQL, id, owner), record).await?;
+    complete(connection, &mut found).await?;
+    Ok(found.pop())
 }
 
 /// The time in a cursor, or `END_OF_TIMES` if it has no valid time.
@@ -117,58 +97,43 @@ pub(crate) fn time_of(cursor: Cursor) -> DateTime<Utc> {
         .unwrap_or(END_OF_TIMES)
 }
 
-fn cursor(row: &PgRow) -> Result<Cursor, Error> {
-    let at: DateTime<Utc> = row.try_get(CONVERSATION_COLUMNS - 2)?;
-    Ok(Cursor {
-        major: at.timestamp_micros(),
-        minor: row.try_get(CONVERSATION_COLUMNS + 2)?,
+/// Reads a record without its participants and lines.
+fn record(row: &PgRow) -> Result<TalkRecord, Error> {
+    let details: Option<Json<TalkDetails>> = row.try_get(CONVERSATION_COLUMNS)?;
+    Ok(TalkRecord {
+        conversation: decode(row)?,
+        details: details.map(|details| details.0).unwrap_or_default(),
+        read_at: row.try_get(CONVERSATION_COLUMNS + 1)?,
+        participants: Vec::new(),
+        messages: Vec::new(),
     })
 }
 
-async fn records(
-    connection: &mut TimedConnection,
-    rows: &[PgRow],
-) -> Result<Vec<TalkRecord>, Error> {
-    let mut records = Vec::with_capacity(rows.len());
-    for row in rows {
-        let details: Option<Json<TalkDetails>> = row.try_get(CONVERSATION_COLUMNS)?;
-        records.push(TalkRecord {
-            conversation: conversation(row, 0)?,
-            details: details.map(|details| details.0).unwrap_or_default(),
-            read_at: row.try_get(CONVERSATION_COLUMNS + 1)?,
-            participants: Vec::new(),
-            messages: Vec::new(),
-        });
-    }
-    let ids: Vec<Uuid> = records
-        .iter()
-        .map(|record| record.conversation.id.0)
-        .collect();
+/// Adds the participants and the lines.
+async fn complete(conn: &mut TimedConnection, records: &mut [TalkRecord]) -> Result<(), Error> {
+    let ids: Vec<Uuid> = records.iter().map(|one| one.conversation.id.0).collect();
     let starts = records.iter().map(|record| record.conversation.created_at);
     let ends = records.iter().map(|record| {
         let conversation = &record.conversation;
         conversation.ended_at.unwrap_or(conversation.created_at)
     });
     let (Some(from), Some(to)) = (starts.min(), ends.max()) else {
-        return Ok(records);
+        return Ok(());
     };
     let places: HashMap<Uuid, usize> = ids.iter().copied().zip(0..).collect();
     let find = query!(PARTICIPANTS_SQL, array(&ids));
-    let participants = find.fetch_all(&mut *connection).await?;
-    for row in &participants {
+    for row in &find.fetch_all(&mut *conn).await? {
         if let Some(place) = places.get(&row.try_get(0)?) {
             records[*place].participants.push(participant(row)?);
         }
     }
     let find = query!(LINES_SQL, array(&ids), from, to);
-    let lines = find.fetch_all(&mut *connection).await?;
-    for row in &lines {
-        let line = message(row, 0)?;
+    for line in conn.rows(find, decode::<Message>).await? {
         if let Some(place) = places.get(&line.conversation_id.0) {
             records[*place].messages.push(line);
         }
     }
-    Ok(records)
+    Ok(())
 }
 
 fn participant(row: &PgRow) -> Result<TalkParticipant, Error> {

@@ -85,7 +85,7 @@ impl Archive for PostgresStore {
 
     async fn put_rows(&self, month: Month, rows: &[String]) -> PortResult<u64> {
         const WHAT: &str = "can't restore a month";
-        self.ensure_partition(month.begins()).await?;
+        self.ensure_partition(month).await?;
         let mut put = Vec::with_capacity(rows.len());
         for row in rows {
             let mut row: serde_json::Value =
@@ -115,7 +115,7 @@ fn parse_cursor(place: &str) -> Option<(Uuid, i64)> {
 
 /// Removes a month's messages and returns how many.
 async fn remove(connection: &mut PgConnection, month: Month) -> Result<u64, Error> {
-    let partition = crate::core::partition::name_of(month.begins());
+    let partition = crate::core::partition::name_of(month);
     // Safe to interpolate: the names and times are built from numbers only.
     let (from, to) = (month.begins().to_rfc3339(), month.ends().to_rfc3339());
     let delete = |table: &str| {

@@ -1,9 +1,9 @@
 //! The log of changes: messages and happenings in (xact, seq) order, up to the point where a running transaction
 //! could still add entries.
 
-use crate::decode::{decode, decode_fields};
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::query;
-use crate::row::{count, message, message_columns, pace_from_micros, slug, strange};
+use crate::row::{count, message_columns, pace_from_micros, slug, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{Conversation, Move};
@@ -75,7 +75,7 @@ impl Changes for PostgresStore {
 /// Reads a row of [`CHANGES_SQL`].
 fn change(row: &PgRow) -> Result<Change, Error> {
     let what = match row.try_get::<&str, _>(3)? {
-        "said" => Happening::Message(message(row, CHANGE_MESSAGE)?),
+        "said" => Happening::Message(decode_at(row, CHANGE_MESSAGE)?),
         "opened" => Happening::Opened(conversation_then(row)?),
         "closed" => Happening::Closed(conversation_then(row)?),
         "paused" => Happening::Paused(true),
@@ -86,10 +86,7 @@ fn change(row: &PgRow) -> Result<Change, Error> {
                 pace_from_micros(micros).ok_or_else(|| strange("pace", &micros.to_string()))?;
             Happening::Paced(pace)
         }
-        "moved" => {
-            let Json(made) = row.try_get::<Json<Move>, _>(7)?;
-            Happening::Moved(Box::new(made))
-        }
+        "moved" => Happening::Moved(row.try_get::<Json<Box<Move>>, _>(7)?.0),
         other => return Err(strange("happening", other)),
     };
     Ok(Change {

@@ -3,7 +3,7 @@
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{first, message, message_columns, names};
+use crate::row::{first, message_columns, names};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{ConversationId, MessageId, Slug};
@@ -112,7 +112,7 @@ async fn inspect(
     let find = query!(NEXT_SQL, conversation, row.try_get::<i64, _>(2)?);
     let next = connection.row(find, decode).await?;
     Ok(Some(InspectionResult {
-        message: message(&row, ONE_MESSAGE)?,
+        message: decode_at(&row, ONE_MESSAGE)?,
         audience: names(&row, 0)?,
         latency: decode_at(&row, 1)?,
         next,

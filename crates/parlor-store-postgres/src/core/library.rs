@@ -1,10 +1,9 @@
 //! Read queries for conversations and messages.
 
 use crate::connection::TimedConnection;
+use crate::decode::decode;
 use crate::parameter::query;
-use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, first, message, message_columns,
-};
+use crate::row::{conversation_columns, first, message_columns};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{Conversation, ConversationId, Message, Slug};
@@ -12,16 +11,15 @@ use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, MessageCursor};
 use parlor_ports::stored_enum::StoredEnum;
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Postgres, QueryBuilder, Row};
+use sqlx::{Error, Postgres, QueryBuilder};
 
-/// List queries select the number used for the cursor first, then the item's columns.
 const CONVERSATION_SQL: &str = concat!(
     "SELECT ",
     conversation_columns!(),
     " FROM conversations c WHERE c.id = $1"
 );
 
+/// List queries select the number used for the cursor first, then the item's columns.
 const CONVERSATIONS_SQL: &str = concat!(
     "SELECT c.seq, ",
     conversation_columns!(),
@@ -71,10 +69,7 @@ ORDER BY position DESC LIMIT 1";
 impl Library for PostgresStore {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>> {
         let find = query!(CONVERSATION_SQL, id);
-        self.row("can't read a conversation", find, |row| {
-            conversation(row, 0)
-        })
-        .await
+        self.row("can't read a conversation", find, decode).await
     }
 
     async fn conversations(
@@ -83,17 +78,12 @@ impl Library for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Conversation>> {
-        self.with_connection("can't list conversations", |mut connection| async move {
-            let rows = conversations_query(filter, after, limit)
-                .build()
-                .fetch_all(&mut *connection)
-                .await?;
-            match &filter.participant {
-                Some(name) => search(&rows, limit, name),
-                None => page(&rows, limit, conversation),
-            }
+        const WHAT: &str = "can't list conversations";
+        let mut list = conversations_query(filter, after, limit);
+        Ok(match &filter.participant {
+            Some(name) => search(self.rows(WHAT, list.build(), decode).await?, limit, name),
+            None => page(self.rows(WHAT, list.build(), decode).await?, limit),
         })
-        .await
     }
 
     async fn messages(
@@ -106,8 +96,7 @@ impl Library for PostgresStore {
         self.with_connection(WHAT, |mut connection| async move {
             let position = position(&mut connection, conversation, after).await?;
             let list = query!(MESSAGES_SQL, conversation, position, one_more(limit));
-            let rows = list.fetch_all(&mut *connection).await?;
-            page(&rows, limit, message)
+            Ok(page(connection.rows(list, decode).await?, limit))
         })
         .await
     }
@@ -119,13 +108,9 @@ impl Library for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Message>> {
         const WHAT: &str = "can't list the messages of a world";
-        self.with_connection(WHAT, |mut connection| async move {
-            let before = after.map_or(i64::MAX, |cursor| cursor.minor);
-            let list = query!(WORLD_MESSAGES_SQL, world, before, one_more(limit));
-            let rows = list.fetch_all(&mut *connection).await?;
-            page(&rows, limit, message)
-        })
-        .await
+        let before = after.map_or(i64::MAX, |cursor| cursor.minor);
+        let list = query!(WORLD_MESSAGES_SQL, world, before, one_more(limit));
+        Ok(page(self.rows(WHAT, list, decode).await?, limit))
     }
 }
 
@@ -136,21 +121,17 @@ fn conversations_query(
     after: Option<Cursor>,
     limit: u32,
 ) -> QueryBuilder<Postgres> {
-    let searched = filter.participant.is_some();
-    let mut query = QueryBuilder::new(if searched {
-        SEARCH_SQL
-    } else {
-        CONVERSATIONS_SQL
+    let mut query = QueryBuilder::new(match filter.participant {
+        Some(_) => SEARCH_SQL,
+        None => CONVERSATIONS_SQL,
     });
     if let Some(world) = &filter.world {
         query.push(" AND c.world = ").push_bind(world.as_str());
     }
-    match filter.status {
+    if let Some(status) = filter.status {
         // A literal, so that the index on active conversations is used.
-        Some(parlor_model::ConversationStatus::Active) => query.push(" AND c.status = 'ACTIVE'"),
-        Some(parlor_model::ConversationStatus::Closed) => query.push(" AND c.status = 'CLOSED'"),
-        None => &mut query,
-    };
+        query.push(format_args!(" AND c.status = '{}'", status.word()));
+    }
     if let Some(kind) = filter.kind {
         query.push(" AND c.kind = ").push_bind(kind.word());
     }
@@ -167,46 +148,32 @@ fn conversations_query(
     if let Some(cursor) = after {
         query.push(" AND c.seq < ").push_bind(cursor.minor);
     }
-    let Some(name) = &filter.participant else {
+    if let Some(name) = &filter.participant {
+        // Also return the last row scanned, whatever its participants, so that the list can continue.
         query
             .push(" ORDER BY c.seq DESC LIMIT ")
-            .push_bind(one_more(limit));
-        return query;
-    };
-    // Also return the last row scanned, whatever its participants, so that the list can continue.
+            .push_bind(i64::from(CONVERSATIONS_SEARCHED))
+            .push(") c WHERE ")
+            .push_bind(name.clone())
+            .push(" = ANY (c.participants) OR c.place = ")
+            .push_bind(i64::from(CONVERSATIONS_SEARCHED));
+    }
     query
-        .push(" ORDER BY c.seq DESC LIMIT ")
-        .push_bind(i64::from(CONVERSATIONS_SEARCHED))
-        .push(") c WHERE ")
-        .push_bind(name.clone())
-        .push(" = ANY (c.participants) OR c.place = ")
-        .push_bind(i64::from(CONVERSATIONS_SEARCHED))
         .push(" ORDER BY c.seq DESC LIMIT ")
         .push_bind(one_more(limit));
     query
 }
 
-/// Builds a page from the rows of a query by participant. The columns before `place` are the same as in other lists.
-fn search(rows: &[PgRow], limit: u32, name: &str) -> Result<Page<Conversation>, Error> {
-    const PLACE: usize = 1 + CONVERSATION_COLUMNS;
-    let mut page = page(rows, limit, |row, at| {
-        let is_last = row.try_get::<i64, _>(PLACE)? == i64::from(CONVERSATIONS_SEARCHED);
-        Ok((conversation(row, at)?, row.try_get(0)?, is_last))
-    })?;
-    if let Some((_, minor, true)) = page.items.last() {
-        let minor = *minor;
-        page.next = Some(Cursor { major: 0, minor });
-    }
-    let found = page
-        .items
-        .into_iter()
-        .map(|(conversation, ..)| conversation);
-    Ok(Page {
-        items: found
-            .filter(|conversation| conversation.has(name))
-            .collect(),
-        next: page.next,
-    })
+/// Builds a page from the rows of [`SEARCH_SQL`]. If it reaches the last row scanned, the list continues there.
+fn search(rows: Vec<(i64, Conversation, u32)>, limit: u32, name: &str) -> Page<Conversation> {
+    let mut shown = rows.iter().take(limit as usize);
+    let last_scanned = shown.find(|(.., place)| *place == CONVERSATIONS_SEARCHED);
+    let end = last_scanned.map(|&(minor, ..)| Cursor { major: 0, minor });
+    let rows = rows.into_iter().map(|(seq, found, _)| (seq, found));
+    let mut page = page(rows.collect(), limit);
+    page.items.retain(|conversation| conversation.has(name));
+    page.next = end.or(page.next);
+    page
 }
 
 /// The position to continue after.
@@ -229,15 +196,7 @@ fn one_more(limit: u32) -> i64 {
     i64::from(limit) + 1
 }
 
-fn page<T>(
-    rows: &[PgRow],
-    limit: u32,
-    read: impl Fn(&PgRow, usize) -> Result<T, Error>,
-) -> Result<Page<T>, Error> {
-    let mut items = Vec::with_capacity(rows.len());
-    for row in rows {
-        let minor = row.try_get(0)?;
-        items.push((Cursor { major: 0, minor }, read(row, 1)?));
-    }
-    Ok(Page::of_items(items, limit))
+fn page<T>(rows: Vec<(i64, T)>, limit: u32) -> Page<T> {
+    let placed = |(minor, item)| (Cursor { major: 0, minor }, item);
+    Page::of_items(rows.into_iter().map(placed).collect(), limit)
 }

@@ -4,7 +4,7 @@ use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{envelope_data, first, message, message_columns, strange};
+use crate::row::{envelope_data, first, message_columns, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -306,16 +306,12 @@ async fn messages_of(
     connection: &mut TimedConnection,
     packed: &[PackedRow],
 ) -> Result<HashMap<MessageId, Message>, Error> {
-    let named: Vec<_> = packed
+    let (conversations, ids): (Vec<_>, Vec<_>) = packed
         .iter()
-        .filter_map(|row| Some((row.conversation.0, row.message?.0)))
-        .collect();
-    let list = query!(
-        MESSAGES_SQL,
-        array(named.iter().map(|(conversation, _)| *conversation)),
-        array(named.iter().map(|(_, message)| *message)),
-    );
-    let found = connection.rows(list, |row| message(row, 0)).await?;
+        .filter_map(|row| Some((row.conversation, row.message?)))
+        .unzip();
+    let list = query!(MESSAGES_SQL, array(conversations), array(ids));
+    let found: Vec<Message> = connection.rows(list, decode).await?;
     Ok(found.into_iter().map(|m| (m.id, m)).collect())
 }
 
@@ -324,7 +320,9 @@ async fn park(
     sendable: &Sendable,
     now: DateTime<Utc>,
 ) -> Result<(), Error> {
-    let envelope = envelope_of(sendable)?;
+    let attribute = |name| sendable.attributes.get(name).map(String::as_str);
+    let envelope = Envelope::decode(attribute, sendable.data.as_bytes());
+    let envelope = envelope.map_err(|error| Error::Decode(Box::new(error)))?;
     let park = query!(
         PARK_SQL,
         envelope.id,
@@ -354,11 +352,6 @@ fn sendable(row: &OutboxRow) -> Sendable {
         attributes,
         data: envelope_data(envelope),
     }
-}
-
-fn envelope_of(sendable: &Sendable) -> Result<Envelope, Error> {
-    let attribute = |name| sendable.attributes.get(name).map(String::as_str);
-    Envelope::decode(attribute, sendable.data.as_bytes()).map_err(|e| Error::Decode(Box::new(e)))
 }
 
 /// Reads a row of [`TAKE_SQL`].

@@ -3,45 +3,18 @@
 use crate::store::PostgresStore;
 use chrono::{DateTime, Datelike, Utc};
 use parlor_ports::PortResult;
+use parlor_ports::archive::Month;
 use sqlx::{AssertSqlSafe, Error, PgConnection};
 use std::sync::atomic::Ordering;
 
-/// The current month and this many after it have a partition.
-const MONTHS_AHEAD: i32 = 2;
-
-/// A month of the proleptic Gregorian calendar, counted from January of the year 0.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct PartitionMonth(i32);
-
-impl PartitionMonth {
-    fn of(time: DateTime<Utc>) -> Self {
-        Self(time.year() * 12 + time.month0().cast_signed())
-    }
-
-    fn plus(self, months: i32) -> Self {
-        Self(self.0 + months)
-    }
-
-    fn first_day(self) -> String {
-        format!(
-            "{:04}-{:02}-01",
-            self.0.div_euclid(12),
-            self.0.rem_euclid(12) + 1
-        )
-    }
-
-    fn partition(self) -> String {
-        format!(
-            "messages_y{:04}m{:02}",
-            self.0.div_euclid(12),
-            self.0.rem_euclid(12) + 1
-        )
-    }
+/// The name of a month's partition.
+pub(crate) fn name_of(month: Month) -> String {
+    let start = month.begins();
+    format!("messages_y{:04}m{:02}", start.year(), start.month())
 }
 
-/// The name of the partition of the month of `time`.
-pub(crate) fn name_of(time: DateTime<Utc>) -> String {
-    PartitionMonth::of(time).partition()
+fn first_day(month: Month) -> String {
+    format!("{month}-01")
 }
 
 impl PostgresStore {
@@ -53,9 +26,9 @@ impl PostgresStore {
     /// since the default partition accepts every message.
     pub async fn ensure_partitions(&self, now: DateTime<Utc>) -> PortResult<()> {
         const WHAT: &str = "can't make the partitions of the next months";
-        let first = PartitionMonth::of(now);
-        let months: Vec<PartitionMonth> = (0..=MONTHS_AHEAD).map(|n| first.plus(n)).collect();
-        let names: Vec<String> = months.iter().map(|month| month.partition()).collect();
+        let first = Month::of(now);
+        let months = [first, first.next(), first.next().next()];
+        let names = months.map(name_of).to_vec();
         let find = sqlx::query(
             "SELECT to_regclass(u.name) IS NOT NULL
              FROM unnest($1::text[]) WITH ORDINALITY AS u (name, n) ORDER BY u.n",
@@ -63,10 +36,11 @@ impl PostgresStore {
         let there: Vec<bool> = self.rows(WHAT, find.bind(names), crate::row::first).await?;
         for (month, there) in months.into_iter().zip(there) {
             if !there {
-                self.make_partition(month).await?;
+                self.ensure_partition(month).await?;
             }
         }
-        self.month_ready.store(first.0, Ordering::Relaxed);
+        let start = first.begins().timestamp();
+        self.month_ready.store(start, Ordering::Relaxed);
         Ok(())
     }
 
@@ -74,7 +48,7 @@ impl PostgresStore {
     /// process to start: a commit never depends on it.
     pub(crate) async fn renew_partitions(&self) {
         let now = self.clock.now();
-        let month = PartitionMonth::of(now).0;
+        let month = Month::of(now).begins().timestamp();
         if self.month_ready.swap(month, Ordering::Relaxed) == month {
             return;
         }
@@ -83,13 +57,9 @@ impl PostgresStore {
         }
     }
 
-    /// Creates the partition for the month of `time`, if it doesn't exist.
-    pub(crate) async fn ensure_partition(&self, time: DateTime<Utc>) -> PortResult<()> {
-        self.make_partition(PartitionMonth::of(time)).await
-    }
-
-    async fn make_partition(&self, month: PartitionMonth) -> PortResult<()> {
-        let what = format!("can't make the partition {}", month.partition());
+    /// Creates a month's partition, if it doesn't exist.
+    pub(crate) async fn ensure_partition(&self, month: Month) -> PortResult<()> {
+        let what = format!("can't make the partition {}", name_of(month));
         self.with_transaction(&what, |mut transaction| async move {
             make(&mut transaction, month).await?;
             transaction.commit().await
@@ -98,9 +68,9 @@ impl PostgresStore {
     }
 }
 
-async fn make(connection: &mut PgConnection, month: PartitionMonth) -> Result<(), Error> {
-    let name = month.partition();
-    let (from, to) = (month.first_day(), month.plus(1).first_day());
+async fn make(connection: &mut PgConnection, month: Month) -> Result<(), Error> {
+    let name = name_of(month);
+    let (from, to) = (first_day(month), first_day(month.next()));
     // Take the lock first: competing processes wait on it, and only lookups made after it are sure to see their
     // changes.
     sqlx::raw_sql(
@@ -142,11 +112,11 @@ mod tests {
         let december = DateTime::parse_from_rfc3339("2026-12-31T23:59:59Z")
             .unwrap()
             .to_utc();
-        let month = PartitionMonth::of(december);
+        let month = Month::of(december);
         assert_eq!(
-            (month.partition(), month.first_day()),
+            (name_of(month), first_day(month)),
             ("messages_y2026m12".into(), "2026-12-01".into())
         );
-        assert_eq!(month.plus(1).partition(), "messages_y2027m01");
+        assert_eq!(name_of(month.next()), "messages_y2027m01");
     }
 }

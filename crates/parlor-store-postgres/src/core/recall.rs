@@ -2,8 +2,9 @@
 
 use crate::connection::TimedConnection;
 use crate::core::words::{self, IndexHit};
+use crate::decode::decode;
 use crate::parameter::{array, query};
-use crate::row::{conversation, conversation_columns, first, message, message_columns};
+use crate::row::{conversation_columns, first, message_columns};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -11,7 +12,7 @@ use parlor_model::recall::{
     CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, distinctive_words,
 };
 use parlor_model::words::world_mark;
-use parlor_model::{Message, Name, Slug};
+use parlor_model::{Conversation, Message, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::recall::{
@@ -86,10 +87,8 @@ impl Recall for PostgresStore {
 
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {
         let list = query!(LATELY_SQL, world, LATELY, name, limit);
-        self.rows("can't read what somebody witnessed", list, |row| {
-            message(row, 0)
-        })
-        .await
+        self.rows("can't read what somebody witnessed", list, decode)
+            .await
     }
 }
 
@@ -269,7 +268,7 @@ async fn with_conversations(
 ) -> Result<Page<SearchResult>, Error> {
     let ids = page.items.iter().map(|message| message.conversation_id.0);
     let list = query!(CONVERSATIONS_SQL, array(ids));
-    let found = connection.rows(list, |row| conversation(row, 0)).await?;
+    let found: Vec<Conversation> = connection.rows(list, decode).await?;
     let conversations: HashMap<_, _> = found.into_iter().map(|c| (c.id, c)).collect();
     let items = page.items.into_iter().filter_map(|message| {
         let conversation = conversations.get(&message.conversation_id)?.clone();

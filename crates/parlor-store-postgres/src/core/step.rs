@@ -5,16 +5,17 @@ use crate::connection::{TimedConnection, Transaction};
 use crate::core::arrivals::{self, Arrivals};
 use crate::core::batch::{self, CHANGES_MAX, OutboxPart, WriteResult};
 use crate::core::recall;
+use crate::decode::{decode, decode_at};
 use crate::ledger::{Ledger, LedgerEntry, OrphanMessage};
 use crate::parameter::{array, query};
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, count, first, message,
-    message_columns, ordinal, pace_from_micros, word,
+    CONVERSATION_COLUMNS, conversation_columns, count, message_columns, ordinal, pace_from_micros,
+    word,
 };
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::world::Pace;
-use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, MessageId};
+use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, Message, MessageId};
 use parlor_ports::store::{CommitOutcome, SceneRecord, SceneRequest, StepStore};
 use parlor_ports::{PortError, PortResult};
 use sqlx::postgres::PgRow;
@@ -114,24 +115,17 @@ impl StepStore for PostgresStore {
         if steps.iter().all(Effects::is_empty) {
             return Ok(vec![CommitOutcome::Applied; steps.len()]);
         }
-        self.faults
-            .as_ref()
-            .map_or(Ok(()), |faults| faults.disk())?;
+        if let Some(faults) = &self.faults {
+            faults.disk()?;
+        }
         self.renew_partitions().await;
-        if steps.iter().any(Effects::is_journey) {
-            return self.commit_journeys(steps).await;
-        }
-        if let Some(outcomes) = self.commit_at_once(steps).await? {
-            self.tick();
-            return Ok(outcomes);
-        }
-        for _ in 0..TRIES_MAX {
-            if let Some(outcomes) = self.try_commit(steps).await? {
-                self.tick();
-                return Ok(outcomes);
-            }
-        }
-        Err(PortError::retryable(COMMIT, CONTENDED))
+        let outcomes = if steps.iter().any(Effects::is_journey) {
+            self.commit_journeys(steps).await?
+        } else {
+            self.commit_lines(steps).await?
+        };
+        self.tick();
+        Ok(outcomes)
     }
 }
 
@@ -142,7 +136,8 @@ impl PostgresStore {
         connection: &mut TimedConnection,
         requests: &[SceneRequest],
     ) -> Result<Vec<Option<SceneRecord>>, Error> {
-        let mut recalled: Vec<_> = requests.iter().map(|r| self.recent.recall(r)).collect();
+        let cache = &self.recent.messages;
+        let mut recalled: Vec<_> = requests.iter().map(|r| cache.recall(r)).collect();
         let mut records = vec![None; requests.len()];
         if recalled.iter().all(Option::is_none) {
             return Ok(records);
@@ -206,10 +201,18 @@ impl PostgresStore {
         Ok(Some(outcomes))
     }
 
-    /// One attempt. Returns `None` if another process opened one of the conversations meanwhile.
-    async fn try_commit(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
-        let transaction = self.begin(COMMIT).await?;
-        self.finish(transaction, steps, false).await
+    /// Commits a batch without moves.
+    async fn commit_lines(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
+        if let Some(outcomes) = self.commit_at_once(steps).await? {
+            return Ok(outcomes);
+        }
+        for _ in 0..TRIES_MAX {
+            let transaction = self.begin(COMMIT).await?;
+            if let Some(outcomes) = self.finish(transaction, steps, false).await? {
+                return Ok(outcomes);
+            }
+        }
+        Err(PortError::retryable(COMMIT, CONTENDED))
     }
 
     /// Commits a batch of only moves (and clears of sent rows) with one statement. Returns `None` and writes nothing
@@ -239,7 +242,6 @@ impl PostgresStore {
     /// other steps.
     async fn commit_journeys(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
         if let Some(outcomes) = self.arrive_at_once(steps).await? {
-            self.tick();
             return Ok(outcomes);
         }
         for _ in 0..TRIES_MAX {
@@ -268,7 +270,6 @@ impl PostgresStore {
                 for n in stale {
                     outcomes[n] = CommitOutcome::Stale;
                 }
-                self.tick();
                 return Ok(outcomes);
             }
         }
@@ -293,12 +294,8 @@ impl PostgresStore {
         let present = present(&mut transaction, steps).await.map_err(failed)?;
         let mut ledger = Ledger::new(known, present);
         let outcomes = apply_steps(&mut ledger, steps)?;
-        if ledger.is_empty() && wrote {
-            transaction.commit().await.map_err(failed)?;
-            return Ok(Some(outcomes));
-        }
         if ledger.is_empty() {
-            self.give_up(COMMIT, transaction).await?;
+            transaction.commit_if(wrote).await.map_err(failed)?;
             return Ok(Some(outcomes));
         }
         let unparked = ledger.sends.values().filter(|row| !row.parked);
@@ -409,11 +406,8 @@ fn touched(steps: &[Effects]) -> BTreeSet<Uuid> {
             touched.insert(conversation.0);
         }
         touched.extend(step.opened.iter().map(|conversation| conversation.id.0));
-        touched.extend(
-            step.messages
-                .iter()
-                .map(|new| new.message.conversation_id.0),
-        );
+        let messages = step.messages.iter();
+        touched.extend(messages.map(|new| new.message.conversation_id.0));
     }
     touched
 }
@@ -423,11 +417,9 @@ pub(crate) async fn lock(
     connection: &mut TimedConnection,
     ids: &BTreeSet<Uuid>,
 ) -> Result<Vec<LedgerEntry>, Error> {
-    let at = CONVERSATION_COLUMNS;
     let entry = |row: &PgRow| {
-        let counters = (row.try_get(at)?, row.try_get(at + 1)?);
-        let span = (row.try_get(at + 2)?, row.try_get(at + 3)?);
-        Ok(LedgerEntry::new(conversation(row, 0)?, counters, span))
+        let (conversation, counters, span) = decode(row)?;
+        Ok(LedgerEntry::new(conversation, counters, span))
     };
     connection.rows(query!(LOCK_SQL, array(ids)), entry).await
 }
@@ -438,29 +430,22 @@ async fn present(
     connection: &mut TimedConnection,
     steps: &[Effects],
 ) -> Result<HashSet<MessageId>, Error> {
-    let under = |wanted: fn(&Guard) -> bool| {
-        let steps = steps.iter().filter(move |step| wanted(&step.guard));
-        let messages = steps
-            .flat_map(|step| &step.messages)
-            .map(|new| &new.message);
-        messages
-            .map(|m| (m.conversation_id, m.id))
-            .collect::<Vec<_>>()
-    };
+    let (mut asides, mut unguarded) = (Vec::new(), Vec::new());
+    for step in steps {
+        let messages = step.messages.iter().map(|new| &*new.message);
+        match step.guard {
+            Guard::Aside { .. } => asides.extend(messages),
+            Guard::None => unguarded.extend(messages),
+            _ => {}
+        }
+    }
     let mut present = HashSet::new();
-    let kinds = [
-        (
-            PRESENT_ASIDES_SQL,
-            under(|guard| matches!(guard, Guard::Aside { .. })),
-        ),
-        (PRESENT_SQL, under(|guard| matches!(guard, Guard::None))),
-    ];
-    for (sql, asked) in kinds {
+    for (sql, asked) in [(PRESENT_ASIDES_SQL, asides), (PRESENT_SQL, unguarded)] {
         if !asked.is_empty() {
-            let conversations = array(asked.iter().map(|(conversation, _)| *conversation));
-            let find = query!(sql, conversations, array(asked.iter().map(|(_, id)| *id)));
-            let found = connection.rows(find, first).await?;
-            present.extend(found.into_iter().map(MessageId));
+            let conversations: Vec<_> = asked.iter().map(|m| m.conversation_id).collect();
+            let ids: Vec<_> = asked.iter().map(|m| m.id).collect();
+            let find = query!(sql, array(conversations), array(ids));
+            present.extend(connection.rows(find, decode::<MessageId>).await?);
         }
     }
     Ok(present)
@@ -478,11 +463,10 @@ fn apply_steps<'a>(
         );
         PortError::terminal(COMMIT, cause)
     })?;
-    if ledger.changes() >= CHANGES_MAX {
-        let cause = format!(
-            "{} changes in one batch, commit fewer than {CHANGES_MAX} at once",
-            ledger.changes()
-        );
+    let changes = ledger.changes();
+    if changes >= CHANGES_MAX {
+        let cause =
+            format!("{changes} changes in one batch, commit fewer than {CHANGES_MAX} at once");
         return Err(PortError::terminal(COMMIT, cause));
     }
     Ok(outcomes)
@@ -504,9 +488,8 @@ async fn read_scenes(
 }
 
 fn pace(row: &PgRow, column: usize) -> Result<Option<Pace>, Error> {
-    Ok(row
-        .try_get::<Option<i64>, _>(column)?
-        .and_then(pace_from_micros))
+    let micros: Option<i64> = row.try_get(column)?;
+    Ok(micros.and_then(pace_from_micros))
 }
 
 /// Assembles the rows of [`SCENES_SQL`] into one record per request.
@@ -519,7 +502,7 @@ fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneR
         };
         if slot.is_none() {
             *slot = Some(SceneRecord {
-                conversation: Arc::new(conversation(row, 4)?),
+                conversation: Arc::new(decode_at(row, 4)?),
                 message: None,
                 memory: Vec::with_capacity(request.window.min(64) as usize),
                 recalled: Vec::new(),
@@ -530,7 +513,7 @@ fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneR
         let (Some(record), Some(heard)) = (slot, row.try_get::<Option<bool>, _>(2)?) else {
             continue;
         };
-        let message = Arc::new(message(row, SCENE_MESSAGE)?);
+        let message = Arc::new(decode_at::<Message>(row, SCENE_MESSAGE)?);
         if Some(message.id) == request.message {
             record.message = Some(message.clone());
         }

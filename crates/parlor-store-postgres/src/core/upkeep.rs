@@ -9,16 +9,13 @@ use crate::parameter::query;
 use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use chrono::{DateTime, TimeDelta, Utc};
+use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::ServerReport;
-use parlor_ports::store::{StoreIdentity, Upkeep};
+use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
 use sqlx::Error;
 use std::collections::{BTreeSet, HashSet};
-
-/// How long an idempotency key is remembered.
-const KEY_LIFE: TimeDelta = TimeDelta::days(1);
 
 /// $1 key, $2 digest, $3 now. Keys used before $4 have expired; each call deletes a few of them.
 const REMEMBER_SQL: &str = "
@@ -110,13 +107,10 @@ impl Upkeep for PostgresStore {
     ) -> PortResult<Option<Conversation>> {
         self.with_transaction("can't close a conversation", |mut transaction| async move {
             let known = lock(&mut transaction, &BTreeSet::from([id.0])).await?;
-            let Some(conversation) = known.first().map(|entry| entry.conversation.clone()) else {
+            let found = known.first().map(|entry| entry.conversation.clone());
+            if !found.as_ref().is_some_and(Conversation::is_active) {
                 transaction.rollback().await?;
-                return Ok(None);
-            };
-            if !conversation.is_active() {
-                transaction.rollback().await?;
-                return Ok(Some(conversation));
+                return Ok(found);
             }
             let mut ledger = Ledger::new(known, HashSet::new());
             ledger.close(id, now);

@@ -1,9 +1,9 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_fields};
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{array, query};
-use crate::row::{array_text, first, message, message_columns, names, ordinal};
+use crate::row::{array_text, first, message_columns, names, ordinal};
 use chrono::{DateTime, Utc};
 use parlor_model::recall::{QueryWord, Volume};
 use parlor_model::words::{self, marks_of};
@@ -218,13 +218,11 @@ pub(crate) async fn counted(
         array(pairs.iter().map(|(_, word)| *word)),
     );
     let found: Vec<(u64, Volume)> = connection.rows(list, decode).await?;
-    let counted = found
-        .into_iter()
-        .zip(pairs)
-        .map(|((lines, volume), (_, word))| {
-            let word = (*word).to_owned();
-            (QueryWord { word, lines }, volume)
-        });
+    let counted = found.into_iter().zip(pairs);
+    let counted = counted.map(|((lines, volume), (_, word))| {
+        let word = (*word).to_owned();
+        (QueryWord { word, lines }, volume)
+    });
     Ok(counted.collect())
 }
 
@@ -285,6 +283,6 @@ fn hit(row: &PgRow) -> Result<IndexHit, Error> {
         question: ordinal(row)?,
         seq: row.try_get(1)?,
         audience: names(row, 2)?,
-        message: message(row, 3)?,
+        message: decode_at(row, 3)?,
     })
 }

@@ -18,8 +18,7 @@ use parlor_ports::travel::{
 };
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
-use std::collections::HashMap;
-use uuid::Uuid;
+use std::collections::{BTreeSet, HashMap};
 
 /// One row per request: pause, pace, run, the move's state, and whether its group continued elsewhere.
 const PLACES_SQL: &str = "
@@ -223,16 +222,10 @@ async fn read_places(
     requests: &[PlaceRequest],
 ) -> Result<Vec<PlaceRecord>, Error> {
     let worlds = || requests.iter().map(|r| r.world.as_str());
-    let arrivals = || requests.iter().map(|r| r.arrival.map(|id| id.0));
-    let onward = requests
-        .iter()
-        .map(|r| r.arrival.map(|id| Move::onward_id(id).0));
-    let list = query!(
-        PLACES_SQL,
-        array(worlds()),
-        array(arrivals()),
-        array(onward),
-    );
+    let arrivals = || requests.iter().map(|r| r.arrival);
+    let onward = arrivals().map(|id| id.map(Move::onward_id));
+    let (moves, onward) = (array(arrivals()), array(onward));
+    let list = query!(PLACES_SQL, array(worlds()), moves, onward);
     let place = |row: &PgRow| {
         Ok(PlaceRecord {
             paused: row.try_get(0)?,
@@ -240,8 +233,7 @@ async fn read_places(
             run: decode_at(row, 2)?,
             arrival: decode_at(row, 3)?,
             relieved: row.try_get(4)?,
-            here: Vec::new(),
-            crowds: Vec::new(),
+            ..PlaceRecord::default()
         })
     };
     let mut records = connection.rows(list, place).await?;
@@ -253,10 +245,8 @@ async fn read_places(
         array(arrivals()),
         HERE_MAX,
     );
-    let rows = list.fetch_all(&mut *connection).await?;
-    for row in &rows {
-        let n = ordinal(row)?;
-        if let Some(record) = records.get_mut(n) {
+    for row in &list.fetch_all(&mut *connection).await? {
+        if let Some(record) = records.get_mut(ordinal(row)?) {
             record.here.push(decode_at(row, 1)?);
         }
     }
@@ -270,17 +260,10 @@ async fn crowds(
     requests: &[PlaceRequest],
     records: &mut [PlaceRecord],
 ) -> Result<(), Error> {
-    let mut asked: HashMap<(&Slug, &Slug, Uuid), usize> = HashMap::new();
-    let mut list = Vec::new();
+    let mut list = BTreeSet::new();
     for (request, record) in requests.iter().zip(records.iter()) {
         let Some(run) = record.run else { continue };
-        for place in &request.crowds {
-            let key = (&request.world, place, run.0);
-            asked.entry(key).or_insert_with(|| {
-                list.push(key);
-                list.len() - 1
-            });
-        }
+        list.extend(request.crowds.iter().map(|at| (&request.world, at, run.0)));
     }
     if list.is_empty() {
         return Ok(());
@@ -292,13 +275,11 @@ async fn crowds(
         array(list.iter().map(|(.., run)| *run)),
     );
     let counts: Vec<u32> = connection.rows(find, decode).await?;
+    let counts: HashMap<_, _> = list.into_iter().zip(counts).collect();
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
-        let counted = request.crowds.iter().map(|place| {
-            let at = asked.get(&(&request.world, place, run.0));
-            at.and_then(|at| counts.get(*at)).copied().unwrap_or(0)
-        });
-        record.crowds = counted.collect();
+        let count = |place| counts[&(&request.world, place, run.0)];
+        record.crowds = request.crowds.iter().map(count).collect();
     }
     Ok(())
 }

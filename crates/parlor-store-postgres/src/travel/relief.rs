@@ -45,7 +45,7 @@ pub(super) async fn waiting(
     let made: Vec<Uuid> = connection.rows(find, first).await?;
     let made: HashSet<_> = made.into_iter().collect();
     moves.retain(|waits| !made.contains(&Move::onward_id(waits.id).0));
-    moves.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+    moves.truncate(limit as usize);
     Ok(moves)
 }
 

@@ -163,11 +163,8 @@ impl Directory for SqliteStore {
     }
 
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
-        let world = world.clone();
-        self.read("count bots", move |conn| {
-            conn.one_row(COUNT, params![world, now], decode)
-        })
-        .await
+        let count = self.row("count bots", query!(COUNT, world, now), decode);
+        Ok(count.await?.unwrap_or(0))
     }
 
     async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>> {
@@ -237,10 +234,8 @@ impl Directory for SqliteStore {
             for world in tx.rows(LOSE, params![now], decode)? {
                 *counts.entry(world).or_default() += 1;
             }
-            let mut add = tx.conn.prepare_cached(ADD_LOST)?;
             for (world, count) in &counts {
-                let count = codec::integer(*count);
-                add.execute(params![world, count])?;
+                tx.run(ADD_LOST, params![world, codec::integer(*count)])?;
             }
             Ok(counts.into_iter().collect())
         })

@@ -259,21 +259,11 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
         return Ok(PostResult::Closed);
     }
     let effects = post.effects(found.map(|(on_feed, _)| on_feed));
-    let steps: Vec<_> = effects
-        .iter()
-        .map(EncodedStep::encode)
-        .collect::<Result<_>>()?;
-    commit::commit(tx, &steps)?;
+    let steps: Result<Vec<_>> = effects.iter().map(EncodedStep::encode).collect();
+    commit::commit(tx, &steps?)?;
     let world = tx.world(post.feed.world.as_str())?;
-    let values = params![
-        feed,
-        id,
-        world,
-        post.author,
-        post.kind,
-        post.about,
-        post.message.created_at,
-    ];
+    let at = post.message.created_at;
+    let values = params![feed, id, world, post.author, post.kind, post.about, at];
     tx.run(INSERT, values)?;
     let count = match post.kind {
         PostKind::Post => return Ok(PostResult::Now),

@@ -91,10 +91,7 @@ impl Memories for SqliteStore {
         let lines: Vec<(SessionLine, ConversationId)> = self
             .rows("read somebody's past talks", past, decode)
             .await?;
-        Ok(lines
-            .into_iter()
-            .rev()
-            .map(|(line, id)| (id, line))
-            .collect())
+        let oldest_first = lines.into_iter().rev();
+        Ok(oldest_first.map(|(line, id)| (id, line)).collect())
     }
 }

@@ -169,12 +169,8 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
             return Ok(false);
         }
     }
-    let (id, revision, at, state) = (
-        room.id,
-        room.revision,
-        room.updated_at,
-        to_json(&room.state),
-    );
+    let (id, revision, at) = (room.id, room.revision, room.updated_at);
+    let state = to_json(&room.state);
     let seq: Option<i64> = if revision == 1 {
         let (world, owner, created_at) = (&room.world, room.owner, room.created_at);
         let values = params![id, revision, at, state, world, owner, created_at];

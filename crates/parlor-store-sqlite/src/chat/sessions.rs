@@ -277,7 +277,7 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
     tx.run(COUNT_LINE, params![session, order, new.at, new.title])?;
     let event = new.event_row(order);
     if let Some(row) = &event {
-        send_one(tx, &EncodedRow::encode(row.clone()))?;
+        send_one(tx, &EncodedRow::encode(row))?;
     }
     Ok(AppendResult::Added(new.line(order), event))
 }

@@ -1,6 +1,5 @@
 //! Webhooks and their pending deliveries. Triggers add the deliveries.
 
-use crate::codec;
 use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
 use crate::query::query;
@@ -8,9 +7,8 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::ConversationId;
 use parlor_ports::PortResult;
-use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind, Webhooks};
+use parlor_ports::webhooks::{Webhook, WebhookDelivery, Webhooks};
 use uuid::Uuid;
 
 const ADD: &str = "INSERT INTO webhooks VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO NOTHING";
@@ -25,6 +23,7 @@ const DONE: &str = "DELETE FROM webhook_deliveries WHERE number = ?1 AND ?2 IS N
 
 decode_fields! {
     Webhook: id, url, secret, world;
+    WebhookDelivery: number, kind, session, order, at, tries;
 }
 
 #[async_trait]
@@ -52,17 +51,7 @@ impl Webhooks for SqliteStore {
         limit: u32,
     ) -> PortResult<Vec<WebhookDelivery>> {
         self.write("take deliveries of a webhook", move |tx| {
-            tx.rows(TAKE, params![webhook, now, until, limit], |row| {
-                Ok(WebhookDelivery {
-                    number: row.get(0)?,
-                    webhook,
-                    kind: WebhookKind::of_word(codec::text(row, 1)?),
-                    session: ConversationId(codec::uuid(row, 2)?),
-                    order: row.get(3)?,
-                    at: codec::time(row, 4)?,
-                    tries: row.get(5)?,
-                })
-            })
+            tx.rows(TAKE, params![webhook, now, until, limit], decode)
         })
         .await
     }

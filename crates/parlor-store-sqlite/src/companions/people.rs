@@ -9,7 +9,7 @@ use crate::parameter::params;
 use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
-use crate::writer::{Tx, find_world};
+use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::companion::{COMPANIONS_MAX, TALKERS_MIN};
@@ -17,7 +17,7 @@ use parlor_model::{AccountId, Companion, ConversationId, Household, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
     Attempt, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice, RunawayRecord,
-    TalkRecord, companion_id,
+    TalkRecord, UNREAD_MAX, companion_id,
 };
 use parlor_ports::page::{Cursor, Page};
 use rusqlite::Connection;
@@ -135,9 +135,8 @@ impl Companions for SqliteStore {
     }
 
     async fn household(&self, world: &Slug, owner: AccountId) -> PortResult<Option<Household>> {
-        let world = world.clone();
-        self.read("read somebody's companions", move |conn| {
-            Ok(households(conn, &world, owner.0, owner.0)?.pop())
+        self.read_in(world, "read somebody's companions", move |conn, world| {
+            Ok(households(conn, world, owner.0, owner.0)?.pop())
         })
         .await
     }
@@ -148,15 +147,11 @@ impl Companions for SqliteStore {
         after: Option<AccountId>,
         limit: u32,
     ) -> PortResult<Vec<Household>> {
-        let world = world.clone();
-        self.read("list people with companions", move |conn| {
-            let Some(number) = find_world(conn, world.as_str())? else {
-                return Ok(Vec::new());
-            };
+        self.read_in(world, "list people with companions", move |conn, world| {
             let after = after.map_or(Uuid::nil(), |owner| owner.0);
-            let owners: Vec<Uuid> = conn.rows(AFTER, params![number, after, limit], decode)?;
+            let owners: Vec<Uuid> = conn.rows(AFTER, params![world, after, limit], decode)?;
             match (owners.first(), owners.last()) {
-                (Some(from), Some(to)) => households(conn, &world, *from, *to),
+                (Some(from), Some(to)) => households(conn, world, *from, *to),
                 _ => Ok(Vec::new()),
             }
         })
@@ -172,8 +167,7 @@ impl Companions for SqliteStore {
         let world = world.clone();
         self.write("record an owner's visit", move |tx| {
             let world = tx.world(world.as_str())?;
-            tx.run(SEEN, params![world, owner, now])?;
-            Ok(())
+            tx.run(SEEN, params![world, owner, now]).map(drop)
         })
         .await
     }
@@ -224,7 +218,7 @@ impl Companions for SqliteStore {
             for (place, member) in (1_u8..).zip(&members) {
                 conn.run(PLACE, params![member, place])?;
             }
-            Ok(households(conn, &world, owner.0, owner.0)?.pop())
+            Ok(households(conn, number, owner.0, owner.0)?.pop())
         })
         .await
     }
@@ -236,9 +230,9 @@ impl Companions for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<TalkRecord>> {
-        let world = world.clone();
-        self.read("list somebody's conversations", move |conn| {
-            talks::list(conn, &world, owner, after, limit)
+        let doing = "list somebody's conversations";
+        self.read_in(world, doing, move |conn, world| {
+            talks::list(conn, world, owner, after, limit)
         })
         .await
     }
@@ -261,19 +255,14 @@ impl Companions for SqliteStore {
     }
 
     async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
-        let world = world.clone();
-        self.read("count unread conversations", move |conn| {
-            talks::unread(conn, &world, owner)
+        self.read_in(world, "count unread conversations", move |conn, world| {
+            conn.one_row(talks::UNREAD, params![owner, world, UNREAD_MAX], first)
         })
         .await
     }
 
     async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>> {
-        let world = world.clone();
-        self.read("list runaways", move |conn| {
-            let Some(world) = find_world(conn, world.as_str())? else {
-                return Ok(Vec::new());
-            };
+        self.read_in(world, "list runaways", move |conn, world| {
             conn.rows(RUNAWAYS, params![world, owner], decode)
         })
         .await
@@ -293,9 +282,8 @@ impl Companions for SqliteStore {
         owner: AccountId,
         since: DateTime<Utc>,
     ) -> PortResult<Vec<MoodPoint>> {
-        let world = world.clone();
-        self.read("list moods", move |conn| {
-            talks::moods(conn, &world, owner, since)
+        self.read_in(world, "list moods", move |conn, world| {
+            conn.rows(talks::MOODS, params![owner, world, since], decode)
         })
         .await
     }
@@ -335,7 +323,7 @@ fn give(
     for (place, companion) in free.zip(given) {
         add(conn, (number, world), owner, place, companion, now)?;
     }
-    let household = households(conn, world, owner.0, owner.0)?.pop();
+    let household = households(conn, number, owner.0, owner.0)?.pop();
     household.ok_or_else(|| Fault::Refused("the household is gone".to_owned()))
 }
 
@@ -359,8 +347,7 @@ fn add(
         companion.mood,
         companion.unhappy_count,
     ];
-    conn.run(ADD, values)?;
-    Ok(())
+    conn.run(ADD, values).map(drop)
 }
 
 fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutcome> {
@@ -371,23 +358,14 @@ fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutcome> {
     if let Some(made) = known {
         return Ok(AttemptOutcome::Made(made));
     }
-    let coins: Option<u64> = conn.row(COINS, params![owner], decode)?;
-    let values = params![world, owner, attempt.companion];
-    let attempts: Option<u32> = conn.row(ATTEMPTS, values, first)?;
-    let (Some(coins), Some(attempts)) = (coins, attempts) else {
-        return Ok(AttemptOutcome::Unknown);
-    };
-    if attempts != attempt.attempts {
-        return Ok(AttemptOutcome::Stale);
+    let coins = conn.row(COINS, params![owner], decode)?;
+    let attempts = conn.row(ATTEMPTS, params![world, owner, attempt.companion], first)?;
+    let outcome = attempt.outcome(coins, attempts);
+    if let AttemptOutcome::Made(made) = &outcome {
+        make(conn, world, attempt)?;
+        conn.run(MADE, params![owner, attempt.key, to_json(made), attempt.at])?;
     }
-    let Some(left) = coins.checked_sub(u64::from(attempt.price)) else {
-        return Ok(AttemptOutcome::TooPoor(coins));
-    };
-    make(conn, world, attempt)?;
-    let made = attempt.made(left);
-    let values = params![owner, attempt.key, to_json(&made), attempt.at];
-    conn.run(MADE, values)?;
-    Ok(AttemptOutcome::Made(made))
+    Ok(outcome)
 }
 
 fn make(conn: &Connection, world: i64, attempt: &Attempt) -> Result<()> {
@@ -396,12 +374,10 @@ fn make(conn: &Connection, world: i64, attempt: &Attempt) -> Result<()> {
     conn.run(PAID, values)?;
     conn.run(PAY, params![owner, attempt.price])?;
     if !attempt.succeeds {
-        conn.run(HARDER, params![id, attempt.difficulty])?;
-        return Ok(());
+        return conn.run(HARDER, params![id, attempt.difficulty]).map(drop);
     }
     conn.run(RETURN, params![id, at])?;
     conn.run(BACK, params![id])?;
     let values = params![attempt.notice_id(), owner, world, attempt.text, id, at];
-    conn.run(NOTICE, values)?;
-    Ok(())
+    conn.run(NOTICE, values).map(drop)
 }

@@ -8,7 +8,7 @@ use crate::parameter::params;
 use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
-use crate::writer::{Tx, find_world};
+use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::world::Topic;
@@ -18,7 +18,7 @@ use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanionRun, PoolState,
     RunTotals,
 };
-use rusqlite::{Connection, Row};
+use rusqlite::{Connection, Params, Row};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -87,29 +87,17 @@ impl Generation for SqliteStore {
     }
 
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>> {
-        let world = world.clone();
-        self.read("list runs", move |conn| {
-            let Some(world) = find_world(conn, world.as_str())? else {
-                return Ok(Vec::new());
-            };
-            let sql = format!("{RUN} WHERE r.world = ?1 ORDER BY r.ordinal DESC LIMIT ?2");
-            let runs: Vec<GenerationRun> = conn.rows(&sql, params![world, limit], read)?;
-            runs.into_iter().map(|run| tallied(conn, run)).collect()
+        self.read_in(world, "list runs", move |conn, world| {
+            let latest = "WHERE r.world = ?1 ORDER BY r.ordinal DESC LIMIT ?2";
+            select(conn, latest, params![world, limit])
         })
         .await
     }
 
     async fn unfinished_run(&self, world: &Slug) -> PortResult<Option<GenerationRun>> {
-        let world = world.clone();
-        self.read("look for an unfinished run", move |conn| {
-            let Some(world) = find_world(conn, world.as_str())? else {
-                return Ok(None);
-            };
-            let sql = format!(
-                "{RUN} WHERE r.world = ?1 AND r.status = 'running' ORDER BY r.ordinal LIMIT 1"
-            );
-            let run = conn.row(&sql, params![world], read)?;
-            run.map(|run| tallied(conn, run)).transpose()
+        self.read_in(world, "look for an unfinished run", |conn, world| {
+            let oldest = "WHERE r.world = ?1 AND r.status = 'running' ORDER BY r.ordinal LIMIT 1";
+            Ok(select(conn, oldest, params![world])?.pop())
         })
         .await
     }
@@ -122,18 +110,18 @@ impl Generation for SqliteStore {
         limit: u32,
     ) -> PortResult<Vec<ClaimedBatch>> {
         let id = run.id;
-        let claimed = self
-            .write("claim a batch", move |tx| {
-                claim(tx.conn, id, now, until, limit)
-            })
-            .await?;
-        let world = run.world.clone();
-        self.read("read a batch", move |conn| {
-            let batch = |(number, first, last): &BatchRange| {
-                Ok(ClaimedBatch {
-                    number: *number,
-                    households: households(conn, &world, *first, *last)?,
-                })
+        let claim = move |tx: &mut Tx<'_>| {
+            let free: Vec<BatchRange> = tx.rows(FREE, params![id, now, limit], decode)?;
+            for (number, ..) in &free {
+                tx.run(CLAIM, params![id, number, until])?;
+            }
+            Ok(free)
+        };
+        let claimed = self.write("claim a batch", claim).await?;
+        self.read_in(&run.world, "read a batch", move |conn, world| {
+            let batch = |&(number, first, last): &BatchRange| {
+                let households = households(conn, world, first, last)?;
+                Ok(ClaimedBatch { number, households })
             };
             claimed.iter().map(batch).collect()
         })
@@ -152,9 +140,8 @@ impl Generation for SqliteStore {
             return Ok(BulkOutcome::Applied(numbers));
         }
         self.write("give up a claim", move |tx| {
-            let mut release = tx.conn.prepare_cached(RELEASE)?;
             for batch in batches.iter() {
-                release.execute(params![run.id, batch.number])?;
+                tx.run(RELEASE, params![run.id, batch.number])?;
             }
             Ok(())
         })
@@ -171,17 +158,16 @@ impl Generation for SqliteStore {
     }
 
     async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>> {
-        let world = world.clone();
-        self.read("read the pool of topics", move |conn| {
-            pool::read(conn, &world, now)
+        self.read_in(world, "read the pool of topics", move |conn, world| {
+            conn.rows(pool::READ, params![world, now, pool::TOPICS_MAX], decode)
         })
         .await
     }
 
     async fn pool_state(&self, world: &Slug) -> PortResult<PoolState> {
-        let world = world.clone();
-        self.read("read the state of the topic pool", move |conn| {
-            pool::state(conn, &world)
+        self.read_in(world, "read the state of the topic pool", |conn, world| {
+            let state = conn.row(pool::STATE, params![world], decode)?;
+            Ok(state.unwrap_or_default())
         })
         .await
     }
@@ -203,7 +189,8 @@ impl Generation for SqliteStore {
     async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()> {
         let (world, reason) = (world.clone(), reason.to_owned());
         self.write("record a failed refresh of topics", move |tx| {
-            pool::failed(tx, &world, &reason, now)
+            let world = tx.world(world.as_str())?;
+            tx.run(pool::FAILED, params![world, now, reason]).map(drop)
         })
         .await
     }
@@ -225,8 +212,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
     let conn = tx.conn;
     let mut known = conn.row(DUE, params![world, run.due_at], decode)?;
     if known.is_none() && run.unless_running {
-        let (most, only) = limits(run);
-        known = conn.row(RUNNING, params![world, most, only], decode)?;
+        known = conn.row(RUNNING, params![world, most(run), run.only], decode)?;
     }
     if let Some(id) = known {
         return found(conn, id);
@@ -248,11 +234,10 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
     found(conn, id)
 }
 
-/// The maximum number of people in a run, and the single owner it is restricted to, if any.
-fn limits(run: &NewCompanionRun) -> (i64, Option<AccountId>) {
+/// The maximum number of people in a run, as a `LIMIT`.
+fn most(run: &NewCompanionRun) -> i64 {
     let most = run.accounts_max;
-    let most = most.map_or(-1, |most| i64::try_from(most).unwrap_or(-1));
-    (most, run.only)
+    most.map_or(-1, |most| i64::try_from(most).unwrap_or(-1))
 }
 
 /// Splits the households into batches and returns the number of households.
@@ -261,8 +246,7 @@ fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result
     let mut add = conn.prepare_cached(BATCH)?;
     let (mut planned, mut number, mut held) = (0_i64, 0_i64, 0_u32);
     let mut bounds: Option<(Uuid, Uuid)> = None;
-    let (most, only) = limits(run);
-    let mut rows = people.query(params![world, most, only])?;
+    let mut rows = people.query(params![world, most(run), run.only])?;
     while let Some(row) = rows.next()? {
         let owner = codec::uuid(row, 0)?;
         bounds = Some((bounds.map_or(owner, |(first, _)| first), owner));
@@ -281,36 +265,17 @@ fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result
     Ok(planned)
 }
 
-fn claim(
-    conn: &Connection,
-    run: Uuid,
-    now: DateTime<Utc>,
-    until: DateTime<Utc>,
-    limit: u32,
-) -> Result<Vec<BatchRange>> {
-    let claimed: Vec<BatchRange> = conn.rows(FREE, params![run, now, limit], decode)?;
-    let mut claim = conn.prepare_cached(CLAIM)?;
-    for (number, ..) in &claimed {
-        claim.execute(params![run, number, until])?;
-    }
-    Ok(claimed)
-}
-
 /// Removes a deleted owner from the bounds of unfinished batches. Finished batches name no owners.
 pub(crate) fn forget_owner(conn: &Connection, owner: Uuid) -> Result<()> {
-    conn.run(FORGET_OWNER, params![owner])?;
-    Ok(())
+    conn.run(FORGET_OWNER, params![owner]).map(drop)
 }
 
 pub(super) fn households(
     conn: &Connection,
-    world: &Slug,
+    world: i64,
     first: Uuid,
     last: Uuid,
 ) -> Result<Vec<Household>> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(Vec::new());
-    };
     let mut all = conn.prepare_cached(&households_query())?;
     let mut rows = all.query(params![world, first, last])?;
     let mut households: Vec<Household> = Vec::new();
@@ -336,8 +301,13 @@ pub(super) fn households(
 }
 
 fn one(conn: &Connection, id: Uuid) -> Result<Option<GenerationRun>> {
-    let run = conn.row(&format!("{RUN} WHERE r.id = ?1"), params![id], read)?;
-    run.map(|run| tallied(conn, run)).transpose()
+    Ok(select(conn, "WHERE r.id = ?1", params![id])?.pop())
+}
+
+/// The runs that match a clause, with their totals.
+fn select(conn: &Connection, clause: &str, values: impl Params) -> Result<Vec<GenerationRun>> {
+    let runs = conn.rows(&format!("{RUN} {clause}"), values, read)?;
+    runs.into_iter().map(|run| tallied(conn, run)).collect()
 }
 
 fn found(conn: &Connection, id: Uuid) -> Result<GenerationRun> {

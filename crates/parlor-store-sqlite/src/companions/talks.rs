@@ -1,16 +1,12 @@
 //! Conversations as their owner sees them.
 
-use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MessageContext, first, message,
-};
-use crate::decode::{decode, decode_fields};
+use crate::codec::{self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MessageContext, message};
+use crate::decode::{conversation, decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
-use crate::writer::find_world;
-use chrono::{DateTime, Utc};
-use parlor_model::{AccountId, ConversationId, Slug};
-use parlor_ports::companions::{MoodPoint, TalkParticipant, TalkRecord, UNREAD_MAX};
+use parlor_model::{AccountId, ConversationId};
+use parlor_ports::companions::{MoodPoint, TalkParticipant, TalkRecord};
 use parlor_ports::page::{Cursor, Page};
 use rusqlite::{Connection, Row};
 
@@ -44,32 +40,23 @@ decode_fields! {
 
 pub(super) fn list(
     conn: &Connection,
-    world: &Slug,
+    world: i64,
     owner: AccountId,
     after: Option<Cursor>,
     limit: u32,
 ) -> Result<Page<TalkRecord>> {
-    let last = after.unwrap_or(Cursor {
-        major: i64::MAX,
-        minor: i64::MAX,
-    });
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(Page::empty());
+    let (time, seq) = after.map_or((i64::MAX, i64::MAX), |last| (last.major, last.minor));
+    let values = params![owner, world, time, seq, limit + 1];
+    let found = conn.rows(&talks_query(), values, record)?;
+    let placed = |(minor, record): (i64, TalkRecord)| {
+        let major = codec::micros(record.conversation.created_at);
+        (Cursor { major, minor }, (minor, record))
     };
-    let limits = params![owner, world, last.major, last.minor, limit + 1];
-    let mut found: Vec<(i64, TalkRecord)> = conn.rows(&talks_query(), limits, record)?;
-    let more = found.len() > limit as usize;
-    found.truncate(limit as usize);
-    let next = found.last().filter(|_| more).map(|(seq, record)| Cursor {
-        major: codec::micros(record.conversation.created_at),
-        minor: *seq,
-    });
-    let items = found
-        .into_iter()
-        .map(|(seq, record)| whole(conn, seq, record));
+    let page = Page::of_items(found.into_iter().map(placed).collect(), limit);
+    let items = page.items.into_iter().map(|found| whole(conn, found));
     Ok(Page {
         items: items.collect::<Result<_>>()?,
-        next,
+        next: page.next,
     })
 }
 
@@ -83,35 +70,13 @@ pub(super) fn find(
          CROSS JOIN worlds AS w ON w.id = c.world WHERE c.id = ?1 AND c.owner = ?2"
     );
     let found = conn.row(&sql, params![id, owner], record)?;
-    found
-        .map(|(seq, record)| whole(conn, seq, record))
-        .transpose()
-}
-
-pub(super) fn unread(conn: &Connection, world: &Slug, owner: AccountId) -> Result<u32> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(0);
-    };
-    let limits = params![owner, world, UNREAD_MAX];
-    conn.one_row(UNREAD, limits, first)
-}
-
-pub(super) fn moods(
-    conn: &Connection,
-    world: &Slug,
-    owner: AccountId,
-    since: DateTime<Utc>,
-) -> Result<Vec<MoodPoint>> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(Vec::new());
-    };
-    conn.rows(MOODS, params![owner, world, since], decode)
+    found.map(|found| whole(conn, found)).transpose()
 }
 
 /// Reads a record without its lines and participants.
 fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
     let record = TalkRecord {
-        conversation: codec::conversation(row, 0)?,
+        conversation: conversation(row)?,
         details: codec::json_or_default(row, CONVERSATION_COLUMNS)?,
         read_at: codec::optional_time(row, CONVERSATION_COLUMNS + 1)?,
         participants: Vec::new(),
@@ -120,7 +85,7 @@ fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
     Ok((row.get(0)?, record))
 }
 
-fn whole(conn: &Connection, seq: i64, mut record: TalkRecord) -> Result<TalkRecord> {
+fn whole(conn: &Connection, (seq, mut record): (i64, TalkRecord)) -> Result<TalkRecord> {
     record.participants = conn.rows(PARTICIPANTS, params![seq], decode)?;
     let place = MessageContext::of(&record.conversation);
     let sql =

@@ -65,16 +65,12 @@ impl Archive for SqliteStore {
             })?,
             None => 0,
         };
-        let (from, to) = (month.begins(), month.ends());
-        self.read(WHAT, move |conn| {
-            conn.rows(ROWS, params![after, from, to, CLOSED, limit], |row| {
-                Ok(ArchivedRow {
-                    place: row.get::<_, i64>(0)?.to_string(),
-                    json: row.get(1)?,
-                })
-            })
-        })
-        .await
+        let read = |row: &Row<'_>| {
+            let (place, json) = (row.get::<_, i64>(0)?.to_string(), row.get(1)?);
+            Ok(ArchivedRow { place, json })
+        };
+        let list = query!(ROWS, after, month.begins(), month.ends(), CLOSED, limit);
+        self.rows(WHAT, list, read).await
     }
 
     async fn drop_month(&self, month: Month, rows: u64) -> PortResult<bool> {

@@ -3,6 +3,7 @@
 use crate::codec::{self, CONTEXT, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS};
 use crate::core::happenings::{CLOSED, MOVED, OPENED, PAUSED};
 use crate::core::pacing;
+use crate::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -14,7 +15,7 @@ use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Changes, Happening};
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection, Row};
+use rusqlite::{Connection, Error, Row};
 use tokio::sync::watch;
 
 /// Messages after a position. CROSS JOIN makes messages the outer table, read in order.
@@ -92,7 +93,8 @@ fn message(row: &Row<'_>) -> rusqlite::Result<Change> {
 }
 
 fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
-    let kind: i64 = row.get(CONVERSATION_COLUMNS + 1)?;
+    const KIND: usize = CONVERSATION_COLUMNS + 1;
+    let kind: i64 = row.get(KIND)?;
     let world: Slug = codec::slug(row, 2)?;
     let what = if kind == MOVED {
         Happening::Moved(Box::new(codec::json(row, CONVERSATION_COLUMNS + 4)?))
@@ -102,7 +104,7 @@ fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
             None => Happening::Paused(kind == PAUSED),
         }
     } else {
-        let mut conversation = codec::conversation(row, 0)?;
+        let mut conversation = decode::conversation(row)?;
         conversation.exchanges = row.get(CONVERSATION_COLUMNS + 2)?;
         match kind {
             OPENED => {
@@ -111,12 +113,7 @@ fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
                 Happening::Opened(conversation)
             }
             CLOSED => Happening::Closed(conversation),
-            other => {
-                return Err(rusqlite::Error::IntegralValueOutOfRange(
-                    CONVERSATION_COLUMNS + 1,
-                    other,
-                ));
-            }
+            other => return Err(Error::IntegralValueOutOfRange(KIND, other)),
         }
     };
     Ok(Change {

@@ -4,13 +4,15 @@ use crate::codec::{self, first};
 use crate::core::arrivals::{self, EncodedMove};
 use crate::core::happenings::{CLOSED, INSERT_HAPPENING, OPENED};
 use crate::core::outbox::{CLEAR, EncodedRow};
+use crate::decode::{decode, decode_fields};
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
 use chrono::{DateTime, Utc};
 use parlor_model::{
-    Conversation, ConversationId, Effects, EventId, Guard, Message, Name, NewMessage,
+    Conversation, ConversationId, ConversationStatus, Effects, EventId, Guard, Message, Name,
+    NewMessage,
 };
 use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
 use parlor_ports::store::CommitOutcome;
@@ -79,12 +81,7 @@ impl EncodedStep {
             opened: effects.opened.iter().map(named).collect::<Result<_>>()?,
             messages: effects.messages.iter().map(said).collect::<Result<_>>()?,
             moves: effects.moves.iter().map(EncodedMove::encode).collect(),
-            sends: effects
-                .sends
-                .iter()
-                .cloned()
-                .map(EncodedRow::encode)
-                .collect(),
+            sends: effects.sends.iter().map(EncodedRow::encode).collect(),
             clears: effects.clears.clone(),
         })
     }
@@ -95,13 +92,21 @@ impl EncodedStep {
 struct ConversationState {
     seq: i64,
     world: i64,
-    closed: bool,
+    status: ConversationStatus,
     exchanges: u32,
     carried: u32,
     asides: i64,
 }
 
+decode_fields! {
+    ConversationState: seq, world, status, exchanges, carried, asides;
+}
+
 impl ConversationState {
+    fn is_active(&self) -> bool {
+        self.status == ConversationStatus::Active
+    }
+
     /// How many messages it has.
     fn messages(&self) -> i64 {
         position(self.exchanges, self.carried, self.asides)
@@ -184,17 +189,7 @@ impl<'c> CommitStatements<'c> {
     }
 
     fn find(&mut self, id: ConversationId) -> Result<Option<ConversationState>> {
-        let found = self.find.query_row(params![id], |row| {
-            Ok(ConversationState {
-                seq: row.get(0)?,
-                world: row.get(1)?,
-                closed: row.get::<_, i64>(2)? == codec::CLOSED,
-                exchanges: row.get(3)?,
-                carried: row.get(4)?,
-                asides: row.get(5)?,
-            })
-        });
-        Ok(found.optional()?)
+        Ok(self.find.query_row(params![id], decode).optional()?)
     }
 }
 
@@ -279,7 +274,6 @@ fn write_step(
 #[derive(Clone, Copy)]
 enum Pass {
     Free,
-    New,
     Advance {
         id: ConversationId,
         found: ConversationState,
@@ -305,7 +299,7 @@ fn check(
                     return Ok(None);
                 }
             }
-            Ok(Some(Pass::New))
+            Ok(Some(Pass::Free))
         }
         Guard::Advance {
             conversation: id,
@@ -313,7 +307,7 @@ fn check(
             close_at,
         } => Ok(statements
             .find(id)?
-            .filter(|found| !found.closed && found.exchanges == exchanges)
+            .filter(|found| found.is_active() && found.exchanges == exchanges)
             .map(|found| Pass::Advance {
                 id,
                 found,
@@ -335,7 +329,8 @@ fn check(
             conversation: id,
             late,
         } => {
-            let Some(found) = statements.find(id)?.filter(|found| late || !found.closed) else {
+            let found = statements.find(id)?;
+            let Some(found) = found.filter(|found| late || found.is_active()) else {
                 return Ok(None);
             };
             for said in &step.messages {
@@ -368,8 +363,7 @@ fn open(
         conversation.created_at,
         conversation.ended_at,
     ];
-    let written = tx.run(INSERT_CONVERSATION, values)?;
-    if written == 0 {
+    if tx.run(INSERT_CONVERSATION, values)? == 0 {
         return Ok(None);
     }
     let seq = tx.conn.last_insert_rowid();
@@ -436,12 +430,8 @@ fn say(
             // A new conversation's count already includes its first line.
             let mut opened = step.opened.iter();
             let opens = opened.any(|(conversation, _)| conversation.id == message.conversation_id);
-            let position = found.messages();
-            (
-                found,
-                message.order,
-                (opens && position == 1).then_some(position),
-            )
+            let position = (opens && found.messages() == 1).then_some(1);
+            (found, message.order, position)
         }
     };
     let change = tx.next_change()?;

@@ -1,8 +1,7 @@
 //! Read queries: paged lists.
 
-use crate::codec::{
-    self, CONTEXT, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, first, message_with_context,
-};
+use crate::codec::{self, CONTEXT, CONVERSATION, MESSAGE, first, message_with_context};
+use crate::decode::{self, decode};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -148,7 +147,7 @@ impl Library for SqliteStore {
             if searched {
                 return search(conn, &sql, values, limit);
             }
-            page(conn, &sql, values, limit, |row| codec::conversation(row, 0))
+            page(conn, &sql, values, limit, decode::conversation)
         })
         .await
     }
@@ -183,13 +182,8 @@ impl Library for SqliteStore {
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
         self.read("list a world's messages", move |conn| {
             let values = params![world, before, one_more(limit)];
-            page(
-                conn,
-                &world_messages_query(),
-                values,
-                limit,
-                message_with_context,
-            )
+            let sql = world_messages_query();
+            page(conn, &sql, values, limit, message_with_context)
         })
         .await
     }
@@ -197,7 +191,7 @@ impl Library for SqliteStore {
 
 /// The current state of one conversation.
 pub(crate) fn find(conn: &Connection, id: ConversationId) -> Result<Option<Conversation>> {
-    conn.row(&one_query(), params![id], |row| codec::conversation(row, 0))
+    conn.row(&one_query(), params![id], decode::conversation)
 }
 
 fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) -> Result<i64> {
@@ -226,23 +220,13 @@ fn search(
     values: impl Params,
     limit: u32,
 ) -> Result<Page<Conversation>> {
-    let found = |row: &Row<'_>| {
-        let is_wanted: bool = row.get(CONVERSATION_COLUMNS + 1)?;
-        let is_last = row.get::<_, u32>(CONVERSATION_COLUMNS)? == CONVERSATIONS_SEARCHED;
-        Ok((
-            codec::conversation(row, 0)?,
-            row.get(0)?,
-            is_wanted,
-            is_last,
-        ))
-    };
-    let found = page(conn, sql, values, limit, found)?;
+    let found: Page<(i64, Conversation, (u32, bool))> = page(conn, sql, values, limit, decode)?;
     let mut page = Page {
         items: Vec::with_capacity(found.items.len()),
         next: found.next,
     };
-    for (conversation, major, is_wanted, is_last) in found.items {
-        if is_last {
+    for (major, conversation, (place, is_wanted)) in found.items {
+        if place == CONVERSATIONS_SEARCHED {
             page.next = Some(Cursor { major, minor: 0 });
         }
         if is_wanted {

@@ -39,8 +39,9 @@ pub(crate) struct EncodedRow {
 }
 
 impl EncodedRow {
-    pub(crate) fn encode(row: OutboxRow) -> Self {
+    pub(crate) fn encode(row: &OutboxRow) -> Self {
         let data = String::from_utf8(row.envelope.record()).expect("JSON is UTF-8");
+        let row = row.clone();
         Self { row, data }
     }
 }
@@ -139,7 +140,7 @@ impl OutboxStore for SqliteStore {
             ephemeral.keep_dead_letter(letter, row);
             return Ok(());
         }
-        let sending = row.map(EncodedRow::encode);
+        let sending = row.as_ref().map(EncodedRow::encode);
         let keep = move |tx: &mut Tx<'_>| keep(tx, &letter, sending.as_ref());
         self.write("store a dead letter", keep).await
     }

@@ -2,7 +2,7 @@
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, first};
 use crate::core::library;
-use crate::core::words::{self, IndexBatch, Matcher, PART};
+use crate::core::words::{self, IndexBatch, PART};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -49,13 +49,8 @@ impl Recall for SqliteStore {
     }
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
-        let micros = self
-            .read(
-                "read the progress of the word index",
-                words::unindexed_since,
-            )
-            .await?;
-        Ok(micros.and_then(DateTime::from_timestamp_micros))
+        const DOING: &str = "read the progress of the word index";
+        self.read(DOING, words::unindexed_since).await
     }
 
     async fn search(
@@ -106,7 +101,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
             groups.push(marks.iter().map(String::as_str).collect());
             most = CANDIDATES_MAX;
         }
-        let hits = Matcher::all_of(groups).find(conn, (0, i64::MAX), most)?;
+        let hits = words::find(conn, &groups, (0, i64::MAX), most)?;
         found.extend(hits.into_iter().map(|hit| (hit.message, hit.audience)));
     }
     let scale = Scale::new(&asked, volume, reminder.at);
@@ -143,9 +138,8 @@ fn search(
         .collect();
     let mut groups: Vec<Vec<&str>> = vec![worlds.iter().map(String::as_str).collect()];
     groups.extend(asked.iter().map(|asked| vec![asked.word.as_str()]));
-    let matcher = Matcher::all_of(groups);
     let look = |most| -> Result<Hits> {
-        let hits = matcher.find(conn, stretch, most)?;
+        let hits = words::find(conn, &groups, stretch, most)?;
         Ok(hits.into_iter().map(|hit| (hit.seq, hit.message)).collect())
     };
     let page = match question.sort {
@@ -160,23 +154,15 @@ fn counted_everywhere(
     conn: &Connection,
     question: &SearchRequest,
 ) -> Result<(Vec<QueryWord>, Volume)> {
-    let mut asked: Vec<QueryWord> = question
-        .words
-        .iter()
-        .map(|word| QueryWord {
-            word: word.clone(),
-            lines: 0,
-        })
-        .collect();
+    let unseen = |word| QueryWord { word, lines: 0 };
+    let mut asked: Vec<_> = question.words.iter().cloned().map(unseen).collect();
     let mut volume = Volume::default();
     for world in &question.worlds {
         let Some(world) = find_world(conn, world.as_str())? else {
             continue;
         };
-        for (sum, one) in asked
-            .iter_mut()
-            .zip(words::counted(conn, world, &question.words)?)
-        {
+        let counted = words::counted(conn, world, &question.words)?;
+        for (sum, one) in asked.iter_mut().zip(counted) {
             sum.lines += one.lines;
         }
         let one = words::volume(conn, world)?;

@@ -6,11 +6,12 @@ use crate::codec::{
 use crate::core::commit::{self, EncodedStep};
 use crate::core::pacing;
 use crate::core::recall;
+use crate::decode::{decode, decode_at};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
-use parlor_model::{Effects, Message};
+use parlor_model::{Conversation, Effects, Message};
 use parlor_ports::PortResult;
 use parlor_ports::recall::reminder;
 use parlor_ports::recent_messages::{CachedScene, RecentMessages};
@@ -84,8 +85,7 @@ fn scenes(
     requests
         .iter()
         .map(|request| {
-            let remembered = recent.recall(request);
-            let mut record = match remembered {
+            let mut record = match recent.recall(request) {
                 Some(remembered) => from_memory(&mut state, remembered)?,
                 None => None,
             };
@@ -107,32 +107,27 @@ fn from_memory(
     state: &mut CachedStatement<'_>,
     remembered: CachedScene,
 ) -> Result<Option<SceneRecord>> {
-    let mut conversation = remembered.conversation;
-    let found = state.query_row(params![conversation.id], |row| {
-        let status = codec::variant(row, 0)?;
-        let (exchanges, carried): (u32, u32) = (row.get(1)?, row.get(2)?);
-        let messages = commit::position(exchanges, carried, row.get(3)?);
-        let ended_at = codec::optional_time(row, 4)?;
-        let state = (row.get(5)?, pacing::pace(row, 6)?);
-        Ok((status, exchanges, messages, ended_at, state))
+    let id = remembered.conversation.id;
+    let found = state.query_row(params![id], |row| {
+        let (status, exchanges, (carried, asides)) = decode(row)?;
+        if commit::position(exchanges, carried, asides) != remembered.position {
+            return Ok(None);
+        }
+        Ok(Some(SceneRecord {
+            conversation: Arc::new(Conversation {
+                status,
+                exchanges,
+                ended_at: decode_at(row, 4)?,
+                ..remembered.conversation
+            }),
+            message: remembered.message,
+            memory: remembered.memory,
+            recalled: Vec::new(),
+            paused: row.get(5)?,
+            pace: pacing::pace(row, 6)?,
+        }))
     });
-    let Some((status, exchanges, messages, ended_at, (paused, pace))) = found.optional()? else {
-        return Ok(None);
-    };
-    if messages != remembered.position {
-        return Ok(None);
-    }
-    conversation.status = status;
-    conversation.exchanges = exchanges;
-    conversation.ended_at = ended_at;
-    Ok(Some(SceneRecord {
-        conversation: Arc::new(conversation),
-        message: remembered.message,
-        memory: remembered.memory,
-        recalled: Vec::new(),
-        paused,
-        pace,
-    }))
+    Ok(found.optional()?.flatten())
 }
 
 fn scene(
@@ -142,12 +137,11 @@ fn scene(
     request: &SceneRequest,
 ) -> Result<Option<SceneRecord>> {
     let found = conversation.query_row(params![request.conversation], |row| {
-        let paused: bool = row.get(CONVERSATION_COLUMNS)?;
+        let (seq, conversation, paused): (i64, Conversation, bool) = decode(row)?;
         let pace = pacing::pace(row, CONVERSATION_COLUMNS + 1)?;
-        let state = (paused, pace);
-        Ok((row.get::<_, i64>(0)?, codec::conversation(row, 0)?, state))
+        Ok((seq, conversation, paused, pace))
     });
-    let Some((seq, conversation, (paused, pace))) = found.optional()? else {
+    let Some((seq, conversation, paused, pace)) = found.optional()? else {
         return Ok(None);
     };
     if conversation.lines() == 0 && request.message.is_none() {
@@ -186,15 +180,10 @@ fn remember(
     let mut rows = newest.query(params![seq])?;
     while memory.len() < window || (wanted.is_some() && message.is_none()) {
         let Some(row) = rows.next()? else { break };
-        let is_wanted = match wanted {
-            Some(id) if message.is_none() => {
-                if codec::uuid(row, MESSAGE_ID)? != id.0 {
-                    continue;
-                }
-                true
-            }
-            _ => false,
-        };
+        let is_wanted = wanted.is_some() && message.is_none();
+        if is_wanted && Some(decode_at(row, MESSAGE_ID)?) != wanted {
+            continue;
+        }
         let heard = memory.len() < window
             && codec::holds(codec::text(row, MESSAGE_AUDIENCE)?, &request.viewer);
         if !is_wanted && !heard {

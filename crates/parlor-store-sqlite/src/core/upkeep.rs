@@ -1,6 +1,6 @@
 //! Maintenance operations for operators and the gateway.
 
-use crate::codec::{self, first};
+use crate::codec::first;
 use crate::core::commit;
 use crate::core::happenings::{PAUSED, RESUMED};
 use crate::core::library;
@@ -13,13 +13,10 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
-use chrono::{DateTime, TimeDelta, Utc};
+use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::store::{StoreIdentity, Upkeep};
-
-/// How long an idempotency key is remembered.
-const KEY_LIFE: TimeDelta = TimeDelta::days(1);
+use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
 
 #[async_trait]
 impl Upkeep for SqliteStore {
@@ -41,13 +38,10 @@ impl Upkeep for SqliteStore {
     }
 
     async fn identity(&self) -> PortResult<StoreIdentity> {
-        let ephemeral = !self.is_file();
+        let passing = !self.is_file();
         self.read("read which store this is", move |conn| {
-            let id = conn.query_row("SELECT id FROM identity", [], |row| codec::uuid(row, 0))?;
-            Ok(StoreIdentity {
-                id,
-                passing: ephemeral,
-            })
+            let id = conn.one_row("SELECT id FROM identity", [], decode)?;
+            Ok(StoreIdentity { id, passing })
         })
         .await
     }
@@ -57,10 +51,8 @@ impl Upkeep for SqliteStore {
     }
 
     async fn migrate(&self) -> PortResult<()> {
-        self.writer
-            .alone(migrate::migrate)
-            .await
-            .map_err(|fault| fault.at("migrate"))
+        let migrated = self.writer.alone(migrate::migrate).await;
+        migrated.map_err(|fault| fault.at("migrate"))
     }
 
     async fn ping(&self) -> PortResult<()> {

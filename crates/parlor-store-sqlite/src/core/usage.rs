@@ -116,16 +116,11 @@ fn spent(conn: &Connection, of: &BudgetDay) -> Result<UsageAmount> {
 
 fn add(tx: &mut Tx<'_>, entry: &UsageEntry) -> Result<()> {
     let world = tx.world(entry.of.world.as_str())?;
+    let day = number(entry.of.day);
     let mut add = tx.conn.prepare_cached(ADD)?;
     for (counter, value) in entry.usage.counters() {
-        let day = number(entry.of.day);
-        add.execute(params![
-            world,
-            day,
-            entry.model,
-            counter,
-            codec::integer(value),
-        ])?;
+        let value = codec::integer(value);
+        add.execute(params![world, day, entry.model, counter, value])?;
     }
     Ok(())
 }

@@ -6,6 +6,7 @@ use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
+use chrono::{DateTime, Utc};
 use parlor_model::recall::{QueryWord, Volume};
 use parlor_model::words::{self, marks_of};
 use parlor_model::{Message, Name};
@@ -113,10 +114,10 @@ fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
     })
 }
 
-/// The time of the oldest message that is not indexed, in microseconds.
-pub(crate) fn unindexed_since(conn: &Connection) -> Result<Option<i64>> {
+/// The time of the oldest message that is not indexed.
+pub(crate) fn unindexed_since(conn: &Connection) -> Result<Option<DateTime<Utc>>> {
     let done: i64 = conn.one_row(DONE, [], first)?;
-    conn.row(NEXT, params![done], first)
+    conn.row(NEXT, params![done], decode)
 }
 
 /// For each word, the number of a world's lines that contain it.
@@ -125,12 +126,10 @@ pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result
     words
         .iter()
         .map(|word| {
-            let lines = counted
-                .query_row(params![world, word], first::<i64>)
-                .optional()?;
+            let lines = counted.query_row(params![world, word], decode);
             Ok(QueryWord {
                 word: word.clone(),
-                lines: lines.map_or(0, i64::unsigned_abs),
+                lines: lines.optional()?.unwrap_or(0),
             })
         })
         .collect()
@@ -142,44 +141,31 @@ decode_fields! {
 
 /// How much of a world is indexed.
 pub(crate) fn volume(conn: &Connection, world: i64) -> Result<Volume> {
-    Ok(conn
-        .row(VOLUME, params![world], decode)?
-        .unwrap_or_default())
+    let volume = conn.row(VOLUME, params![world], decode)?;
+    Ok(volume.unwrap_or_default())
 }
 
-/// An index query in which every group must match through one of its terms.
-pub(crate) struct Matcher(String);
-
-impl Matcher {
-    /// Terms are words or marks, made of letters and digits, so they only need quoting.
-    pub(crate) fn all_of<'a>(groups: impl IntoIterator<Item = Vec<&'a str>>) -> Self {
-        let group = |terms: Vec<&str>| {
-            let quoted: Vec<_> = terms
-                .into_iter()
-                .map(|term| format!("\"{term}\""))
-                .collect();
-            format!("({})", quoted.join(" OR "))
-        };
-        let groups: Vec<_> = groups.into_iter().map(group).collect();
-        Self(groups.join(" AND "))
-    }
-
-    /// Matching lines in `from..before`, newest first, each with its log position and its audience.
-    pub(crate) fn find(
-        &self,
-        conn: &Connection,
-        (from, before): (i64, i64),
-        limit: u32,
-    ) -> Result<Vec<IndexHit>> {
-        let values = params![self.0, before, from, limit];
-        conn.rows(&matching_query(), values, |row| {
-            Ok(IndexHit {
-                seq: row.get(MESSAGE_SEQ)?,
-                audience: codec::names(row, MESSAGE_AUDIENCE)?,
-                message: codec::message_with_context(row)?,
-            })
+/// The lines in `from..before` that have a term of every group, newest first. Terms are words or marks, made of
+/// letters and digits, so they only need quoting.
+pub(crate) fn find(
+    conn: &Connection,
+    groups: &[Vec<&str>],
+    (from, before): (i64, i64),
+    limit: u32,
+) -> Result<Vec<IndexHit>> {
+    let any_of = |terms: &Vec<&str>| {
+        let quoted: Vec<_> = terms.iter().map(|term| format!("\"{term}\"")).collect();
+        format!("({})", quoted.join(" OR "))
+    };
+    let groups: Vec<_> = groups.iter().map(any_of).collect();
+    let values = params![groups.join(" AND "), before, from, limit];
+    conn.rows(&matching_query(), values, |row| {
+        Ok(IndexHit {
+            seq: row.get(MESSAGE_SEQ)?,
+            audience: codec::names(row, MESSAGE_AUDIENCE)?,
+            message: codec::message_with_context(row)?,
         })
-    }
+    })
 }
 
 /// A line that was found.

@@ -81,8 +81,8 @@ impl EphemeralPosts {
     }
 }
 
+/// The counterparts of [`parlor_ports::feeds::Feeds`].
 impl EphemeralStore {
-    /// See [`parlor_ports::feeds::Feeds::put_post`].
     pub(crate) fn put_post(&self, post: NewPost) -> PostResult {
         let now = self.clock.now();
         self.change(|state| {
@@ -108,7 +108,7 @@ impl EphemeralStore {
         (state.find_world(world) == Some(stored.world)).then(|| state.post(stored))
     }
 
-    /// See [`parlor_ports::feeds::Feeds::posts`]. `followed` lists the authors that the timeline's owner follows.
+    /// `followed` lists the authors that the timeline's owner follows.
     pub(crate) fn posts(
         &self,
         world: &Slug,
@@ -118,15 +118,14 @@ impl EphemeralStore {
         limit: u32,
     ) -> Page<Post> {
         let state = self.state.lock();
-        let limit = limit as usize;
-        let (before, one_more) = (position(after), limit.saturating_add(1));
+        let (before, one_more) = (position(after), (limit as usize).saturating_add(1));
         let Some(world) = state.find_world(world) else {
             return Page::empty();
         };
         let feeds = &state.feeds;
         let all = feeds.posts.range(..before).rev();
         let all = all.filter(|(_, post)| post.world == world);
-        let positions = match which {
+        let positions: Vec<u64> = match which {
             PostFilter::All => all.map(|(seq, _)| *seq).take(one_more).collect(),
             PostFilter::Of(author) => feeds.by(world, author, before).take(one_more).collect(),
             PostFilter::RepliesTo(id) => {
@@ -142,10 +141,11 @@ impl EphemeralStore {
                 latest
             }
         };
-        state.page_of_posts(positions, limit)
+        let placed = |seq: &u64| Some((cursor(*seq), state.post(feeds.posts.get(seq)?)));
+        let posts = positions.iter().take(one_more).filter_map(placed);
+        Page::of_items(posts.collect(), limit)
     }
 
-    /// See [`parlor_ports::feeds::Feeds::posted_words`].
     pub(crate) fn posted_words(
         &self,
         world: &Slug,
@@ -164,7 +164,6 @@ impl EphemeralStore {
         words.take(limit as usize).collect()
     }
 
-    /// See [`parlor_ports::feeds::Feeds::like_post`].
     pub(crate) fn like_post(&self, world: &Slug, who: &Slug, post: MessageId) -> bool {
         let mut state = self.state.lock();
         let world = state.find_world(world);
@@ -202,17 +201,6 @@ impl EphemeralState {
             replies: 0,
             reposts: 0,
         });
-    }
-
-    /// A page of the posts at the first `limit` positions, with a cursor if there are more.
-    fn page_of_posts(&self, positions: Vec<u64>, limit: usize) -> Page<Post> {
-        let shown = positions.get(..limit).unwrap_or(&positions);
-        let more = positions.len() > shown.len();
-        let posts = shown.iter().filter_map(|seq| self.feeds.posts.get(seq));
-        Page {
-            items: posts.map(|stored| self.post(stored)).collect(),
-            next: shown.last().filter(|_| more).map(|last| cursor(*last)),
-        }
     }
 
     /// A repost shows the counts of the original.

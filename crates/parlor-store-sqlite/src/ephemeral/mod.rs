@@ -13,12 +13,12 @@ mod talks;
 use self::feeds::EphemeralPosts;
 use self::log::ChangeLog;
 use self::outbox::Outbox;
-use self::talks::{EphemeralConversation, EphemeralConversations, LinePlacement};
+use self::talks::{EphemeralConversations, LinePlacement};
 use crate::fault::{Fault, Result};
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::world::Pace;
-use parlor_model::{Clock, Conversation, ConversationId, Effects, Guard, Message, Slug};
+use parlor_model::{Clock, Conversation, ConversationId, Effects, Guard, Slug};
 use parlor_ports::store::{CommitOutcome, Happening};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -105,9 +105,7 @@ impl EphemeralStore {
         now: DateTime<Utc>,
     ) -> Option<Conversation> {
         self.change(|state| {
-            if state.talks.get(id)?.conversation.is_active() {
-                state.close(id, now);
-            }
+            state.close(id, now);
             Some((*state.talks.get(id)?.conversation).clone())
         })
     }
@@ -220,10 +218,7 @@ impl EphemeralState {
     }
 
     fn holds(&self, step: &Effects) -> bool {
-        let active = |id| {
-            let talk: Option<&EphemeralConversation> = self.talks.get(id);
-            talk.filter(|talk| talk.conversation.is_active())
-        };
+        let active = |id| self.talks.get(id).filter(|t| t.conversation.is_active());
         match step.guard {
             Guard::None => true,
             Guard::Open => step.opened.iter().all(|c| self.talks.get(c.id).is_none()),
@@ -233,13 +228,11 @@ impl EphemeralState {
                 ..
             } => active(conversation).is_some_and(|talk| talk.conversation.exchanges == exchanges),
             Guard::Aside { conversation, late } => {
-                let talk = self.talks.get(conversation);
-                talk.filter(|talk| late || talk.conversation.is_active())
-                    .is_some_and(|talk| {
-                        let again =
-                            |said: &Message| step.messages.iter().any(|m| m.message.id == said.id);
-                        !talk.lines.iter().any(|line| again(&line.message))
-                    })
+                let is_again = |id| step.messages.iter().any(|new| new.message.id == id);
+                self.talks.get(conversation).is_some_and(|talk| {
+                    (late || talk.conversation.is_active())
+                        && !talk.lines.iter().any(|line| is_again(line.message.id))
+                })
             }
             Guard::Travel { .. } => false,
         }

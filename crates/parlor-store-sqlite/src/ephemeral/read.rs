@@ -22,13 +22,8 @@ use std::sync::Arc;
 
 impl EphemeralStore {
     pub(crate) fn scenes(&self, requests: &[SceneRequest]) -> Vec<Option<SceneRecord>> {
-        let refs: Vec<_> = {
-            let state = self.state.lock();
-            requests.iter().map(|one| state.scene_refs(one)).collect()
-        };
-        // Copying the text is the slowest part, and needs no lock.
-        let refs = refs.into_iter();
-        refs.map(|one| one.map(SceneRefs::record)).collect()
+        let state = self.state.lock();
+        requests.iter().map(|one| state.scene(one)).collect()
     }
 
     pub(crate) fn conversation(&self, id: ConversationId) -> Option<Conversation> {
@@ -101,11 +96,8 @@ impl EphemeralStore {
     pub(crate) fn changes(&self, after: Cursor, limit: u32) -> Vec<Change> {
         let state = self.state.lock();
         let entries = state.log.after(u64::try_from(after.major).unwrap_or(0));
-        let limit = limit as usize;
-        entries
-            .take(limit)
-            .map(|entry| state.change_of(entry))
-            .collect()
+        let entries = entries.take(limit as usize);
+        entries.map(|entry| state.change_of(entry)).collect()
     }
 
     pub(crate) fn latest_change(&self) -> Cursor {
@@ -201,31 +193,8 @@ impl EphemeralStore {
     }
 }
 
-/// The shared references that a scene is built from.
-struct SceneRefs {
-    conversation: Arc<Conversation>,
-    about: Option<Arc<SharedLine>>,
-    memory: Vec<Arc<SharedLine>>,
-    paused: bool,
-    pace: Option<Pace>,
-}
-
-impl SceneRefs {
-    fn record(self) -> SceneRecord {
-        let message = |said: &Arc<SharedLine>| Arc::clone(&said.message);
-        SceneRecord {
-            conversation: self.conversation,
-            message: self.about.as_ref().map(message),
-            memory: self.memory.iter().map(message).collect(),
-            recalled: Vec::new(),
-            paused: self.paused,
-            pace: self.pace,
-        }
-    }
-}
-
 impl EphemeralState {
-    fn scene_refs(&self, request: &SceneRequest) -> Option<SceneRefs> {
+    fn scene(&self, request: &SceneRequest) -> Option<SceneRecord> {
         let talk = self.talks.get(request.conversation)?;
         let settings = &self.worlds[talk.world];
         let lines = &talk.lines;
@@ -235,13 +204,14 @@ impl EphemeralState {
         let seen = about.map_or(lines.len(), |position| position + 1);
         let heard = lines.range(..seen).rev();
         let heard = heard.filter(|said| said.audience.contains(&request.viewer));
-        let window = request.window as usize;
-        let mut memory: Vec<_> = heard.take(window).cloned().collect();
+        let heard = heard.take(request.window as usize);
+        let mut memory: Vec<_> = heard.map(|said| Arc::clone(&said.message)).collect();
         memory.reverse();
-        Some(SceneRefs {
-            conversation: talk.conversation.clone(),
-            about: about.and_then(|position| lines.get(position).cloned()),
+        Some(SceneRecord {
+            conversation: Arc::clone(&talk.conversation),
+            message: about.map(|position| Arc::clone(&lines[position].message)),
             memory,
+            recalled: Vec::new(),
             paused: settings.paused,
             pace: settings.pace,
         })

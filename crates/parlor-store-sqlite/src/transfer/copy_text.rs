@@ -14,21 +14,18 @@ pub(super) fn write_field(row: &mut String, value: ValueRef<'_>, kind: &str) -> 
     match (value, kind) {
         (ValueRef::Null, _) => row.push_str(NULL),
         (ValueRef::Integer(micros), "timestamp with time zone") => row.push_str(&rfc3339(micros)?),
-        (ValueRef::Integer(days), "date") => write!(
-            row,
-            "{}",
-            NaiveDate::from_epoch_days(days.try_into().ok()?)?
-        )
-        .ok()?,
+        (ValueRef::Integer(days), "date") => {
+            let day = NaiveDate::from_epoch_days(days.try_into().ok()?)?;
+            write!(row, "{day}").ok()?;
+        }
         (ValueRef::Integer(number), _) => write!(row, "{number}").ok()?,
         (ValueRef::Real(number), _) => write!(row, "{number}").ok()?,
         (ValueRef::Blob(id), "uuid") => write!(row, "{}", Uuid::from_slice(id).ok()?).ok()?,
         (ValueRef::Blob(bytes), _) => {
             row.push_str("\\\\x");
-            bytes
-                .iter()
-                .try_for_each(|byte| write!(row, "{byte:02x}"))
-                .ok()?;
+            for byte in bytes {
+                write!(row, "{byte:02x}").ok()?;
+            }
         }
         (ValueRef::Text(names), "text[]" | "uuid[]") => {
             escape(row, &array_of(str::from_utf8(names).ok()?))

@@ -2,6 +2,7 @@
 
 use crate::fault::{Fault, Result};
 use crate::migrate;
+use crate::statements::Statements;
 use crate::transfer::{copy_text, functions};
 use parking_lot::Mutex;
 use parlor_ports::PortResult;
@@ -18,6 +19,8 @@ const LEFT_EMPTY: [&str; 4] = [
     "word_volumes",
     "outbox_bundles",
 ];
+const WORLD_NAME: &str =
+    "iif(typeof(t.world) = 'integer', (SELECT name FROM worlds WHERE id = t.world), t.world)";
 const PIECE_BYTES: usize = 256 << 10;
 const PIECES_AHEAD: usize = 4;
 
@@ -77,11 +80,8 @@ fn send_rows(
             copy_text::write_field(&mut piece, row.get_ref(at)?, kind).ok_or_else(|| {
                 Fault::Refused(format!("a value of '{name}' is not a valid {kind}"))
             })?;
-            piece.push(if at + 1 == table.columns.len() {
-                '\n'
-            } else {
-                '\t'
-            });
+            let is_last = at + 1 == table.columns.len();
+            piece.push(if is_last { '\n' } else { '\t' });
         }
         if piece.len() >= PIECE_BYTES {
             send(std::mem::take(&mut piece))?;
@@ -92,19 +92,13 @@ fn send_rows(
 
 fn query(conn: &Connection, table: &TableShape) -> Result<String> {
     let view = format!("postgres_{}", table.name);
-    let has_view = conn
-        .prepare("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1")?
-        .exists([&view])?;
-    let column = |(name, _): &(String, String)| {
-        match name.as_str() {
-        "world" => "iif(typeof(t.world) = 'integer', (SELECT name FROM worlds WHERE id = t.world), t.world)".to_owned(),
+    let has_view = conn.exists("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1", [&view])?;
+    let column = |(name, _): &(String, String)| match name.as_str() {
+        "world" => WORLD_NAME.to_owned(),
         name => format!("t.\"{name}\""),
-    }
     };
     let columns: Vec<_> = table.columns.iter().map(column).collect();
+    let columns = columns.join(", ");
     let source = if has_view { &view } else { &table.name };
-    Ok(format!(
-        "SELECT {} FROM \"{source}\" AS t",
-        columns.join(", ")
-    ))
+    Ok(format!("SELECT {columns} FROM \"{source}\" AS t"))
 }

@@ -47,18 +47,13 @@ const FUNCTIONS: [(&str, Conversion); 10] = [
         Some((*word).to_owned().into())
     }),
     ("code", |word, of| {
-        let at = words(of)?
-            .iter()
-            .position(|known| word.as_str().is_ok_and(|word| word == *known))?;
+        let word = word.as_str().ok()?;
+        let at = words(of)?.iter().position(|known| *known == word)?;
         i64::try_from(at).ok().map(Value::from)
     }),
     ("uuid_text", |id, _| {
-        Some(
-            Uuid::from_slice(id.as_blob().ok()?)
-                .ok()?
-                .to_string()
-                .into(),
-        )
+        let id = Uuid::from_slice(id.as_blob().ok()?).ok()?;
+        Some(id.to_string().into())
     }),
     ("rfc3339", |micros, _| {
         copy_text::rfc3339(micros.as_i64().ok()?).map(Value::from)
@@ -68,10 +63,8 @@ const FUNCTIONS: [(&str, Conversion); 10] = [
         Some(serde_json::Value::from_iter(names).to_string().into())
     }),
     ("character_id", |world, character| {
-        let id = character_id(
-            &Slug::new(world.as_str().ok()?).ok()?,
-            &Slug::new(character).ok()?,
-        );
+        let world = Slug::new(world.as_str().ok()?).ok()?;
+        let id = character_id(&world, &Slug::new(character).ok()?);
         Some(id.to_string().into())
     }),
     ("names", |array, _| {
@@ -91,10 +84,8 @@ const FUNCTIONS: [(&str, Conversion); 10] = [
 ];
 
 fn words(of: &str) -> Option<&'static [&'static str]> {
-    WORDS
-        .iter()
-        .find(|(name, _)| *name == of)
-        .map(|(_, words)| *words)
+    let (_, words) = WORDS.iter().find(|(name, _)| *name == of)?;
+    Some(words)
 }
 
 /// Registers the functions on a connection.
@@ -112,9 +103,8 @@ pub(super) fn add_to(conn: &Connection) -> rusqlite::Result<()> {
             match call.get_raw(0) {
                 ValueRef::Null => Ok(Value::Null),
                 first => convert(first, second).ok_or_else(|| {
-                    Error::UserFunctionError(
-                        format!("a value is not what {name}({second}) takes").into(),
-                    )
+                    let why = format!("a value is not what {name}({second}) takes");
+                    Error::UserFunctionError(why.into())
                 }),
             }
         })?;

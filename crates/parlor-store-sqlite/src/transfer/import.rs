@@ -1,7 +1,10 @@
 //! Builds a new database from a PostgreSQL dump.
 
+use crate::codec::first;
+use crate::decode::decode;
 use crate::fault::{Fault, Result};
 use crate::migrate;
+use crate::statements::Statements;
 use crate::transfer::{copy_text, functions};
 use parlor_ports::PortResult;
 use rusqlite::{Connection, params_from_iter};
@@ -40,11 +43,7 @@ fn import(script: impl BufRead, version: i64, to: &Path, scratch: &Path) -> Resu
     read_script(&tx, script)?;
     check_version(&tx, version)?;
     tx.execute_batch(include_str!("from_postgres.sql"))?;
-    let tables = tx
-        .prepare(TABLES)?
-        .query_map([], |row| row.get(0))?
-        .collect::<rusqlite::Result<Vec<String>>>()?;
-    for table in tables {
+    for table in tx.rows(TABLES, [], first::<String>)? {
         fill(&tx, &table).map_err(|fault| Fault::Refused(format!("{table}: {fault}")))?;
     }
     Ok(tx.commit()?)
@@ -66,22 +65,17 @@ fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
                     continue;
                 };
                 let (names, values) = (columns.join(", "), vec!["?"; columns.len()].join(", "));
-                conn.execute(
-                    &format!("CREATE TABLE IF NOT EXISTS dump.{table} ({names})"),
-                    [],
-                )?;
-                insert = Some(conn.prepare(&format!(
-                    "INSERT INTO dump.{table} ({names}) VALUES ({values})"
-                ))?);
+                let create = format!("CREATE TABLE IF NOT EXISTS dump.{table} ({names})");
+                conn.execute(&create, [])?;
+                let sql = format!("INSERT INTO dump.{table} ({names}) VALUES ({values})");
+                insert = Some(conn.prepare(&sql)?);
             }
         }
     }
-    match insert {
-        Some(_) => Err(Fault::Refused(
-            "it ends in the middle of a table".to_owned(),
-        )),
-        None => Ok(()),
+    if insert.is_some() {
+        return Err(Fault::Refused("it ends in the middle of a table".into()));
     }
+    Ok(())
 }
 
 /// The quoted table and column names in `COPY public.worlds (slug, paused) FROM stdin;`. The monthly partitions of
@@ -115,20 +109,15 @@ fn check_version(conn: &Connection, known: i64) -> Result<()> {
 
 fn fill(conn: &Connection, table: &str) -> Result<()> {
     let view = format!("from_{table}");
-    let has_view = conn
-        .prepare("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1")?
-        .exists([&view])?;
+    let has_view = conn.exists("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1", [&view])?;
     let source = if has_view {
         view
     } else {
         format!("dump.{table}")
     };
-    let mut columns = conn.prepare("SELECT name, type FROM pragma_table_info(?1, 'main')")?;
+    let list = "SELECT name, type FROM pragma_table_info(?1, 'main')";
     let (mut names, mut values) = (Vec::new(), Vec::new());
-    for column in columns.query_map([table], |row| {
-        Ok((row.get::<_, String>(0)?, row.get::<_, String>(1)?))
-    })? {
-        let (name, kind) = column?;
+    for (name, kind) in conn.rows(list, [table], decode::<(String, String)>)? {
         values.push(match (name.as_str(), kind.as_str()) {
             ("world", "INTEGER") => {
                 conn.execute(&format!("INSERT OR IGNORE INTO main.worlds (name) SELECT DISTINCT world FROM {source}"), [])?;
@@ -142,9 +131,7 @@ fn fill(conn: &Connection, table: &str) -> Result<()> {
     let (names, values) = (names.join(", "), values.join(", "));
     // A migration may have put a row there.
     conn.execute(&format!("DELETE FROM main.{table}"), [])?;
-    conn.execute(
-        &format!("INSERT INTO main.{table} ({names}) SELECT {values} FROM {source} AS t"),
-        [],
-    )?;
+    let insert = format!("INSERT INTO main.{table} ({names}) SELECT {values} FROM {source} AS t");
+    conn.execute(&insert, [])?;
     Ok(())
 }

@@ -13,7 +13,7 @@ use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
-use crate::writer::{Tx, find_world};
+use crate::writer::Tx;
 use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
 use parlor_model::{EventId, Move, MoveState, NewTravelRun, OutboxRow, RunId, Slug};
@@ -50,26 +50,19 @@ impl Journeys for SqliteStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
         let requests = requests.to_vec();
         self.read("read places", move |conn| {
-            requests
-                .iter()
-                .map(|request| place(conn, request))
-                .collect()
+            requests.iter().map(|one| place(conn, one)).collect()
         })
         .await
     }
 
     async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool> {
-        let sends: Vec<_> = run.sends.iter().cloned().map(EncodedRow::encode).collect();
+        let sends: Vec<_> = run.sends.iter().map(EncodedRow::encode).collect();
         self.write("begin a run", move |tx| begin(tx, &run, &sends))
             .await
     }
 
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
-        let world = world.clone();
-        self.read("read a run", move |conn| {
-            let Some(world) = find_world(conn, world.as_str())? else {
-                return Ok(None);
-            };
+        self.read_in(world, "read a run", |conn, world| {
             let Some((id, number, at)) = current(conn, world)? else {
                 return Ok(None);
             };
@@ -85,24 +78,18 @@ impl Journeys for SqliteStore {
     }
 
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
-        let world = world.clone();
-        self.read("list who is where", move |conn| {
-            in_run(conn, &world, Vec::new, |conn, world, run| {
-                let people = conn.rows(CROWDS, params![world, run], decode)?;
-                Ok(gather(people, named))
-            })
+        self.read_run(world, "list who is where", move |conn, world, run| {
+            let people = conn.rows(CROWDS, params![world, run], decode)?;
+            Ok(gather(people, named))
         })
         .await
     }
 
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
-        let (world, character) = (world.clone(), character.clone());
+        let character = character.clone();
         let find = format!("{WHEREABOUTS} WHERE world = ?1 AND run = ?2 AND character = ?3");
-        self.read("find where somebody is", move |conn| {
-            in_run(conn, &world, Option::default, |conn, world, run| {
-                let asked = params![world, run, character];
-                conn.row(&find, asked, decode)
-            })
+        self.read_run(world, "find where somebody is", move |conn, world, run| {
+            conn.row(&find, params![world, run, character], decode)
         })
         .await
     }
@@ -115,21 +102,17 @@ impl Journeys for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Move>> {
-        let (world, character) = (world.clone(), character.clone());
-        self.read("read a journey", move |conn| {
-            in_run(conn, &world, Page::empty, |conn, world, _| {
-                past::journey(conn, (world, &character), runs, after, limit)
-            })
+        let character = character.clone();
+        self.read_run(world, "read a journey", move |conn, world, _| {
+            past::journey(conn, (world, &character), runs, after, limit)
         })
         .await
     }
 
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
-        let request = request.clone();
-        self.read("list recent moves", move |conn| {
-            in_run(conn, &request.world, Vec::new, |conn, _, run| {
-                past::lately(conn, run, &request)
-            })
+        let (world, request) = (&request.world, request.clone());
+        self.read_run(world, "list recent moves", move |conn, _, run| {
+            past::lately(conn, run, &request)
         })
         .await
     }
@@ -140,19 +123,17 @@ impl Journeys for SqliteStore {
         places: &[Slug],
         limit: u32,
     ) -> PortResult<Vec<Move>> {
-        let (world, places) = (world.clone(), places.to_vec());
-        self.read("look for groups that wait", move |conn| {
-            in_run(conn, &world, Vec::new, |conn, world, run| {
-                let mut groups = relief::waiting(conn, (world, run), &places)?;
-                groups.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
-                Ok(groups)
-            })
+        let (places, doing) = (places.to_vec(), "look for groups that wait");
+        self.read_run(world, doing, move |conn, world, run| {
+            let mut groups = relief::waiting(conn, (world, run), &places)?;
+            groups.truncate(limit as usize);
+            Ok(groups)
         })
         .await
     }
 
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool> {
-        let sending = EncodedRow::encode(sends);
+        let sending = EncodedRow::encode(&sends);
         self.write("relieve a group", move |tx| {
             relief::relieve(tx, &waits, &start, &sending)
         })
@@ -160,19 +141,19 @@ impl Journeys for SqliteStore {
     }
 }
 
-/// Runs `work` on a world's current run, or `none` if it has no run.
-fn in_run<T>(
-    conn: &Connection,
-    world: &Slug,
-    none: impl FnOnce() -> T,
-    work: impl FnOnce(&Connection, i64, RunId) -> Result<T>,
-) -> Result<T> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(none());
-    };
-    match current(conn, world)? {
-        Some((run, ..)) => work(conn, world, run),
-        None => Ok(none()),
+impl SqliteStore {
+    /// Runs `work` on a world's current run. A world without one has nothing: the default.
+    async fn read_run<T: Default + Send + 'static>(
+        &self,
+        world: &Slug,
+        doing: &str,
+        work: impl Fn(&Connection, i64, RunId) -> Result<T> + Send + 'static,
+    ) -> PortResult<T> {
+        self.read_in(world, doing, move |conn, id| match current(conn, id)? {
+            Some((run, ..)) => work(conn, id, run),
+            None => Ok(T::default()),
+        })
+        .await
     }
 }
 
@@ -204,10 +185,8 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
         let mut arriving = conn.prepare_cached(ARRIVING)?;
         for character in coming.iter().flat_map(|made| &made.characters) {
             let asked = params![world, character.slug, id];
-            let found = arriving
-                .query_row(asked, |row| here(row, true))
-                .optional()?;
-            record.here.extend(found);
+            let found = arriving.query_row(asked, |row| here(row, true));
+            record.here.extend(found.optional()?);
         }
     }
 

@@ -28,11 +28,9 @@ pub(super) fn journey(
         RunFilter::All => after,
         RunFilter::Latest => within_run(after, latest),
     };
-    let cursor = |row: &Row<'_>| -> rusqlite::Result<Cursor> {
-        Ok(Cursor {
-            major: row.get(4)?,
-            minor: row.get(0)?,
-        })
+    let placed = |row: &Row<'_>| {
+        let (major, minor) = (row.get(4)?, row.get(0)?);
+        Ok((Cursor { major, minor }, read_move(row)?))
     };
     let asked = params![world, character, after.major, after.minor, limit];
     let rows = conn.rows(
@@ -42,7 +40,7 @@ pub(super) fn journey(
          WHERE r.world = ?1 AND r.number >= ?3 AND (r.number > ?3 OR t.nth > ?4)
          ORDER BY r.number, t.nth LIMIT ?5 + 1",
         asked,
-        |row| Ok((cursor(row)?, read_move(row)?)),
+        placed,
     )?;
     Ok(Page::of_items(rows, limit))
 }
@@ -60,9 +58,8 @@ pub(super) fn lately(conn: &Connection, run: RunId, request: &PastRequest) -> Re
         let from = made.from.as_ref();
         from.is_some_and(|from| from.slug == request.place)
     };
-    let limit = usize::try_from(request.limit).unwrap_or(usize::MAX);
     let moves = moves.filter(|made| made.as_ref().map_or(true, left));
-    for made in moves.take(limit) {
+    for made in moves.take(request.limit as usize) {
         add(made?);
     }
     let mut own = conn.prepare_cached(&format!(

@@ -7,10 +7,10 @@ use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::statements::Statements;
 use crate::writer::Tx;
 use parlor_model::{EventId, Move, MovedBy, RunId, Slug};
 use rusqlite::Connection;
-use std::collections::BTreeMap;
 
 /// Moves in transit to these places whose groups have not continued from elsewhere, oldest first.
 pub(super) fn waiting(
@@ -18,28 +18,21 @@ pub(super) fn waiting(
     (world, run): (i64, RunId),
     places: &[Slug],
 ) -> Result<Vec<Move>> {
-    let mut found = BTreeMap::new();
-    let mut starts = conn.prepare_cached(&format!(
-        "{MOVE} FROM moves AS m WHERE m.run = ?1 AND m.made_by = ?2 AND m.state = 0"
-    ))?;
-    for made in starts.query_map(params![run, MovedBy::Start], read_move)? {
-        let made = made?;
-        if places.contains(&made.to.slug) {
-            found.insert((made.sent_at, made.id), made);
-        }
-    }
-    let mut coming = conn.prepare_cached(&format!(
+    let starts =
+        format!("{MOVE} FROM moves AS m WHERE m.run = ?1 AND m.made_by = ?2 AND m.state = 0");
+    let mut found = conn.rows(&starts, params![run, MovedBy::Start], read_move)?;
+    found.retain(|made| places.contains(&made.to.slug));
+    let coming = format!(
         "{MOVE} FROM moves AS m WHERE m.id IN (SELECT move FROM whereabouts
          WHERE world = ?1 AND place = ?2 AND state = 0 AND run = ?3)"
-    ))?;
+    );
     for place in places {
-        for made in coming.query_map(params![world, place, run], read_move)? {
-            let made = made?;
-            found.insert((made.sent_at, made.id), made);
-        }
+        found.extend(conn.rows(&coming, params![world, place, run], read_move)?);
     }
+    found.sort_by_key(|made| (made.sent_at, made.id));
+    found.dedup_by_key(|made| made.id);
     let mut groups = Vec::with_capacity(found.len());
-    for made in found.into_values().filter(Move::leads_on) {
+    for made in found.into_iter().filter(Move::leads_on) {
         if !is_made(conn, &Move::onward_id(made.id))? {
             groups.push(made);
         }

@@ -63,9 +63,6 @@ impl DirectoryRole {
     }
 
     /// Removes expired bots and, if `for_silence` is set, closes silent conversations.
-    ///
-    /// # Errors
-    /// Retryable if the store or the bus is unavailable.
     pub async fn look(&mut self, for_silence: bool) -> PortResult<()> {
         let store = self.runner.store();
         let now = self.runner.clock().now();
@@ -99,10 +96,8 @@ impl DirectoryRole {
     /// Closes conversations that have been silent for longer than a bot waits; their in-flight events are lost.
     /// Nobody can speak during a pause, so the wait starts over when it ends.
     async fn end_silent(&mut self, now: DateTime<Utc>) -> PortResult<()> {
-        let Some(runtime) = self.runner.runtime(&self.world) else {
-            return Ok(());
-        };
-        let Some(bots) = runtime.engine.bots() else {
+        let runtime = self.runner.runtime(&self.world);
+        let Some(bots) = runtime.as_ref().and_then(|runtime| runtime.engine.bots()) else {
             return Ok(());
         };
         let store = self.runner.store();
@@ -139,11 +134,9 @@ async fn orphaned_inboxes(
     }
     let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Closed);
     while let Some(page) = pages.next().await? {
-        let is_old = page
-            .last()
-            .is_some_and(|last| now - last.created_at > CLOSED_AGE_MAX);
+        let age = page.last().map(|last| now - last.created_at);
         ended.extend(page);
-        if is_old {
+        if age.is_some_and(|age| age > CLOSED_AGE_MAX) {
             break;
         }
     }
@@ -169,11 +162,9 @@ pub(crate) async fn clean_up_after(
     let names: HashSet<&str> = bots.iter().map(Slug::as_str).collect();
     let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Active);
     while let Some(page) = pages.next().await? {
-        for conversation in page {
-            // Feeds stay open: a bot that returns under the same name continues its feed.
-            if conversation.kind == ConversationKind::Feed {
-                continue;
-            }
+        // Feeds stay open: a bot that returns under the same name continues its feed.
+        let is_no_feed = |one: &Conversation| one.kind != ConversationKind::Feed;
+        for conversation in page.into_iter().filter(is_no_feed) {
             let mut who = conversation.participants.iter();
             if who.any(|name| names.contains(name.as_str())) {
                 store.close_conversation(conversation.id, now).await?;

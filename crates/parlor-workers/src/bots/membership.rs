@@ -18,7 +18,7 @@ impl BotsRole {
         tracing::warn!(world.name = %name, "the lease of the bots expired; they will rejoin");
         let earlier = self.returning.take().map(|(names, _)| names);
         let held = std::mem::take(&mut self.held);
-        self.runner.local_cast().remove(name, &held);
+        self.runner.local_cast.remove(name, &held);
         self.returning = Some((earlier.unwrap_or(held), Instant::now()));
         self.arriving.clear();
         // Their inboxes are being removed. Cancel the roles that consumed them and ignore their results.
@@ -75,10 +75,8 @@ impl BotsRole {
         fixed.retain(|name| !self.held.contains(name));
         if let Some(name) = self.take_in(&fixed).await?.first() {
             let context = format!("bot '{name}'");
-            return Err(PortError::retryable(
-                &context,
-                "another living bot has this name",
-            ));
+            let reason = "another living bot has this name";
+            return Err(PortError::retryable(&context, reason));
         }
         let settled = self.held.len() - self.arriving.len();
         let part = wanted.min(self.held.len() + settled.max(AT_ONCE));
@@ -145,7 +143,7 @@ impl BotsRole {
         let arrived = std::mem::take(&mut self.arriving);
         // Bots with their own settings for acknowledgement or effort get every message from the bus.
         if self.options.load.chain > 1 && self.factory.handling == Handling::default() {
-            self.runner.local_cast().add(name, &arrived);
+            self.runner.local_cast.add(name, &arrived);
         }
         let new = topology.inboxes.into_iter().map(|binding| binding.inbox);
         // A bot's own inbox is new; shared ones may be served already.
@@ -195,7 +193,7 @@ impl BotsRole {
         };
         let (store, host) = (self.runner.store().clone(), self.options.host);
         let now = self.runner.clock().now();
-        self.runner.local_cast().remove(&name, &self.leaving);
+        self.runner.local_cast.remove(&name, &self.leaving);
         directory::clean_up_after(&world, &self.leaving, &store, &self.bus, now).await?;
         store.let_go(&name, host, &self.leaving).await?;
         for inbox in world.inboxes_of_bots(&self.leaving) {

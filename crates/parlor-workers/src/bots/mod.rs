@@ -16,8 +16,7 @@ use crate::bots::pair_queues::Listeners;
 use crate::relay::RelayHandle;
 use crate::retry::Backoff;
 use crate::step::StepRunner;
-use crate::worker::cast::RoleFactory;
-use crate::worker::character::{AckMode, Concurrency, Handling};
+use crate::worker::character::{AckMode, Concurrency, Handling, RoleFactory};
 use chrono::TimeDelta;
 use futures::StreamExt;
 use parlor_engine::mechanics::bots::{Acknowledge, Bots};
@@ -108,10 +107,7 @@ pub struct BotsRole {
 }
 
 impl BotsRole {
-    /// A role that acts on `runner`.
-    ///
-    /// # Errors
-    /// Fails if the world has no bots.
+    /// A role that acts on `runner`. Fails if the world has no bots.
     pub fn new(
         options: BotsOptions,
         runner: Arc<StepRunner>,
@@ -126,10 +122,9 @@ impl BotsRole {
         let runtime = runner.runtime(&options.world).ok_or_else(no_bots)?;
         let rules = runtime.engine.bots().cloned().ok_or_else(no_bots)?;
         let handling = Handling {
-            ack: if rules.acknowledge == Acknowledge::Auto {
-                AckMode::OnReceipt(options.host)
-            } else {
-                AckMode::AfterCommit
+            ack: match rules.acknowledge {
+                Acknowledge::Auto => AckMode::OnReceipt(options.host),
+                Acknowledge::Manual => AckMode::AfterCommit,
             },
             effort: Duration::from_millis(rules.effort_ms.into()),
         };
@@ -206,20 +201,18 @@ impl BotsRole {
                     continue;
                 }
             }
-            let done = tokio::select! {
-                () = cancel.cancelled() => return Ok(()),
-                done = self.turn(&mut renewed_at, &mut acted_at, cancel) => done,
-            };
-            match done {
-                Ok(()) => backoff = Backoff::new(self.options.host),
-                Err(error) if error.is_retryable() => {
+            let turn = self.turn(&mut renewed_at, &mut acted_at, cancel);
+            match cancel.run_until_cancelled(turn).await {
+                None => return Ok(()),
+                Some(Ok(())) => backoff = Backoff::new(self.options.host),
+                Some(Err(error)) if error.is_retryable() => {
                     tracing::warn!(world.name = %self.options.world, %error, "the bots are waiting to retry");
                     tokio::select! {
                         () = cancel.cancelled() => return Ok(()),
                         () = backoff.wait("bots") => {}
                     }
                 }
-                Err(error) => return Err(error),
+                Some(Err(error)) => return Err(error),
             }
         }
     }
@@ -255,10 +248,7 @@ impl BotsRole {
     }
 
     /// Handles the end of a role that acted at some inboxes. A failure is expected if the bots were swept out of the
-    /// directory, since their inboxes were removed with them.
-    ///
-    /// # Errors
-    /// Returns the role's error if the bots were not swept out.
+    /// directory, since their inboxes were removed with them; any other is returned.
     async fn handle_role_end(
         &mut self,
         ended: Result<PortResult<()>, JoinError>,
@@ -322,9 +312,7 @@ impl BotsRole {
         };
         let (mut pairs, mut missed) = (Vec::new(), 0);
         for place in openers {
-            let Some(bot) = self.held.get(*place) else {
-                continue;
-            };
+            let bot = &self.held[*place];
             // The bot may have become busy a moment ago.
             if self.busy.get(bot.as_str()).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;

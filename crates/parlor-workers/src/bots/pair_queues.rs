@@ -5,7 +5,7 @@
 //! receive its own line.) That process removes the inbox when the conversation is over.
 
 use super::pages::ConversationPages;
-use crate::worker::cast::RoleFactory;
+use crate::worker::character::RoleFactory;
 use parlor_model::world::InboxKind;
 use parlor_model::{ConversationKind, ConversationStatus, Name, Origin, Slug, World};
 use parlor_ports::PortResult;
@@ -20,6 +20,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// An inbox younger than this may belong to a conversation that is about to be stored.
 const YOUNG: Duration = Duration::from_secs(2);
 
+type Inboxes = HashSet<String>;
+
 /// The listeners on the inboxes of some bots' conversations.
 pub(crate) struct Listeners {
     factory: RoleFactory,
@@ -33,13 +35,6 @@ pub(crate) struct Listeners {
 struct ListenerGroup {
     inboxes: Vec<String>,
     end: CancellationToken,
-}
-
-/// The inboxes of a world's active conversations.
-struct OpenConversations {
-    all: HashSet<String>,
-    /// Those that this process listens to, or should.
-    ours: HashSet<String>,
 }
 
 impl Listeners {
@@ -78,14 +73,12 @@ impl Listeners {
             }
             !group.inboxes.is_empty()
         });
-        let open = self.open(world, held).await?;
-        let over = self
-            .since
-            .iter()
-            .filter(|(inbox, since)| !open.all.contains(*inbox) && since.elapsed() >= YOUNG);
+        let (open, ours) = self.open(world, held).await?;
+        let known = self.since.iter();
+        let over = known.filter(|(inbox, at)| !open.contains(*inbox) && at.elapsed() >= YOUNG);
         let over: Vec<_> = over.map(|(inbox, _)| inbox.clone()).collect();
         self.remove(world, over).await?;
-        self.listen(world, open.ours, (roles, cancel)).await
+        self.listen(world, ours, (roles, cancel)).await
     }
 
     /// Starts listening to these inboxes, skipping those it already listens to.
@@ -127,7 +120,7 @@ impl Listeners {
         if inboxes.is_empty() {
             return Ok(inboxes);
         }
-        let mut served = self.factory.runner.served().0.lock().await;
+        let mut served = self.factory.runner.served.0.lock().await;
         let declare = |some: &[String]| {
             let topology = world.topology_of_conversations(some);
             async move { self.factory.bus.declare(&topology).await }
@@ -151,12 +144,11 @@ impl Listeners {
         Ok(declared)
     }
 
-    /// Removes inboxes.
     async fn remove(&mut self, world: &World, inboxes: Vec<String>) -> PortResult<()> {
         if inboxes.is_empty() {
             return Ok(());
         }
-        let mut served = self.factory.runner.served().0.lock().await;
+        let mut served = self.factory.runner.served.0.lock().await;
         self.factory.bus.remove(&world.name, &inboxes).await?;
         for inbox in &inboxes {
             served.remove(inbox);
@@ -174,7 +166,8 @@ impl Listeners {
         self.remove(world, all).await
     }
 
-    async fn open(&self, world: &World, held: &[Slug]) -> PortResult<OpenConversations> {
+    /// The inboxes of a world's active conversations, and those of them that this process should listen to.
+    async fn open(&self, world: &World, held: &[Slug]) -> PortResult<(Inboxes, Inboxes)> {
         let held: HashSet<&str> = held.iter().map(Slug::as_str).collect();
         let (mut all, mut ours) = (HashSet::new(), HashSet::new());
         let store = &**self.factory.runner.store();
@@ -188,7 +181,7 @@ impl Listeners {
                 all.insert(inbox);
             }
         }
-        Ok(OpenConversations { all, ours })
+        Ok((all, ours))
     }
 }
 

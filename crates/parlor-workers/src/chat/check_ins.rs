@@ -8,8 +8,8 @@ use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::check_in::LATE_MAX;
 use parlor_model::{
-    Account, AccountId, AnswerTask, Character, ConversationId, ConversationStatus, EventId,
-    MessageId, Session, Slug, SpeakerRole,
+    AccountId, AnswerTask, ConversationId, ConversationStatus, EventId, MessageId, Session, Slug,
+    SpeakerRole,
 };
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::KeptCheckIn;
@@ -67,8 +67,20 @@ async fn ask(parts: &ChatParts, due: &KeptCheckIn, now: DateTime<Utc>) -> PortRe
     let session = match latest_session(parts, due).await? {
         Some(session) => session,
         None => {
-            let id = ConversationId::derive(line.0, "session");
-            let session = first_session(id, &of.world, me, &account, now);
+            let session = Session {
+                id: ConversationId::derive(line.0, "session"),
+                world: of.world.clone(),
+                character: me.slug.clone(),
+                address: me.address().clone(),
+                owner: of.owner,
+                username: account.username.to_string(),
+                title: None,
+                status: ConversationStatus::Closed,
+                lines: 0,
+                created_at: now,
+                updated_at: now,
+                ended_at: Some(now),
+            };
             store.begin_session(&session, now).await?;
             session
         }
@@ -89,10 +101,8 @@ async fn ask(parts: &ChatParts, due: &KeptCheckIn, now: DateTime<Utc>) -> PortRe
         name: name.as_deref(),
     };
     let reason = due.allowed.reason.clone();
-    let (id, task) = (
-        EventId::derive(line.0, "wrote"),
-        AnswerTask::CheckIn { reason },
-    );
+    let task = AnswerTask::CheckIn { reason };
+    let id = EventId::derive(line.0, "wrote");
     parts.ask(&request, id, line, task).await.map(|()| true)
 }
 
@@ -108,27 +118,4 @@ async fn latest_session(parts: &ChatParts, due: &KeptCheckIn) -> PortResult<Opti
         let is_active = session.status == ConversationStatus::Active;
         (is_active, session.lines > 0, session.updated_at)
     }))
-}
-
-fn first_session(
-    id: ConversationId,
-    world: &Slug,
-    me: &Character,
-    account: &Account,
-    now: DateTime<Utc>,
-) -> Session {
-    Session {
-        id,
-        world: world.clone(),
-        character: me.slug.clone(),
-        address: me.address().clone(),
-        owner: account.id.0,
-        username: account.username.to_string(),
-        title: None,
-        status: ConversationStatus::Closed,
-        lines: 0,
-        created_at: now,
-        updated_at: now,
-        ended_at: Some(now),
-    }
 }

@@ -12,7 +12,6 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_engine::treatment::Treatment;
 use parlor_engine::{Scene, mood};
-use parlor_model::Name;
 use parlor_model::card::{MacroValues, lore};
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::prompt::lore_for;
@@ -20,8 +19,8 @@ use parlor_model::recall::Reminder;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     Character, ChatPrompt, Conversation, ConversationId, ConversationKind, ConversationStatus,
-    Crisis, Dice, Envelope, EventBody, EventId, Message, MessageId, MessageKind, Opening, Prompt,
-    Purpose, Slug, SpeakerRole, World,
+    Crisis, Dice, Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening,
+    Prompt, Purpose, Slug, SpeakerRole, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::completion::{
@@ -140,15 +139,13 @@ impl CompletionService {
 
 #[async_trait]
 impl CharacterCompletion for CompletionService {
-    async fn answer_to(
+    async fn answer(
         &self,
         request: CompletionRequest,
         listener: CompletionListener,
     ) -> Result<CharacterAnswer, CompletionError> {
-        let _slot = self
-            .slots
-            .try_acquire()
-            .map_err(|_| CompletionError::Busy)?;
+        let slot = self.slots.try_acquire();
+        let _slot = slot.map_err(|_| CompletionError::Busy)?;
         let prepared = self.prepare(&request).await?;
         let tokens_in = tokens(&prepared.prompt);
         if let Some(listener) = listener.tokens_in {
@@ -256,19 +253,16 @@ fn reminder(
 
 /// An estimate of the prompt's tokens, for no model in particular.
 fn tokens(prompt: &Prompt) -> usize {
-    let persona = prompt
-        .speaker
-        .card
-        .as_ref()
-        .map_or_else(|| prompt.speaker.persona.clone(), |card| card.persona());
+    let persona = match &prompt.speaker.card {
+        Some(card) => card.persona(),
+        None => prompt.speaker.persona.clone(),
+    };
     let lines = prompt.memory.iter().map(|line| line.text.as_str());
     let recalled = prompt.recalled.iter().map(|r| r.line.text.as_str());
     let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
-    let texts = lines.chain(recalled).chain(lore);
-    let texts = texts
-        .chain(prompt.note.as_deref())
-        .chain([persona.as_str()]);
-    texts.map(lore::tokens).sum()
+    let note = prompt.note.as_deref();
+    let texts = lines.chain(recalled).chain(lore).chain(note);
+    lore::tokens(&persona) + texts.map(lore::tokens).sum::<usize>()
 }
 
 /// A request, and the character it is for.
@@ -354,36 +348,31 @@ impl<'a> CompletionContext<'a> {
     /// The request's lines, as the character's memory.
     fn memory(&self, now: DateTime<Utc>) -> Vec<Arc<Message>> {
         let count = self.request.lines.len();
-        let lines = self.request.lines.iter().enumerate();
-        lines
-            .map(|(n, line)| {
-                let from = self.name_of(line);
-                let mine = line.by == HistorySpeaker::Character;
-                let to = if mine { self.person } else { &self.me.name };
-                let after = i32::try_from(count - 1 - n).unwrap_or(i32::MAX);
-                let order = u32::try_from(n + 1).unwrap_or(u32::MAX);
-                Arc::new(Message {
-                    id: MessageId::derive(self.id.0, &order.to_string()),
-                    conversation_id: self.id,
-                    parent_id: None,
-                    conversation_kind: ConversationKind::Session,
-                    order,
-                    from,
-                    to: vec![to.into()],
-                    sentiment: self.treatments[n].map_or(0.0, Treatment::sentiment),
-                    text: line.text.clone(),
-                    kind: MessageKind::Line,
-                    role: if mine {
-                        SpeakerRole::Ai
-                    } else {
-                        SpeakerRole::User
-                    },
-                    heard_from: Vec::new(),
-                    fallback: false,
-                    created_at: now - BETWEEN_LINES * after,
-                })
+        let message = |(n, line): (usize, &HistoryLine)| {
+            let (role, to) = match line.by {
+                HistorySpeaker::Character => (SpeakerRole::Ai, self.person),
+                HistorySpeaker::Person(_) => (SpeakerRole::User, self.me.name.as_str()),
+            };
+            let after = i32::try_from(count - 1 - n).unwrap_or(i32::MAX);
+            let order = u32::try_from(n + 1).unwrap_or(u32::MAX);
+            Arc::new(Message {
+                id: MessageId::derive(self.id.0, &order.to_string()),
+                conversation_id: self.id,
+                parent_id: None,
+                conversation_kind: ConversationKind::Session,
+                order,
+                from: self.name_of(line),
+                to: vec![to.into()],
+                sentiment: self.treatments[n].map_or(0.0, Treatment::sentiment),
+                text: line.text.clone(),
+                kind: MessageKind::Line,
+                role,
+                heard_from: Vec::new(),
+                fallback: false,
+                created_at: now - BETWEEN_LINES * after,
             })
-            .collect()
+        };
+        self.request.lines.iter().enumerate().map(message).collect()
     }
 
     fn prompt(&self, runtime: &WorldRuntime, scene: &Scene) -> Prompt {
@@ -397,7 +386,6 @@ impl<'a> CompletionContext<'a> {
             Some(seed) => Dice::new(seed, self.id.0),
             None => Dice::new(engine.seed(), self.request.id),
         };
-        let to = vec![self.person.into()];
         let mut prompt = Prompt {
             bond: mood::bond_treated(self.treatments_by(Some(self.person))),
             mood: mood::treated(self.treatments_by(None)),
@@ -407,7 +395,7 @@ impl<'a> CompletionContext<'a> {
                 payer: self.request.payer,
                 ..ChatPrompt::default()
             })),
-            to,
+            to: vec![self.person.into()],
             ..scene.prompt(engine.world(), purpose, dice)
         };
         prompt.crisis = self.crisis(engine.world());
@@ -443,10 +431,8 @@ impl<'a> CompletionContext<'a> {
 fn conversation_id(request: &CompletionRequest, person: &str) -> ConversationId {
     let (world, character) = (&request.world, &request.character);
     let first = request.lines.first().map_or("", |line| line.text.as_str());
-    ConversationId::derive(
-        Uuid::nil(),
-        &format!("{world}/{character}\n{person}\n{first}"),
-    )
+    let chat = format!("{world}/{character}\n{person}\n{first}");
+    ConversationId::derive(Uuid::nil(), &chat)
 }
 
 #[cfg(test)]

@@ -185,7 +185,7 @@ impl DispatcherRole {
         for ((session, character), appended) in sessions.into_iter().zip(characters).zip(appended) {
             if let AppendResult::Added(line, _) = &appended {
                 added += 1;
-                let activity = runner.activity();
+                let activity = &runner.activity;
                 activity.session_line(session, &character, line, "stored an answer");
             }
             // Include lines that were already stored: the process that stored them may not have delivered them.
@@ -193,7 +193,7 @@ impl DispatcherRole {
                 by_session.entry(session).or_default().push(line.clone());
             }
         }
-        runner.traffic().stored(&self.options.world, added);
+        runner.traffic.stored(&self.options.world, added);
         if !by_session.is_empty() {
             // Storing never waits for delivery: a holder that misses lines finds them in the store.
             let _ = stored.try_send(by_session);

@@ -6,8 +6,8 @@ use chrono::{DateTime, Utc};
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AnswerTask, Character, ConversationId, Effects, Envelope, EventBody, EventId, LineEdit,
-    MessageId, OutboxRow, SessionEvent, SessionLine, World,
+    AnswerState, AnswerTask, Character, ConversationId, Effects, Envelope, EventBody, EventId,
+    LineEdit, MessageId, OutboxRow, SessionEvent, SessionLine, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::chat::{SessionNotice, SessionPush};
@@ -91,6 +91,16 @@ impl ChatParts {
                 let _ = self.courier.hand(holder, vec![push.clone()]).await;
             }
         }
+    }
+
+    pub(super) async fn notify_status(
+        &self,
+        id: ConversationId,
+        state: AnswerState,
+        is_over: bool,
+    ) {
+        let status = SessionNotice::Status { state, is_over };
+        self.notify(id, status).await;
     }
 
     /// Replaces a line with its edited version and notifies the session. Returns false if the line has changed

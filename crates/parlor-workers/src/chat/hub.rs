@@ -1,5 +1,6 @@
-//! Tracks which of this process's clients are in which session.
+//! Tracks which of this process's clients are in which session, and what each has been sent.
 
+use super::limits::{ConnectionCounter, ConnectionPermit};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::crisis::HelpThrottle;
@@ -9,55 +10,18 @@ use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Courier, SessionNotice, SessionPush, SessionSlot, SessionUpdate};
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
-use uuid::Uuid;
 
 /// How many updates a client may leave unread before it is dropped.
 const UNREAD_MAX: usize = 128;
 /// Maximum number of out-of-order lines buffered per session; further ones are read from the store.
 const EARLY_MAX: usize = 16;
 
-/// Tracks which of this process's clients are in which session, and what each has been sent.
 #[derive(Default)]
 pub struct Hub {
     sessions: Mutex<HashMap<ConversationId, OpenSession>>,
-    counts: Arc<Mutex<ClientCounts>>,
-    last_number: AtomicU64,
-}
-
-/// How many clients are connected: in total, and for each account that has any.
-#[derive(Default)]
-struct ClientCounts {
-    all: usize,
-    by_account: HashMap<Uuid, usize>,
-}
-
-/// Counts one client until it is dropped.
-struct CountedClient {
-    counts: Arc<Mutex<ClientCounts>>,
-    account: Uuid,
-}
-
-impl CountedClient {
-    fn new(counts: Arc<Mutex<ClientCounts>>, account: Uuid) -> Self {
-        let mut counted = counts.lock();
-        counted.all += 1;
-        *counted.by_account.entry(account).or_default() += 1;
-        drop(counted);
-        Self { counts, account }
-    }
-}
-
-impl Drop for CountedClient {
-    fn drop(&mut self) {
-        let mut counts = self.counts.lock();
-        counts.all -= 1;
-        if let Some(theirs @ 2..) = counts.by_account.remove(&self.account) {
-            counts.by_account.insert(self.account, theirs - 1);
-        }
-    }
+    pub(super) connections: ConnectionCounter,
 }
 
 /// A session that somebody is in.
@@ -80,12 +44,11 @@ struct OpenSession {
 }
 
 struct Subscriber {
-    number: u64,
+    permit: ConnectionPermit,
     /// The order of the latest line sent to this client.
     last_sent: u32,
     pieces: bool,
     sender: mpsc::Sender<SessionUpdate>,
-    _counted: CountedClient,
 }
 
 impl Hub {
@@ -93,13 +56,17 @@ impl Hub {
     /// flag returned is true for this process's first client in the session.
     pub(super) fn subscribe(
         &self,
+        permit: ConnectionPermit,
         session: &Session,
         waits: bool,
         pieces: bool,
     ) -> (SessionSlot, mpsc::Receiver<SessionUpdate>, bool) {
         let (session, known) = (Arc::new(session.clone()), session.lines);
         let (sender, updates) = mpsc::channel(UNREAD_MAX);
-        let number = self.last_number.fetch_add(1, Ordering::Relaxed);
+        let slot = SessionSlot {
+            session: session.id,
+            number: permit.number,
+        };
         if waits {
             let notice = status(AnswerState::Writing);
             sender.try_send(notice).expect("it is new, and has room");
@@ -120,23 +87,22 @@ impl Hub {
         open.lines = open.lines.max(known);
         open.is_behind |= open.lines > known;
         open.subscribers.push(Subscriber {
-            number,
+            permit,
             last_sent: known,
             pieces,
             sender,
-            _counted: CountedClient::new(self.counts.clone(), session.owner),
         });
-        let slot = SessionSlot {
-            session: session.id,
-            number,
-        };
         (slot, updates, is_first)
     }
 
-    /// The session as it was when this process's first client joined it.
+    /// The session as it was when this process's first client joined it; `None` once this client has left or was
+    /// dropped.
     pub(super) fn session(&self, slot: SessionSlot) -> Option<Arc<Session>> {
         let sessions = self.sessions.lock();
-        sessions.get(&slot.session).map(|open| open.session.clone())
+        let open = sessions.get(&slot.session)?;
+        let is_this = |client: &Subscriber| client.permit.number == slot.number;
+        let is_subscribed = open.subscribers.iter().any(is_this);
+        is_subscribed.then(|| open.session.clone())
     }
 
     /// True if help should be shown with the line of this order, which mentions suicide or self-harm.
@@ -153,27 +119,12 @@ impl Hub {
             return false;
         };
         open.subscribers
-            .retain(|client| client.number != slot.number);
+            .retain(|client| client.permit.number != slot.number);
         if open.subscribers.is_empty() {
             sessions.remove(&slot.session);
             return true;
         }
         false
-    }
-
-    /// False once the client has left or was dropped.
-    pub(super) fn is_subscribed(&self, slot: SessionSlot) -> bool {
-        let sessions = self.sessions.lock();
-        let open = sessions.get(&slot.session);
-        let is_this = |client: &Subscriber| client.number == slot.number;
-        open.is_some_and(|open| open.subscribers.iter().any(is_this))
-    }
-
-    /// How many clients are connected: in total, and for this account.
-    pub fn connections(&self, account: Uuid) -> (usize, usize) {
-        let counts = self.counts.lock();
-        let theirs = counts.by_account.get(&account).copied();
-        (counts.all, theirs.unwrap_or_default())
     }
 
     /// The sessions that somebody is in.
@@ -184,32 +135,26 @@ impl Hub {
     /// Sends an update to everybody in its session. Each client gets every line once, in order: an early line waits
     /// for those before it, or until [`Hub::behind`] has been acted on.
     pub fn publish(&self, push: &SessionPush) {
+        let (SessionPush::Line(id, _)
+        | SessionPush::Piece(id, ..)
+        | SessionPush::Notice(id, _)
+        | SessionPush::Gone(id)) = push;
         let mut sessions = self.sessions.lock();
+        let Some(open) = sessions.get_mut(id) else {
+            return;
+        };
         match push {
-            SessionPush::Line(id, line) => {
-                if let Some(open) = sessions.get_mut(id) {
-                    open.publish_line(line);
-                }
+            SessionPush::Line(_, line) => open.publish_line(line),
+            SessionPush::Piece(_, answers, text) => {
+                let (answers, text) = (*answers, text.clone());
+                let piece = SessionUpdate::Piece { answers, text };
+                open.broadcast(&piece, |client| client.pieces);
+                open.quiet_since = open.unanswered_since.map(|_| Instant::now());
             }
-            SessionPush::Piece(id, answers, text) => {
-                if let Some(open) = sessions.get_mut(id) {
-                    let piece = SessionUpdate::Piece {
-                        answers: *answers,
-                        text: text.clone(),
-                    };
-                    open.broadcast(&piece, |client| client.pieces);
-                    open.quiet_since = open.unanswered_since.map(|_| Instant::now());
-                }
-            }
-            SessionPush::Notice(id, notice) => {
-                if let Some(open) = sessions.get_mut(id) {
-                    open.notify(notice);
-                }
-            }
-            SessionPush::Gone(id) => {
-                if let Some(mut open) = sessions.remove(id) {
-                    open.broadcast(&SessionUpdate::Gone, |_| true);
-                }
+            SessionPush::Notice(_, notice) => open.notify(notice),
+            SessionPush::Gone(_) => {
+                open.broadcast(&SessionUpdate::Gone, |_| true);
+                sessions.remove(id);
             }
         }
     }
@@ -286,10 +231,7 @@ impl OpenSession {
                 (self.rewriting, self.quiet_since) = (Some((*line, *revision)), now);
             }
             SessionNotice::RewritePiece { .. } => self.quiet_since = self.rewriting.and(now),
-            SessionNotice::Status {
-                state: AnswerState::Writing,
-                ..
-            } => {
+            SessionNotice::Status { state, .. } if *state == AnswerState::Writing => {
                 (self.unanswered_since, self.quiet_since) = (now, now);
             }
             SessionNotice::Status { is_over: false, .. } => self.quiet_since = None,
@@ -381,11 +323,18 @@ impl Courier for LocalCourier {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::chat::limits::ChatOptions;
     use chrono::DateTime;
     use parlor_model::{ConversationStatus, MessageId, Slug};
+    use uuid::Uuid;
 
     fn session() -> ConversationId {
         ConversationId(Uuid::from_u128(1))
+    }
+
+    fn permit(hub: &Hub) -> ConnectionPermit {
+        let limits = ChatOptions::default();
+        hub.connections.admit(Uuid::nil(), limits).unwrap()
     }
 
     fn with(lines: u32) -> Session {
@@ -429,7 +378,7 @@ mod tests {
     #[test]
     fn everybody_is_told_every_line_once_and_in_order() {
         let hub = Hub::default();
-        let (_, mut first, is_first) = hub.subscribe(&with(0), false, false);
+        let (_, mut first, is_first) = hub.subscribe(permit(&hub), &with(0), false, false);
         assert!(is_first);
         let user = SpeakerRole::User;
         for order in [1, 1, 3] {
@@ -443,7 +392,7 @@ mod tests {
         assert_eq!(orders(&mut first), [2, 3]);
         assert_eq!(hub.behind(Duration::MAX), []);
 
-        let (slot, mut second, is_first) = hub.subscribe(&with(3), false, false);
+        let (slot, mut second, is_first) = hub.subscribe(permit(&hub), &with(3), false, false);
         assert!(!is_first);
         hub.publish(&line(4, user));
         assert_eq!(
@@ -451,13 +400,13 @@ mod tests {
             (vec![4], vec![4])
         );
         assert!(!hub.unsubscribe(slot));
-        assert!(!hub.is_subscribed(slot));
+        assert!(hub.session(slot).is_none());
     }
 
     #[test]
     fn lines_that_come_early_wait_for_those_before_them_but_not_for_ever() {
         let hub = Hub::default();
-        let (_, mut updates, _) = hub.subscribe(&with(0), false, false);
+        let (_, mut updates, _) = hub.subscribe(permit(&hub), &with(0), false, false);
         for order in [4, 3, 2] {
             hub.publish(&line(order, SpeakerRole::Ai));
             assert!(orders(&mut updates).is_empty());
@@ -480,8 +429,8 @@ mod tests {
     #[test]
     fn who_knows_less_than_the_others_is_behind() {
         let hub = Hub::default();
-        let (_, mut first, _) = hub.subscribe(&with(5), false, false);
-        let (_, mut late, _) = hub.subscribe(&with(3), false, false);
+        let (_, mut first, _) = hub.subscribe(permit(&hub), &with(5), false, false);
+        let (_, mut late, _) = hub.subscribe(permit(&hub), &with(3), false, false);
         assert_eq!(hub.behind(Duration::MAX), [(session(), 3)]);
         for order in [4, 5, 6] {
             hub.publish(&line(order, SpeakerRole::Ai));
@@ -495,7 +444,7 @@ mod tests {
     #[test]
     fn an_answer_that_does_not_come_is_looked_for() {
         let hub = Hub::default();
-        let _slot = hub.subscribe(&with(0), false, false);
+        let _slot = hub.subscribe(permit(&hub), &with(0), false, false);
         hub.publish(&line(1, SpeakerRole::User));
         assert_eq!(hub.behind(Duration::MAX), []);
         assert_eq!(hub.behind(Duration::ZERO), [(session(), 1)]);
@@ -506,7 +455,7 @@ mod tests {
     #[test]
     fn who_waits_without_a_word_is_told_so_once() {
         let hub = Hub::default();
-        let (_, mut updates, _) = hub.subscribe(&with(0), false, false);
+        let (_, mut updates, _) = hub.subscribe(permit(&hub), &with(0), false, false);
         hub.check_waits(Duration::ZERO);
         hub.publish(&line(1, SpeakerRole::User));
         hub.check_waits(Duration::MAX);
@@ -520,7 +469,7 @@ mod tests {
     #[test]
     fn who_comes_back_before_the_answer_waits_for_it() {
         let hub = Hub::default();
-        let _slot = hub.subscribe(&with(1), true, false);
+        let _slot = hub.subscribe(permit(&hub), &with(1), true, false);
         assert_eq!(hub.behind(Duration::ZERO), [(session(), 1)]);
         hub.publish(&line(2, SpeakerRole::Ai));
         assert_eq!(hub.behind(Duration::ZERO), []);
@@ -529,16 +478,16 @@ mod tests {
     #[test]
     fn who_reads_too_slowly_is_shown_out_and_keeps_nobody_waiting() {
         let hub = Hub::default();
-        let (slow, mut unread, _) = hub.subscribe(&with(0), false, false);
-        let (quick, mut updates, _) = hub.subscribe(&with(0), false, false);
+        let (slow, mut unread, _) = hub.subscribe(permit(&hub), &with(0), false, false);
+        let (quick, mut updates, _) = hub.subscribe(permit(&hub), &with(0), false, false);
         let last = u32::try_from(UNREAD_MAX).unwrap() + 1;
         for order in 1..=last {
             hub.publish(&line(order, SpeakerRole::Ai));
             assert_eq!(orders(&mut updates), [order]);
         }
-        assert!(!hub.is_subscribed(slow) && hub.is_subscribed(quick));
-        assert_eq!(hub.connections(Uuid::nil()), (1, 1));
-        assert_eq!(hub.connections(Uuid::max()), (1, 0));
+        assert!(hub.session(slow).is_none() && hub.session(quick).is_some());
+        assert_eq!(hub.connections.open(Uuid::nil()), (1, 1));
+        assert_eq!(hub.connections.open(Uuid::max()), (1, 0));
         assert_eq!(orders(&mut unread).len(), UNREAD_MAX);
         assert!(unread.is_closed());
     }
@@ -546,10 +495,10 @@ mod tests {
     #[test]
     fn a_session_that_is_deleted_shows_everybody_out() {
         let hub = Hub::default();
-        let (slot, mut updates, _) = hub.subscribe(&with(0), false, false);
+        let (slot, mut updates, _) = hub.subscribe(permit(&hub), &with(0), false, false);
         hub.publish(&SessionPush::Gone(session()));
         assert_eq!(updates.try_recv(), Ok(SessionUpdate::Gone));
-        assert!(updates.is_closed() && !hub.is_subscribed(slot));
-        assert_eq!(hub.connections(Uuid::nil()), (0, 0));
+        assert!(updates.is_closed() && hub.session(slot).is_none());
+        assert_eq!(hub.connections.open(Uuid::nil()), (0, 0));
     }
 }

@@ -25,6 +25,7 @@ pub mod dispatcher;
 mod events;
 pub(crate) mod guests;
 pub mod hub;
+pub(crate) mod limits;
 mod pace;
 mod parts;
 pub(crate) mod quota;
@@ -34,6 +35,7 @@ mod writer;
 
 pub use dispatcher::{DispatcherOptions, DispatcherRole};
 pub use hub::{Hub, LocalCourier};
+pub use limits::ChatOptions;
 pub use parts::ChatParts;
-pub use responder::{ResponderOptions, ResponderWorker};
-pub use service::{ChatOptions, ChatService};
+pub use responder::ResponderWorker;
+pub use service::ChatService;

@@ -7,7 +7,6 @@ use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::chat::Courier;
 use std::sync::Arc;
 
-/// The dependencies that the parts of a chat share.
 #[derive(Clone)]
 pub struct ChatParts {
     /// The worlds, the store, the clock.

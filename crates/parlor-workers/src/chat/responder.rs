@@ -37,15 +37,11 @@ const RETRY_AFTER: Duration = Duration::from_millis(100);
 /// How long an answer in progress may take to finish after the role is asked to stop.
 const GRACE: Duration = Duration::from_secs(3);
 
-pub struct ResponderOptions {
+pub struct ResponderWorker {
     pub world: Slug,
     pub load: Concurrency,
-}
-
-pub struct ResponderWorker {
-    options: ResponderOptions,
-    parts: ChatParts,
-    bus: Arc<dyn Bus>,
+    pub parts: ChatParts,
+    pub bus: Arc<dyn Bus>,
 }
 
 enum ResponseOutcome {
@@ -58,24 +54,16 @@ enum ResponseOutcome {
 }
 
 impl ResponderWorker {
-    pub fn new(options: ResponderOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
-        Self {
-            options,
-            parts,
-            bus,
-        }
-    }
-
     /// Runs until cancelled. Answers in progress get a grace period; lines still unanswered after it are
     /// redelivered.
     ///
     /// # Errors
     /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
-        let Some(world) = self.parts.runner.worlds().get(&self.options.world) else {
+        let Some(world) = self.parts.runner.worlds().get(&self.world) else {
             return Ok(());
         };
-        let load = self.options.load;
+        let load = self.load;
         let at_once = usize::from(load.slow_max).max(load.batch_max);
         let mut subscription = self
             .bus
@@ -103,7 +91,7 @@ impl ResponderWorker {
         let (to_publish, publisher) = is_durable.then(start_publisher).unzip();
         let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
         let responder = Arc::new(Responder {
-            world: self.options.world,
+            world: self.world,
             completion: CompletionService::new(self.parts.runner.clone(), usize::MAX),
             speaking: Semaphore::new(at_once),
             paused: Mutex::default(),
@@ -226,9 +214,7 @@ impl SessionQueue {
         }
         match self.busy.get_mut(&session).and_then(VecDeque::pop_front) {
             Some(delivery) => self.start(session, delivery),
-            None => {
-                self.busy.remove(&session);
-            }
+            None => drop(self.busy.remove(&session)),
         }
     }
 
@@ -324,13 +310,11 @@ fn one_of_each_session(
 /// The session of a delivery, or the reason it has none.
 fn session_of(delivery: &Delivery) -> Result<ConversationId, String> {
     match &delivery.content {
-        Ok(envelope) => match envelope.body.in_session() {
-            Some(_) => Ok(envelope.conversation),
-            None => Err(format!(
-                "it is a '{}', and people's lines are answered here",
-                envelope.kind()
-            )),
-        },
+        Ok(envelope) if envelope.body.in_session().is_some() => Ok(envelope.conversation),
+        Ok(envelope) => Err(format!(
+            "it is a '{}', and people's lines are answered here",
+            envelope.kind()
+        )),
         Err(foreign) => Err(foreign.reason.clone()),
     }
 }

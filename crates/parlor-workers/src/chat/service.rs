@@ -4,12 +4,13 @@ mod commands;
 
 use super::events::AnswerRequest;
 use super::guests;
+use super::limits::ChatOptions;
 use super::parts::ChatParts;
 use super::quota::LineQuota;
 use super::writer::{MessageWriter, WriterHandle};
 use crate::step::root_span::RootSpan;
 use async_trait::async_trait;
-use chrono::TimeDelta;
+use chrono::{DateTime, Utc};
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -48,40 +49,6 @@ const SLOW_AFTER: Duration = Duration::from_secs(6);
 const CALL_MAX: usize = 1_000;
 /// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
 const MISSED_MAX: u32 = 500;
-
-/// Limits on what people can do.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ChatOptions {
-    /// Maximum number of connections to this process.
-    pub connections_max: usize,
-    /// Maximum number of connections per account in this process.
-    pub connections_per_account_max: usize,
-    /// Maximum number of lines per account per minute, across all processes.
-    pub lines_per_minute_max: u64,
-}
-
-impl Default for ChatOptions {
-    fn default() -> Self {
-        Self {
-            connections_max: 50_000,
-            connections_per_account_max: 50,
-            lines_per_minute_max: 120,
-        }
-    }
-}
-
-impl ChatOptions {
-    /// Refuses one more connection if this process has `all` of them, and the account `theirs`.
-    pub(crate) fn check_connections(&self, all: usize, theirs: usize) -> Result<(), ChatError> {
-        if all >= self.connections_max {
-            return Err(ChatError::Full("too many people are here: try again soon"));
-        }
-        if theirs >= self.connections_per_account_max {
-            return Err(ChatError::Full("you have too many connections: end one"));
-        }
-        Ok(())
-    }
-}
 
 pub struct ChatService {
     parts: ChatParts,
@@ -128,9 +95,8 @@ impl ChatService {
     }
 
     /// The time at which a lease that begins now ends.
-    fn lease_until(&self) -> chrono::DateTime<chrono::Utc> {
-        let lease = TimeDelta::from_std(LEASE).unwrap_or(TimeDelta::MAX);
-        self.parts.runner.clock().now() + lease
+    fn lease_until(&self) -> DateTime<Utc> {
+        self.parts.runner.clock().now() + LEASE
     }
 
     /// Renews the leases of the sessions whose turn it is.
@@ -168,16 +134,14 @@ impl ChatService {
             }
         }
         for chunk in self.parts.hub.behind(PATIENCE).chunks(CALL_MAX) {
-            match self.store().lines_since(chunk).await {
-                Ok(lines) => {
-                    for (session, line) in lines {
-                        self.parts.hub.publish(&SessionPush::Line(session, line));
-                    }
-                }
+            let lines = match self.store().lines_since(chunk).await {
+                Ok(lines) => lines,
                 Err(error) => {
-                    tracing::warn!(%error, "lines that were missed can't be read yet");
-                    return;
+                    return tracing::warn!(%error, "lines that were missed can't be read yet");
                 }
+            };
+            for (session, line) in lines {
+                self.parts.hub.publish(&SessionPush::Line(session, line));
             }
         }
     }
@@ -205,12 +169,11 @@ impl ChatService {
             ended_at: None,
         };
         let begun = self.store().begin_session(&session, self.lease_until());
-        if begun.await? {
-            span.started("start session", &session.world, id.0, &[]);
-            Ok(session)
-        } else {
-            Err(ChatError::NoAccount)
+        if !begun.await? {
+            return Err(ChatError::NoAccount);
         }
+        span.started("start session", &session.world, id.0, &[]);
+        Ok(session)
     }
 
     /// Resumes a session. Returns it, the missed lines, and whether its latest line is still unanswered.
@@ -220,39 +183,31 @@ impl ChatService {
         id: ConversationId,
         after: Option<MessageId>,
     ) -> Result<(Session, Vec<SessionLine>, bool), ChatError> {
-        let now = self.parts.runner.clock().now();
-        let found = self.store().session(id).await?;
-        let is_this = |session: &Session| {
-            session.owner == join.visitor.account
-                && session.world == join.world
-                && session.character == join.character
+        let (store, owner) = (self.store(), join.visitor.account);
+        let is_this = |found: Session| {
+            found.owner == owner && found.world == join.world && found.character == join.character
         };
-        if !found.is_some_and(|session| is_this(&session)) {
+        if !store.session(id).await?.is_some_and(is_this) {
             return Err(ChatError::UnknownSession(id));
         }
-        let session = self
-            .store()
-            .resume_session(id, join.visitor.account, now, self.lease_until())
-            .await?
-            .ok_or(ChatError::UnknownSession(id))?;
+        let now = self.parts.runner.clock().now();
+        let resumed = store.resume_session(id, owner, now, self.lease_until());
+        let session = resumed.await?.ok_or(ChatError::UnknownSession(id))?;
         let from = match after {
             Some(after) => {
-                let seen = self.store().session_line(id, after).await?;
+                let seen = store.session_line(id, after).await?;
                 let seen = seen.map_or(0, |line| line.order);
                 seen.max(session.lines.saturating_sub(MISSED_MAX))
             }
             None => session.lines,
         };
         // Always read the latest line, to see whether it is unanswered.
-        let latest = session.lines.saturating_sub(1);
-        let mut lines = self
-            .store()
-            .session_lines(id, from.min(latest), MISSED_MAX)
-            .await?;
+        let read_from = from.min(session.lines.saturating_sub(1));
+        let mut lines = store.session_lines(id, read_from, MISSED_MAX).await?;
         lines.retain(|line| line.order <= session.lines);
         let is_open = |line: &SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
         let waits = lines.last().is_some_and(is_open) && {
-            let state = self.store().session_state(id).await?;
+            let state = store.session_state(id).await?;
             state.is_some_and(|state| state.stopped_after < session.lines)
         };
         lines.retain(|line| line.order > from);
@@ -291,15 +246,16 @@ impl ChatService {
 #[async_trait]
 impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
-        let (all, theirs) = self.parts.hub.connections(join.visitor.account);
-        self.options.check_connections(all, theirs)?;
+        let (hub, account) = (&self.parts.hub, join.visitor.account);
+        // Taken before the session is begun or resumed, so that a refusal leaves none open.
+        let permit = hub.connections.admit(account, self.options)?;
         let world = self.parts.runner.worlds().get(&join.world);
         let me = world
             .as_ref()
-            .and_then(|world| partner(world, &join.character, join.visitor.account))
+            .and_then(|world| partner(world, &join.character, account))
             .ok_or_else(|| ChatError::UnknownCharacter(join.character.to_string()))?;
         if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(_)) {
-            guests::admit(&self.parts.runner, join.visitor.account, &join.world, None).await?;
+            guests::admit(&self.parts.runner, account, &join.world, None).await?;
         }
         let (session, missed, waits) = match join.choice {
             SessionChoice::New(id) => {
@@ -308,7 +264,7 @@ impl Chat for ChatService {
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
-        let (slot, updates, is_first) = self.parts.hub.subscribe(&session, waits, join.pieces);
+        let (slot, updates, is_first) = hub.subscribe(permit, &session, waits, join.pieces);
         if is_first {
             // If this fails, answers come through the store until the lease is next renewed.
             let held = [session.id];
@@ -330,11 +286,8 @@ impl Chat for ChatService {
         text: String,
     ) -> Result<SessionLine, ChatError> {
         let unknown = || ChatError::UnknownSession(slot.session);
-        if !self.parts.hub.is_subscribed(slot) {
-            return Err(unknown());
-        }
-        self.quota.take(visitor.account).await?;
         let session = self.parts.hub.session(slot).ok_or_else(unknown)?;
+        self.quota.take(visitor.account).await?;
         let world = self.parts.runner.worlds().get(&session.world);
         let world = world.ok_or_else(unknown)?;
         let mut line = NewLine {
@@ -362,7 +315,7 @@ impl Chat for ChatService {
             span.said(session.id, id, &world.name, event);
         }
         self.count_help(&world, session.id, &said).await;
-        let activity = self.parts.runner.activity();
+        let activity = &self.parts.runner.activity;
         activity.session_line(session.id, &session.character, &said, "stored a line");
         Ok(said)
     }

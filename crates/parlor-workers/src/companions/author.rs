@@ -97,22 +97,17 @@ impl Producer {
     fn question(&self, talk: &BulkTalk) -> DecisionRequest {
         let mut setting = format!("{SETTING}\n\nWho they are:\n");
         for participant in &talk.participants {
-            let persona = self
-                .character(participant)
-                .map_or("", |found| &found.persona);
+            let character = self.character(participant);
+            let persona = character.map_or("", |found| &found.persona);
             let persona: String = persona.chars().take(PERSONA_CHARS_MAX).collect();
             let side = match participant.opinion {
                 opinion if opinion >= FIRM => "for it",
                 opinion if opinion <= -FIRM => "against it",
                 _ => "undecided",
             };
-            let (name, mood) = (&participant.name, participant.before);
+            let (name, mood, persona) = (&participant.name, participant.before, tidy(&persona));
             // Writing to a string can't fail.
-            let _ = writeln!(
-                setting,
-                "- {name}: {} Feels {mood}, and is {side}.",
-                tidy(&persona)
-            );
+            let _ = writeln!(setting, "- {name}: {persona} Feels {mood}, and is {side}.");
         }
         let mut text = format!("They talk about: {}\n\nThe drafts:\n", talk.topic);
         let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());

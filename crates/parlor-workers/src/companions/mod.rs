@@ -11,7 +11,6 @@ mod words;
 mod work;
 
 pub use topic_cache::TopicSource;
-pub use words::Wording;
 pub use work::work;
 
 use chrono::{DateTime, Utc};
@@ -29,6 +28,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
+use words::Wording;
 
 /// Settings for processing a run.
 #[derive(Debug, Clone, Copy)]
@@ -69,24 +69,18 @@ pub struct Producer {
 /// Why a world's companions can't talk.
 #[derive(Debug, thiserror::Error)]
 pub enum ProducerError {
-    /// The world has no companions.
     #[error("world '{0}' has no companions: it needs [mechanics.group]")]
     NoCompanions(String),
-    /// A character has no template dialect.
     #[error(
         "'{0}' of world '{1}' needs a dialect of kind \"template\", or one with such a fallback"
     )]
     NoWords(String, String),
-    /// A mechanic is misconfigured.
     #[error(transparent)]
     Engine(#[from] EngineError),
 }
 
 impl Producer {
     /// Creates a producer from a world and its dialects that can put decided lines into words.
-    ///
-    /// # Errors
-    /// Fails if the world has no companions, or a character has no such dialect.
     pub fn new(
         world: Arc<World>,
         phrasings: &BTreeMap<String, Arc<dyn Phrasing>>,
@@ -217,9 +211,8 @@ impl Producer {
 
     fn talk(&self, household: &Household, dice: Dice, turn: &HouseholdTurn) -> Option<BulkTalk> {
         let talk = turn.talk.as_ref().ok()?;
-        let companion = |place: usize| &household.companions[place];
         let participants = talk.participants.iter().map(|participant| {
-            let companion = companion(participant.companion);
+            let companion = &household.companions[participant.companion];
             TalkParticipant {
                 companion: companion.id,
                 character: companion.character.clone(),
@@ -234,7 +227,6 @@ impl Producer {
             About::Absence => "absence",
             About::RareEvent => "rare_event",
         };
-        let participants: Vec<TalkParticipant> = participants.collect();
         Some(BulkTalk {
             id: ConversationId(dice.event()),
             topic: talk.topic.clone(),
@@ -244,25 +236,18 @@ impl Producer {
                 coins: talk.coins,
             },
             lines: self.wording.lines(&self.generator, household, talk, dice),
-            participants,
+            participants: participants.collect(),
         })
     }
 }
 
 /// Whether a rollout to `percent` includes the account. An account in a small rollout is also in every larger one.
-pub fn is_rolled_out(account: AccountId, percent: f64) -> bool {
+fn is_rolled_out(account: AccountId, percent: f64) -> bool {
     // FNV-1a; a hundredth of a percent is the finest step.
-    let hash = account
-        .0
-        .as_bytes()
-        .iter()
-        .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-            (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
-        });
+    let mix = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
+    let hash = account.0.as_bytes().iter().fold(0xcbf2_9ce4_8422_2325, mix);
     let place = (hash ^ (hash >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
-    #[expect(clippy::cast_precision_loss, reason = "below 10,000")]
-    let place = (place % 10_000) as f64;
-    place < percent * 100.0
+    ((place % 10_000) as f64) < percent * 100.0
 }
 
 fn skip(tally: &mut RunTotals, reason: Skip) {

@@ -5,8 +5,7 @@
 //! first. A scheduled time that passed while no process was running is caught up within half a minute, and skipped
 //! after that.
 
-pub use crate::companions::TopicSource;
-use crate::companions::{GenerationOptions, Producer, work};
+use crate::companions::{GenerationOptions, Producer, TopicSource, work};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::Schedule;
 use parlor_model::{Clock, Slug};
@@ -26,7 +25,7 @@ const RUNS_AT_ONCE: usize = 20;
 /// How long a process stays the leader unless it renews its lease.
 const LEASE: TimeDelta = TimeDelta::seconds(15);
 
-pub struct ScheduleOptions {
+pub struct ScheduleRole {
     /// When runs begin. With `None`, only the topics are maintained.
     pub schedule: Option<Schedule>,
     pub seed: u64,
@@ -34,30 +33,12 @@ pub struct ScheduleOptions {
     pub holder: Uuid,
     pub source: Option<Arc<dyn TopicSource>>,
     pub work: GenerationOptions,
-}
-
-pub struct ScheduleRole {
-    options: ScheduleOptions,
-    producer: Arc<Producer>,
-    store: Arc<dyn Store>,
-    clock: Arc<dyn Clock>,
+    pub producer: Arc<Producer>,
+    pub store: Arc<dyn Store>,
+    pub clock: Arc<dyn Clock>,
 }
 
 impl ScheduleRole {
-    pub fn new(
-        options: ScheduleOptions,
-        producer: Arc<Producer>,
-        store: Arc<dyn Store>,
-        clock: Arc<dyn Clock>,
-    ) -> Self {
-        Self {
-            options,
-            producer,
-            store,
-            clock,
-        }
-    }
-
     fn world(&self) -> &Slug {
         &self.producer.world().name
     }
@@ -65,43 +46,31 @@ impl ScheduleRole {
     /// Runs until cancelled.
     pub async fn run(self, cancel: CancellationToken) {
         super::work::register_counters(self.world());
+        cancel.run_until_cancelled(self.keep_looking()).await;
+    }
+
+    async fn keep_looking(&self) {
         let mut looked_at = self.clock.now();
         loop {
             let now = self.clock.now();
-            let look = self.look(looked_at, now);
-            let outcome = tokio::select! {
-                () = cancel.cancelled() => return,
-                outcome = look => outcome,
-            };
-            match outcome {
+            match self.look(looked_at, now).await {
                 Ok(()) => looked_at = now,
                 Err(error) => {
                     tracing::warn!(world = %self.world(), %error, "can't begin or resume a run");
                 }
             }
-            tokio::select! {
-                () = cancel.cancelled() => return,
-                () = tokio::time::sleep(LOOK_EVERY) => {}
-            }
+            tokio::time::sleep(LOOK_EVERY).await;
         }
     }
 
     /// Does the work that fell due between two polls.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn look(&self, after: DateTime<Utc>, now: DateTime<Utc>) -> PortResult<()> {
         let lease = format!("generation {}", self.world());
-        let leads = self
-            .store
-            .take_lease(&lease, self.options.holder, now, now + LEASE)
-            .await?;
-        if leads {
-            self.producer.publish_topics(&*self.store, now).await?;
-            if let Some(source) = &self.options.source {
-                self.producer
-                    .refresh_pool(&*self.store, &**source, now)
-                    .await?;
+        let (store, until) = (&*self.store, now + LEASE);
+        if store.take_lease(&lease, self.holder, now, until).await? {
+            self.producer.publish_topics(store, now).await?;
+            if let Some(source) = &self.source {
+                self.producer.refresh_pool(store, &**source, now).await?;
             }
             // The previous leader may have been killed just before a scheduled time, which then had no leader.
             let after = after.min(now - LEASE * 2);
@@ -110,7 +79,7 @@ impl ScheduleRole {
         // Each newcomer has a run of their own, which should not wait for the next poll.
         for _ in 0..RUNS_AT_ONCE {
             match self.store.unfinished_run(self.world()).await? {
-                Some(run) => self.work(&run).await?,
+                Some(run) => self.finish(&run).await?,
                 None => break,
             }
         }
@@ -118,22 +87,17 @@ impl ScheduleRole {
     }
 
     async fn begin_due(&self, after: DateTime<Utc>, now: DateTime<Utc>) -> PortResult<()> {
-        let Some(schedule) = &self.options.schedule else {
+        let Some(schedule) = &self.schedule else {
             return Ok(());
         };
         let Some(due_at) = schedule.next_after(after).filter(|due_at| *due_at <= now) else {
             return Ok(());
         };
         let run = NewCompanionRun {
-            world: self.world().clone(),
-            seed: self.options.seed,
-            at: due_at,
             due_at: Some(due_at),
             percent: self.producer.generator().rules().group.percent,
-            accounts_max: None,
             batch: schedule.batch,
-            only: None,
-            unless_running: false,
+            ..NewCompanionRun::of(self.producer.world(), self.seed, due_at)
         };
         let latest = self.store.runs(self.world(), 1).await?.pop();
         let run = self.store.begin_run(&run).await?;
@@ -144,10 +108,10 @@ impl ScheduleRole {
         Ok(())
     }
 
-    async fn work(&self, run: &GenerationRun) -> PortResult<()> {
+    async fn finish(&self, run: &GenerationRun) -> PortResult<()> {
         // Nobody reads the reports of progress.
         let (progress, _) = mpsc::channel(1);
-        let (store, clock, options) = (&self.store, &self.clock, self.options.work);
+        let (store, clock, options) = (&self.store, &self.clock, self.work);
         let done = work(&self.producer, store, clock, run, options, progress).await?;
         tracing::info!(
             world = %self.world(),

@@ -5,7 +5,6 @@ use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::Topic;
 use parlor_ports::PortResult;
-use parlor_ports::companions::PoolState;
 use parlor_ports::store::Store;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::Mutex;
@@ -18,17 +17,13 @@ const KEPT_FOR: TimeDelta = TimeDelta::hours(6);
 
 #[async_trait]
 pub trait TopicSource: Send + Sync {
-    /// Fetches the current topics.
-    ///
-    /// # Errors
-    /// Returns a sentence that explains the failure.
+    /// Fetches the current topics. An error is a sentence that explains the failure.
     async fn fetch(&self) -> Result<Vec<Topic>, String>;
 }
 
 /// This process's cached view of the pool.
 #[derive(Default)]
 pub(super) struct TopicCache {
-    /// The topics last read.
     read: Mutex<Option<CachedTopics>>,
     /// Whether the world's own topics have been published to the store.
     published: AtomicBool,
@@ -45,9 +40,6 @@ struct CachedTopics {
 impl Producer {
     /// If a refresh is due, fetches topics from the source and stores them. A failed fetch leaves the pool
     /// unchanged.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn refresh_pool(
         &self,
         store: &dyn Store,
@@ -72,9 +64,6 @@ impl Producer {
     }
 
     /// The topics that the pool would hold after a refresh, if one is due.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn pool_after_refresh(
         &self,
         store: &dyn Store,
@@ -99,18 +88,20 @@ impl Producer {
         now: DateTime<Utc>,
     ) -> PortResult<Option<Result<Vec<Topic>, String>>> {
         let state = store.pool_state(&self.world().name).await?;
-        if !self.is_due(&state, now) {
+        let pool = &self.generator().rules().pool;
+        let every = TimeDelta::hours(i64::from(pool.refresh_hours));
+        let wait = match state.error {
+            Some(_) => RETRY_SOURCE.min(every),
+            None => every,
+        };
+        if state.asked_at.is_some_and(|asked_at| now < asked_at + wait) {
             return Ok(None);
         }
-        let pool = &self.generator().rules().pool;
         let topics = source.fetch().await;
         Ok(Some(topics.map(|topics| pool.part(topics, now))))
     }
 
     /// Publishes the world's own topics to the store, once, so that other tools can see them.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn publish_topics(&self, store: &dyn Store, now: DateTime<Utc>) -> PortResult<()> {
         if !self.pooled.published.load(Ordering::Relaxed) {
             let world = self.world();
@@ -122,21 +113,8 @@ impl Producer {
         Ok(())
     }
 
-    fn is_due(&self, state: &PoolState, now: DateTime<Utc>) -> bool {
-        let hours = self.generator().rules().pool.refresh_hours;
-        let every = TimeDelta::hours(i64::from(hours));
-        let wait = match state.error {
-            Some(_) => RETRY_SOURCE.min(every),
-            None => every,
-        };
-        state.asked_at.is_none_or(|asked_at| asked_at + wait <= now)
-    }
-
     /// The pool's topics for a run at `at`. They are cached for six hours, unless any process refreshes the pool in
     /// the meantime.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn pooled(&self, store: &dyn Store, at: DateTime<Utc>) -> PortResult<Vec<Topic>> {
         let world = &self.world().name;
         let refreshed_at = store.pool_state(world).await?.refreshed_at;

@@ -2,14 +2,17 @@
 
 use parlor_engine::companions::{Generator, PlannedTalk};
 use parlor_engine::sentiment;
-use parlor_model::{Companion, Dice, Household, Slug, World};
+use parlor_model::{Dice, Household, Slug, World};
 use parlor_ports::companions::BulkLine;
 use parlor_ports::dialect::{PhraseRequest, Phrasing};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
+/// By dialect.
+type Phrasings = BTreeMap<String, Arc<dyn Phrasing>>;
+
 /// The phrasing that each character uses.
-pub struct Wording {
+pub(super) struct Wording {
     phrasings: Vec<SpeakerPhrasing>,
     /// Each character's index into `phrasings`.
     of: HashMap<Slug, usize>,
@@ -22,11 +25,8 @@ struct SpeakerPhrasing {
 }
 
 impl Wording {
-    /// Builds the wording for a world's cast.
-    ///
-    /// # Errors
-    /// Returns the name of a character that has no phrasing.
-    pub fn new(world: &World, given: &BTreeMap<String, Arc<dyn Phrasing>>) -> Result<Self, String> {
+    /// The wording for a world's cast, or the name of a character that has no phrasing.
+    pub(super) fn new(world: &World, given: &Phrasings) -> Result<Self, String> {
         let mut places: BTreeMap<&str, usize> = BTreeMap::new();
         let mut phrasings = Vec::new();
         let mut of = HashMap::new();
@@ -57,9 +57,7 @@ impl Wording {
     ) -> Vec<BulkLine> {
         let mut roll = dice.roll("words");
         let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.phrasings.len()];
-        let companion = |place: usize| -> &Companion {
-            &household.companions[talk.participants[place].companion]
-        };
+        let companion = |place: usize| &household.companions[talk.participants[place].companion];
         let line = |cue: &parlor_model::Cue| {
             let (me, other) = (companion(cue.speaker), companion(cue.to));
             let likes = generator.character(me).map(|character| &character.likes);

@@ -8,16 +8,18 @@ use sha2::{Digest, Sha256};
 /// the lore. It omits everything that depends on how far the word index had got at that moment: recalled lines, mood
 /// and bond.
 pub fn digest(prompt: &Prompt) -> String {
-    let bytes = canonical(prompt).to_string();
-    Sha256::digest(bytes.as_bytes())
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    let hash = Sha256::digest(canonical(prompt).to_string());
+    hash.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// The input of the digest, as JSON whose keys keep this order.
 fn canonical(prompt: &Prompt) -> Value {
     let speaker = &*prompt.speaker;
+    let purpose = match &prompt.purpose {
+        Purpose::Gossip(quote) => json!(["gossip", quote.who, quote.text]),
+        other => json!([other.part()]),
+    };
+    let line = |line: &PromptLine| json!([line.from, line.kind, line.text]);
     json!({
         "world": [prompt.setting.world, prompt.setting.title, prompt.setting.about],
         "speaker": {
@@ -30,21 +32,10 @@ fn canonical(prompt: &Prompt) -> Value {
         "present": prompt.present,
         "topic": prompt.topic,
         "place": prompt.place,
-        "purpose": purpose(&prompt.purpose),
+        "purpose": purpose,
         "memory": prompt.memory.iter().map(line).collect::<Vec<_>>(),
         "lore": prompt.lore.iter().map(|lore| lore.text.as_str()).collect::<Vec<_>>(),
         "order": prompt.order,
         "last": prompt.last,
     })
-}
-
-fn purpose(purpose: &Purpose) -> Value {
-    match purpose {
-        Purpose::Gossip(quote) => json!(["gossip", quote.who, quote.text]),
-        other => json!([other.part()]),
-    }
-}
-
-fn line(line: &PromptLine) -> Value {
-    json!([line.from, line.kind, line.text])
 }

@@ -131,7 +131,6 @@ pub enum RecordingError {
     TooLong,
 }
 
-/// A recording that was read.
 #[derive(Debug, Clone)]
 pub struct Recording {
     pub header: RecordingHeader,
@@ -170,22 +169,16 @@ impl Recording {
     }
 }
 
-/// Reads a complete line. Returns false at the end of the input, even if a partial line remains.
-fn next(
-    from: &mut impl BufRead,
-    line: &mut Vec<u8>,
-    number: usize,
-) -> Result<bool, RecordingError> {
+/// Reads line `n`. Returns false at the end of the input, even if a partial line remains.
+fn next(from: &mut impl BufRead, line: &mut Vec<u8>, n: usize) -> Result<bool, RecordingError> {
     line.clear();
     from.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', line)?;
     if line.last() == Some(&b'\n') {
         return Ok(true);
     }
     if line.len() as u64 >= LINE_BYTES_MAX {
-        return Err(RecordingError::Line {
-            line: number,
-            reason: format!("it is longer than {} MiB", LINE_BYTES_MAX >> 20),
-        });
+        let reason = format!("it is longer than {} MiB", LINE_BYTES_MAX >> 20);
+        return Err(RecordingError::Line { line: n, reason });
     }
     Ok(false)
 }
@@ -196,9 +189,7 @@ fn header(line: &[u8]) -> Result<RecordingHeader, RecordingError> {
         recording: u32,
     }
     let no_header = |error: serde_json::Error| RecordingError::NoHeader(error.to_string());
-    let found = serde_json::from_slice::<VersionProbe>(line)
-        .map_err(no_header)?
-        .recording;
+    let VersionProbe { recording: found } = serde_json::from_slice(line).map_err(no_header)?;
     if !(1..=VERSION).contains(&found) {
         return Err(RecordingError::Version { found });
     }

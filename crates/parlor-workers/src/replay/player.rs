@@ -15,7 +15,7 @@ use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::{PortError, PortResult};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
@@ -28,7 +28,6 @@ pub enum ReplayError {
     Port(#[from] PortError),
     #[error("conversation {0} was opened by somebody who is not in the cast")]
     Stranger(ConversationId),
-    /// No earlier event leads to a recorded message.
     #[error("message {0} of the recording is not caused by anything before it")]
     Unexplained(MessageId),
     #[error(
@@ -38,9 +37,7 @@ pub enum ReplayError {
     Different {
         id: MessageId,
         field: &'static str,
-        /// The replayed value.
         now: String,
-        /// The recorded value.
         then: String,
     },
     #[error("the recording has no message '{0}': give an id, or CONVERSATION:ORDER")]
@@ -52,7 +49,7 @@ pub enum ReplayError {
     SeveralMessages(String),
 }
 
-/// The recorded words, by message.
+/// The recorded words, by message. As a dialect it speaks them again.
 struct RecordedWords {
     lines: HashMap<MessageId, RecordedLine>,
     /// The first line of each conversation.
@@ -61,23 +58,18 @@ struct RecordedWords {
     changed_prompts: Mutex<Vec<(MessageId, String)>>,
 }
 
-/// Speaks from the recording.
-struct RecordedDialect(Arc<RecordedWords>);
-
 #[async_trait]
-impl Dialect for RecordedDialect {
+impl Dialect for RecordedWords {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let id = message_of(prompt);
-        let Some(said) = self.0.lines.get(&id) else {
-            return Err(PortError::retryable(
-                "replay",
-                format!("the recording has no words for message {id}"),
-            ));
+        let Some(said) = self.lines.get(&id) else {
+            let why = format!("the recording has no words for message {id}");
+            return Err(PortError::retryable("replay", why));
         };
         if let Some(then) = &said.prompt {
             let now = digest(prompt);
             if now != *then {
-                self.0.changed_prompts.lock().push((id, now));
+                self.changed_prompts.lock().push((id, now));
             }
         }
         Ok(Utterance {
@@ -129,7 +121,7 @@ impl<'a> Player<'a> {
 
     /// Dialects with these names that read from the recording.
     pub fn dialects(&self, names: impl IntoIterator<Item = String>) -> Dialects {
-        let reader: Arc<dyn Dialect> = Arc::new(RecordedDialect(self.words.clone()));
+        let reader: Arc<dyn Dialect> = self.words.clone();
         let named = |name| (name, reader.clone());
         names.into_iter().map(named).collect()
     }
@@ -160,7 +152,11 @@ impl<'a> Player<'a> {
         for (n, entry) in self.recording.entries.iter().enumerate() {
             match &entry.what {
                 ChangeKind::Opened(conversation) => self.open(runner, clock, conversation).await?,
-                ChangeKind::Closed(conversation) => close(runner, conversation).await?,
+                // One that a step closed is closed already.
+                ChangeKind::Closed(closed) => {
+                    let at = closed.ended_at.unwrap_or(closed.created_at);
+                    runner.store().close_conversation(closed.id, at).await?;
+                }
                 ChangeKind::Said(said) => {
                     if !self.done.contains(&said.message.id)
                         && !self.say(runner, clock, &said.message).await?
@@ -205,10 +201,8 @@ impl<'a> Player<'a> {
         clock.set(conversation.created_at);
         let runtime = runner.runtime(&conversation.world).ok_or_else(stranger)?;
         let given = self.given(conversation);
-        let effects = runtime
-            .engine
-            .reopen(conversation.clone(), given)
-            .ok_or_else(stranger)?;
+        let effects = runtime.engine.reopen(conversation.clone(), given);
+        let effects = effects.ok_or_else(stranger)?;
         let sends = effects.sends.clone();
         runner.store().commit(&[effects]).await?;
         self.queue.extend(sends);
@@ -232,12 +226,11 @@ impl<'a> Player<'a> {
         let row = self.queue.take(|row| leads_to(row, message.id));
         let row = row.ok_or(ReplayError::Unexplained(message.id))?;
         clock.set(message.created_at);
-        let waiting = row.clone();
-        for step in runner.perform(&[row.envelope]).await {
+        for step in runner.perform(std::slice::from_ref(&row.envelope)).await {
             match step {
                 StepResult::Done(rows) => self.queue.extend(rows),
                 StepResult::Waits(_) => {
-                    self.queue.extend(vec![waiting.clone()]);
+                    self.queue.extend(vec![row]);
                     return Ok(false);
                 }
                 StepResult::Nothing | StepResult::Parked => {
@@ -277,23 +270,20 @@ impl<'a> Player<'a> {
     }
 
     fn compare(&self, now: &Message) -> Result<(), ReplayError> {
-        let Some(said) = self.words.lines.get(&now.id) else {
-            return Err(ReplayError::Unexplained(now.id));
-        };
-        let differs = |field, now: String, then: String| {
-            Err(ReplayError::Different {
-                id: said.message.id,
-                field,
-                now,
-                then,
-            })
+        let said = self.words.lines.get(&now.id);
+        let said = said.ok_or(ReplayError::Unexplained(now.id))?;
+        let differs = |field, now, then| ReplayError::Different {
+            id: said.message.id,
+            field,
+            now,
+            then,
         };
         let mut changed_prompts = self.words.changed_prompts.lock();
         if let Some((_, digest)) = changed_prompts.drain(..).find(|(id, _)| *id == now.id) {
             let then = said.prompt.clone().unwrap_or_default();
-            return differs("the digest of its prompt", digest, then);
+            return Err(differs("the digest of its prompt", digest, then));
         }
-        let (json, recorded) = (as_json(now), as_json(&said.message));
+        let (json, recorded) = (json!(now), json!(said.message));
         let fields = [
             "from",
             "to",
@@ -313,23 +303,11 @@ impl<'a> Player<'a> {
             let (now, then) = (json.get(field), recorded.get(field));
             if now != then {
                 let text = |value: Option<&Value>| value.map(Value::to_string).unwrap_or_default();
-                return differs(field, text(now), text(then));
+                return Err(differs(field, text(now), text(then)));
             }
         }
         Ok(())
     }
-}
-
-fn as_json(message: &Message) -> Value {
-    serde_json::to_value(message).unwrap_or_default()
-}
-
-/// Closes a conversation that was closed by request; one that a step closed is already closed.
-async fn close(runner: &StepRunner, conversation: &Conversation) -> Result<(), ReplayError> {
-    let at = conversation.ended_at.unwrap_or(conversation.created_at);
-    let store = runner.store();
-    store.close_conversation(conversation.id, at).await?;
-    Ok(())
 }
 
 /// Whether an event leads to a message, by the message's id.

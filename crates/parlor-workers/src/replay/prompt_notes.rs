@@ -25,39 +25,21 @@ pub struct Note {
 
 /// Notes, keyed by the resulting message.
 #[derive(Debug, Clone, Default)]
-pub struct PromptNotes {
-    notes: Arc<Mutex<HashMap<MessageId, Note>>>,
-}
+pub struct PromptNotes(Arc<Mutex<HashMap<MessageId, Note>>>);
 
 impl PromptNotes {
     /// Wraps the dialects so that their prompts are noted.
     pub fn listen_to(&self, dialects: Dialects) -> Dialects {
-        let wrap = |dialect| -> Arc<dyn Dialect> {
-            Arc::new(NotingDialect {
-                dialect,
-                notes: self.clone(),
-            })
+        let wrap = |(name, dialect)| -> (String, Arc<dyn Dialect>) {
+            let notes = self.clone();
+            (name, Arc::new(NotingDialect { dialect, notes }))
         };
-        dialects
-            .into_iter()
-            .map(|(name, dialect)| (name, wrap(dialect)))
-            .collect()
+        dialects.into_iter().map(wrap).collect()
     }
 
     /// Removes and returns the note for a message.
     pub fn take(&self, message: MessageId) -> Option<Note> {
-        self.notes.lock().remove(&message)
-    }
-
-    fn note(&self, prompt: &Prompt, said: &Utterance) {
-        let mut notes = self.notes.lock();
-        if notes.len() < NOTES_MAX {
-            let note = Note {
-                prompt: digest(prompt),
-                meant: said.sentiment,
-            };
-            notes.insert(message_of(prompt), note);
-        }
+        self.0.lock().remove(&message)
     }
 }
 
@@ -75,7 +57,14 @@ struct NotingDialect {
 impl Dialect for NotingDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let said = self.dialect.speak(prompt).await?;
-        self.notes.note(prompt, &said);
+        let mut notes = self.notes.0.lock();
+        if notes.len() < NOTES_MAX {
+            let note = Note {
+                prompt: digest(prompt),
+                meant: said.sentiment,
+            };
+            notes.insert(message_of(prompt), note);
+        }
         Ok(said)
     }
 

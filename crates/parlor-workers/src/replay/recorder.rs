@@ -20,7 +20,6 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Changes read in one go.
 const CHANGES_MAX: u32 = 512;
 
-/// A recording that is being written.
 #[derive(Debug)]
 pub struct Recorder {
     file: File,
@@ -49,19 +48,22 @@ impl Recorder {
         let mut file = private::open(path, &mut options)?;
         let mut entries = Vec::new();
         if file.metadata()?.len() == 0 {
-            write_line(&mut file, header)?;
+            let mut line = serde_json::to_vec(header).map_err(std::io::Error::from)?;
+            line.push(b'\n');
+            file.write_all(&line)?;
             file.sync_data()?;
         } else {
             let recording = Recording::read(BufReader::new(&file))?;
-            Self::check(&recording.header, header)?;
+            if !is_same_run(&recording.header, header) {
+                let reason =
+                    "it holds a run of another world, seed or command: name another file".into();
+                return Err(RecordingError::Line { line: 1, reason });
+            }
             file.set_len(recording.whole_bytes)?;
             file.seek(SeekFrom::End(0))?;
             entries = recording.entries;
         }
-        let known = entries
-            .iter()
-            .filter_map(|entry| entry.what.opened())
-            .collect();
+        let known = HashSet::from_iter(entries.iter().filter_map(|entry| entry.what.opened()));
         let end = entries.pop();
         Ok(Self {
             file,
@@ -73,27 +75,8 @@ impl Recorder {
         })
     }
 
-    fn check(found: &RecordingHeader, ours: &RecordingHeader) -> Result<(), RecordingError> {
-        let same = found.world == ours.world
-            && found.seed == ours.seed
-            && found.command == ours.command
-            && found.source == ours.source
-            && found.files == ours.files;
-        if same {
-            return Ok(());
-        }
-        Err(RecordingError::Line {
-            line: 1,
-            reason: "it holds a run of another world, seed or command: name another file"
-                .to_owned(),
-        })
-    }
-
     /// Whether this store continues the run in the file. A different store does not, nor does one that has since
     /// been deleted or restored: the file's last change never happened there, so nothing would follow it.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     pub async fn goes_on_in(&self, store: &dyn Store) -> PortResult<bool> {
         let (Some(last), Some(end)) = (self.last, &self.end) else {
             return Ok(true);
@@ -174,18 +157,21 @@ impl Recorder {
     }
 }
 
+fn is_same_run(found: &RecordingHeader, ours: &RecordingHeader) -> bool {
+    found.world == ours.world
+        && found.seed == ours.seed
+        && found.command == ours.command
+        && found.source == ours.source
+        && found.files == ours.files
+}
+
 /// The position immediately before `cursor` in the log.
 fn before(cursor: Cursor) -> Cursor {
-    match cursor {
-        Cursor { major, minor: 0 } => Cursor {
-            major: major - 1,
-            minor: i64::MAX,
-        },
-        Cursor { major, minor } => Cursor {
-            major,
-            minor: minor - 1,
-        },
-    }
+    let (major, minor) = match cursor.minor {
+        0 => (cursor.major - 1, i64::MAX),
+        minor => (cursor.major, minor - 1),
+    };
+    Cursor { major, minor }
 }
 
 /// Whether the entry records this change.
@@ -196,10 +182,4 @@ fn records(entry: &RecordedChange, change: &Change) -> bool {
         | (ChangeKind::Closed(ours), Happening::Closed(theirs)) => ours.id == theirs.id,
         _ => false,
     }
-}
-
-fn write_line(file: &mut File, header: &RecordingHeader) -> Result<(), RecordingError> {
-    let mut line = serde_json::to_vec(header).map_err(std::io::Error::from)?;
-    line.push(b'\n');
-    Ok(file.write_all(&line)?)
 }

@@ -107,18 +107,14 @@ impl RoomHost {
         let is_there =
             |answer: &RoomLine| room.member(answer.seat).is_some_and(RoomMember::is_present);
         if !answer.as_ref().is_none_or(is_there) {
-            return Err(impossible(
-                "the speaker is not at the table: call them back",
-            ));
+            let why = "the speaker is not at the table: call them back";
+            return Err(impossible(why));
         }
-        let asked = locked.change(|room| {
-            match &answer {
-                Some(answer) => RoomRules::rewrite(room, answer, &cause, (asker, self.id)),
-                None => rules.answer_again(room, &cause, self.id),
-            }
-            Ok(None)
+        let asked = locked.update(|room| match &answer {
+            Some(answer) => RoomRules::rewrite(room, answer, &cause, (asker, self.id)),
+            None => rules.answer_again(room, &cause, self.id),
         });
-        asked.await.map(drop)
+        asked.await
     }
 
     /// Given either line of an exchange, finds the character's answer (if any) and the line that it answers.
@@ -154,10 +150,8 @@ impl RoomHost {
         }
         let before = line.order;
         let earlier = store.room_lines(RoomLineFilter { before, ..near }).await?;
-        let mut causes = earlier
-            .iter()
-            .rev()
-            .filter(|cause| may_answer(&line, cause));
+        let latest_first = earlier.iter().rev();
+        let mut causes = latest_first.filter(|cause| may_answer(&line, cause));
         let addressed = causes.clone().find(|cause| line.to.contains(&cause.seat));
         let cause = addressed.or_else(|| causes.next());
         let cause =
@@ -205,13 +199,10 @@ impl RoomHost {
         };
         for member in &mut room.members {
             member.hosts.clear();
-            if member.is_person() {
-                let is_theirs = member.seat == seat;
-                member.standing = if is_theirs {
-                    MemberStanding::Seated
-                } else {
-                    MemberStanding::Outside
-                };
+            if member.seat == seat {
+                member.standing = MemberStanding::Seated;
+            } else if member.is_person() {
+                member.standing = MemberStanding::Outside;
             }
         }
         if last.seat == seat {

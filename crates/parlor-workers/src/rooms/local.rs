@@ -1,5 +1,6 @@
 //! A room as one process holds it: its latest state, who is connected here, and the one way to change it.
 
+use crate::chat::limits::ConnectionPermit;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
@@ -36,6 +37,7 @@ struct RoomListener {
     slot: RoomSlot,
     /// `None` once the client has fallen behind or lost its seat.
     updates: Option<mpsc::Sender<RoomUpdate>>,
+    _permit: ConnectionPermit,
 }
 
 /// The right to change a room in this process.
@@ -118,11 +120,16 @@ pub(super) fn forget_hosts(member: &mut RoomMember, gone: &[Uuid]) {
 
 impl LockedRoom<'_> {
     /// Subscribes a connection to all further changes.
-    pub(super) fn listen(&self, slot: RoomSlot) -> mpsc::Receiver<RoomUpdate> {
+    pub(super) fn listen(
+        &self,
+        slot: RoomSlot,
+        permit: ConnectionPermit,
+    ) -> mpsc::Receiver<RoomUpdate> {
         let (sender, updates) = mpsc::channel(UPDATES_MAX);
         self.local.listeners.lock().push(RoomListener {
             slot,
             updates: Some(sender),
+            _permit: permit,
         });
         updates
     }
@@ -158,6 +165,15 @@ impl LockedRoom<'_> {
             }
         }
         Err(busy())
+    }
+
+    /// Like [`Self::change`], for a change that adds no line and can't be refused.
+    pub(super) async fn update(&self, update: impl Fn(&mut Room) + Sync) -> Result<(), RoomError> {
+        let change = |room: &mut Room| {
+            update(room);
+            Ok(None)
+        };
+        self.change(change).await.map(drop)
     }
 
     /// Like [`Self::change`], for a change based on a line's current state. Returns the line that `change` returns.
@@ -234,13 +250,12 @@ impl LockedRoom<'_> {
             }
             for line in lines {
                 let line = Arc::new(room.named(line));
-                let is_new = line.line.order > before.state.lines;
-                let update = if is_new {
-                    RoomUpdate::Line
+                let update = if line.line.order > before.state.lines {
+                    RoomUpdate::Line(line.clone())
                 } else {
-                    RoomUpdate::Changed
+                    RoomUpdate::Changed(line.clone())
                 };
-                local.send(&line.line.audience, &update(line.clone()));
+                local.send(&line.line.audience, &update);
             }
         }
         local.room.send_replace(room);

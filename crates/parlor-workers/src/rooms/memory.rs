@@ -89,9 +89,8 @@ async fn of_other_rooms(
             let is_shared = context.people.iter().all(|person| may_hear(line, person));
             is_shared && line.at > forgotten_until && context.is_own_memory(line)
         });
-        for line in lines {
-            found.push(PastRoomLine::of(&other, line, seat));
-        }
+        let past = |line| PastRoomLine::of(&other, line, seat);
+        found.extend(lines.into_iter().map(past));
     }
     Ok(found)
 }
@@ -145,11 +144,10 @@ impl PastRoomLine {
     }
 
     fn recollection(&self) -> Recollection {
-        let (from, text) = (self.from.clone(), self.line.text.clone());
         Recollection {
             line: PromptLine {
-                from,
-                text,
+                from: self.from.clone(),
+                text: self.line.text.clone(),
                 kind: MessageKind::Line,
                 sentiment: 0.0,
             },

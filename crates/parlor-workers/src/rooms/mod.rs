@@ -19,8 +19,8 @@ mod speaker;
 mod turn;
 mod watch;
 
-use crate::chat::ChatOptions;
 use crate::chat::completion::CompletionService;
+use crate::chat::limits::{ChatOptions, ConnectionCounter};
 use crate::chat::quota::LineQuota;
 use crate::step::{StepRunner, WorldRuntime};
 use local::LocalRoom;
@@ -53,18 +53,11 @@ struct RoomHost {
     ids: fn() -> Uuid,
     shutdown: CancellationToken,
     local_rooms: Mutex<HashMap<ConversationId, Arc<LocalRoom>>>,
-    connections: Mutex<OpenConnections>,
+    connections: ConnectionCounter,
     /// When this process last renewed its lease in the store.
     renewed_at: Mutex<Option<Instant>>,
     /// The paused worlds, whose characters don't speak.
     paused: Mutex<HashSet<Slug>>,
-}
-
-#[derive(Default)]
-struct OpenConnections {
-    by_account: HashMap<Uuid, usize>,
-    open: usize,
-    ever: u64,
 }
 
 impl RoomService {
@@ -85,7 +78,7 @@ impl RoomService {
             ids,
             shutdown,
             local_rooms: Mutex::default(),
-            connections: Mutex::default(),
+            connections: ConnectionCounter::default(),
             renewed_at: Mutex::default(),
             paused: Mutex::default(),
         }))
@@ -115,8 +108,6 @@ fn impossible(why: &'static str) -> RoomError {
 }
 
 fn rules(runtime: &WorldRuntime) -> Result<&RoomRules, RoomError> {
-    let engine = &runtime.engine;
-    engine
-        .rooms()
-        .ok_or_else(|| RoomError::NoRooms(engine.world().name.clone()))
+    let none = || RoomError::NoRooms(runtime.engine.world().name.clone());
+    runtime.engine.rooms().ok_or_else(none)
 }

@@ -7,7 +7,7 @@ use crate::step::WorldRuntime;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::prompt::lore_for;
-use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind};
 use parlor_model::{Crisis, Dice, Prompt, Purpose, Quote, World};
 use parlor_ports::PortResult;
 use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
@@ -30,7 +30,6 @@ impl RoomHost {
     ) -> PortResult<Option<PreparedAnswer>> {
         let room = &*RoomRules::for_prompts(room);
         let cause = self.store().room_line(room.id, turn.cause).await?;
-        let cause = cause.filter(|cause| !cause.changes.deleted);
         let Some(runtime) = self.runner.runtime(&room.world) else {
             return Ok(None);
         };
@@ -106,22 +105,15 @@ impl TurnContext<'_> {
     fn request(&self, history: &[RoomLine], has_model: bool) -> CompletionRequest {
         let (room, place) = (self.room, self.room.state.place.as_ref());
         let line = |line: &RoomLine| {
-            if line.seat == self.turn.speaker {
-                return HistoryLine {
-                    by: HistorySpeaker::Character,
-                    text: line.text.clone(),
-                };
+            let (mut by, mut text) = (HistorySpeaker::Character, line.text.clone());
+            if line.seat != self.turn.speaker {
+                by = HistorySpeaker::Person(Some(room.name_of(line.seat).into()));
+                if line.whisper && has_model {
+                    let to = room.names_of(&line.to).join(", ");
+                    text = format!("(whispers to {to}) {text}");
+                }
             }
-            let text = if line.whisper && has_model {
-                let to = room.names_of(&line.to).join(", ");
-                format!("(whispers to {to}) {}", line.text)
-            } else {
-                line.text.clone()
-            };
-            HistoryLine {
-                by: HistorySpeaker::Person(Some(room.name_of(line.seat).into())),
-                text,
-            }
+            HistoryLine { by, text }
         };
         CompletionRequest {
             id: self.turn.id.0,
@@ -147,22 +139,18 @@ impl TurnContext<'_> {
             None => Crisis::Unwatched,
             Some(_) if !is_person => Crisis::Unspoken,
             Some(help) => {
-                let is_theirs = |seat: SeatNumber| seat == turn.to;
-                let between = history
-                    .iter()
-                    .rev()
-                    .filter(|line| is_theirs(line.seat) || line.to.contains(&turn.to));
-                help.look_back(between.map(|line| (is_theirs(line.seat), line.text.as_str())))
+                let is_theirs = |line: &RoomLine| line.seat == turn.to;
+                let lines = history.iter().rev();
+                let between = lines.filter(|line| is_theirs(line) || line.to.contains(&turn.to));
+                help.look_back(between.map(|line| (is_theirs(line), line.text.as_str())))
             }
         };
         if !matches!(CompanionRules::of(world), Ok(None)) {
             // The world's lines under this name belong to other people's companions.
             prompt.recalled.clear();
         }
-        let stand_ins = history
-            .iter()
-            .enumerate()
-            .filter(|(_, line)| line.fallback && line.seat == turn.speaker);
+        let lines = history.iter().enumerate();
+        let stand_ins = lines.filter(|(_, line)| line.fallback && line.seat == turn.speaker);
         prompt.chat.get_or_insert_default().stand_ins = stand_ins.map(|(place, _)| place).collect();
     }
 

@@ -109,18 +109,15 @@ impl RoomApi for RoomService {
             if room.seat_of(account).is_some() {
                 return Ok(());
             }
-            let is_removed = room
-                .person(account)
-                .is_some_and(|member| member.standing == MemberStanding::Removed);
+            let standing = room.person(account).map(|member| member.standing);
+            let is_removed = standing == Some(MemberStanding::Removed);
             if is_removed || room.state.invitation != Some(digest(code)) {
                 return Err(RoomError::UnknownInvitation);
             }
             has_space.clone()?;
             let runtime = host.runtime(&room.world)?;
-            rules(&runtime)?
-                .seat_person(room, account, visitor.name.as_deref())
-                .map(drop)
-                .map_err(full)
+            let seat = rules(&runtime)?.seat_person(room, account, visitor.name.as_deref());
+            seat.map(drop).map_err(full)
         });
         seated.await.map_err(|error| match error {
             RoomError::UnknownRoom => RoomError::UnknownInvitation,
@@ -161,15 +158,56 @@ impl RoomApi for RoomService {
     async fn connect(
         &self,
         visitor: &Visitor,
-        room: ConversationId,
+        id: ConversationId,
         after: Option<LastLine>,
     ) -> Result<RoomConnection, RoomError> {
-        let number = self.0.count_connection(visitor.account)?;
-        let connected = self.0.connect(visitor, room, number, after).await;
-        if connected.is_err() {
-            self.0.uncount_connection(visitor.account);
-        }
-        connected
+        let (host, account) = (&self.0, visitor.account);
+        let permit = host.connections.admit(account, host.options)?;
+        let local = host.local_room(id).await?;
+        let locked = local.lock().await;
+        locked.refresh().await?;
+        let room = local.room()?;
+        let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+        let runtime = host.runtime(&room.world)?;
+        let rules = rules(&runtime)?;
+        let missed = host.missed(&local, seat, after).await?;
+        let dead = host.dead_hosts(&[room]).await?;
+        let slot = RoomSlot {
+            room: id,
+            account,
+            seat,
+            is_guest: visitor.is_guest(),
+            number: permit.number,
+        };
+        let updates = locked.listen(slot, permit);
+        let come = locked.change(|room| {
+            room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+            rules
+                .seat_person(room, account, visitor.name.as_deref())
+                .map_err(full)?;
+            host.note_hosts(&local, room, &dead);
+            // The process that held their connection may have been killed. If not, it adds itself again.
+            if let Some(member) = room.member_mut(seat) {
+                member.hosts = vec![host.id];
+            }
+            for turn in &mut room.state.turns {
+                if turn.asker == seat {
+                    turn.host = host.id;
+                }
+            }
+            Ok(None)
+        });
+        let room = come
+            .await
+            .and_then(|_| local.room())
+            .inspect_err(|_| local.unlisten(slot))?;
+        host.speak_in(&local);
+        Ok(RoomConnection {
+            slot,
+            room,
+            missed,
+            updates,
+        })
     }
 
     async fn say(
@@ -220,9 +258,8 @@ impl RoomApi for RoomService {
         host.speak_in(&local);
         let known = said?;
         if known.as_ref().is_some_and(|known| known.seat != slot.seat) {
-            return Err(impossible(
-                "somebody else's line has this id: make a new one",
-            ));
+            let why = "somebody else's line has this id: make a new one";
+            return Err(impossible(why));
         }
         let room = local.room()?;
         Ok(known.map(|line| room.named(line)))
@@ -230,7 +267,6 @@ impl RoomApi for RoomService {
 
     async fn disconnect(&self, slot: RoomSlot) {
         let host = &self.0;
-        host.uncount_connection(slot.account);
         let Ok(local) = host.local_room(slot.room).await else {
             return;
         };
@@ -240,10 +276,7 @@ impl RoomApi for RoomService {
             return;
         }
         let locked = local.lock().await;
-        let left = locked.change(|room| {
-            local.note_connections(room, host.id);
-            Ok(None)
-        });
+        let left = locked.update(|room| local.note_connections(room, host.id));
         if let Err(error) = left.await {
             tracing::debug!(%error, room = %slot.room, "a disconnect can't be recorded yet");
         }
@@ -319,60 +352,6 @@ impl RoomHost {
         Ok(())
     }
 
-    async fn connect(
-        self: &Arc<Self>,
-        visitor: &Visitor,
-        id: ConversationId,
-        number: u64,
-        after: Option<LastLine>,
-    ) -> Result<RoomConnection, RoomError> {
-        let (local, account) = (self.local_room(id).await?, visitor.account);
-        let locked = local.lock().await;
-        locked.refresh().await?;
-        let room = local.room()?;
-        let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
-        let runtime = self.runtime(&room.world)?;
-        let rules = rules(&runtime)?;
-        let missed = self.missed(&local, seat, after).await?;
-        let dead = self.dead_hosts(&[room]).await?;
-        let slot = RoomSlot {
-            room: id,
-            account,
-            seat,
-            is_guest: visitor.is_guest(),
-            number,
-        };
-        let updates = locked.listen(slot);
-        let come = locked.change(|room| {
-            room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
-            rules
-                .seat_person(room, account, visitor.name.as_deref())
-                .map_err(full)?;
-            self.note_hosts(&local, room, &dead);
-            // The process that held their connection may have been killed. If not, it adds itself again.
-            if let Some(member) = room.member_mut(seat) {
-                member.hosts = vec![self.id];
-            }
-            for turn in &mut room.state.turns {
-                if turn.asker == seat {
-                    turn.host = self.id;
-                }
-            }
-            Ok(None)
-        });
-        let room = come
-            .await
-            .and_then(|_| local.room())
-            .inspect_err(|_| local.unlisten(slot))?;
-        self.speak_in(&local);
-        Ok(RoomConnection {
-            slot,
-            room,
-            missed,
-            updates,
-        })
-    }
-
     /// The lines that a seat has heard since `after`, up to this process's view of the room.
     async fn missed(
         &self,
@@ -412,25 +391,6 @@ impl RoomHost {
     fn invitation_to(&self, room: ConversationId) -> String {
         format!("{}{}", room.0.simple(), (self.ids)().simple())
     }
-
-    /// Counts a new connection and returns its number.
-    fn count_connection(&self, account: Uuid) -> Result<u64, ChatError> {
-        let mut connections = self.connections.lock();
-        let theirs = connections.by_account.get(&account).copied().unwrap_or(0);
-        self.options.check_connections(connections.open, theirs)?;
-        connections.by_account.insert(account, theirs + 1);
-        connections.open += 1;
-        connections.ever += 1;
-        Ok(connections.ever)
-    }
-
-    fn uncount_connection(&self, account: Uuid) {
-        let mut connections = self.connections.lock();
-        connections.open -= 1;
-        if let Some(theirs @ 2..) = connections.by_account.remove(&account) {
-            connections.by_account.insert(account, theirs - 1);
-        }
-    }
 }
 
 /// Fills a new room from the conversation that its owner is joining. Returns the room's first lines.
@@ -469,9 +429,8 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
 /// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
 fn owned(room: &Room, account: Uuid) -> Result<(), RoomError> {
     room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
-    (room.owner == account)
-        .then_some(())
-        .ok_or(RoomError::NotOwner)
+    let is_owner = room.owner == account;
+    is_owner.then_some(()).ok_or(RoomError::NotOwner)
 }
 
 fn find_seat(rules: &RoomRules, room: &Room, who: &str) -> Result<SeatNumber, RoomError> {

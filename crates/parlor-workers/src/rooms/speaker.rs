@@ -48,17 +48,15 @@ impl RoomHost {
 
     fn own_turn(&self, local: &LocalRoom) -> Option<RoomTurn> {
         let room = local.room().ok()?;
-        RoomRules::next_turn(&room)
-            .filter(|turn| turn.host == self.id)
-            .cloned()
+        let turn = RoomRules::next_turn(&room)?;
+        (turn.host == self.id).then(|| turn.clone())
     }
 
     async fn take_turns(&self, local: &LocalRoom) {
         let mut changes = local.changes();
         while let Some(turn) = self.own_turn(local) {
-            let wait = (turn.due_at - self.runner.clock().now())
-                .to_std()
-                .unwrap_or_default();
+            let wait = turn.due_at - self.runner.clock().now();
+            let wait = wait.to_std().unwrap_or_default();
             if !wait.is_zero() {
                 // Somebody may speak meanwhile.
                 let _ = timeout(wait, changes.changed()).await;
@@ -195,9 +193,6 @@ async fn speak(
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {
     let locked = local.lock().await;
-    let dropped = locked.change(|room| {
-        room.state.turns.retain(|other| other.id != turn.id);
-        Ok(None)
-    });
-    dropped.await.map(drop)
+    let remove = |room: &mut Room| room.state.turns.retain(|other| other.id != turn.id);
+    locked.update(remove).await
 }

@@ -6,7 +6,6 @@ use parlor_model::Character;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn};
 use std::sync::Arc;
 
-/// One turn and the data needed to take it.
 pub(super) struct TurnContext<'a> {
     pub(super) room: &'a Room,
     pub(super) turn: &'a RoomTurn,

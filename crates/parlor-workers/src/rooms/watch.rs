@@ -112,10 +112,7 @@ impl RoomHost {
         let dead = self.dead_hosts(&rooms).await?;
         for local in local_rooms {
             let locked = local.lock().await;
-            let noted = locked.change(|room| {
-                self.note_hosts(local, room, &dead);
-                Ok(None)
-            });
+            let noted = locked.update(|room| self.note_hosts(local, room, &dead));
             if let Err(error) = noted.await {
                 tracing::debug!(%error, room = %local.id, "connections can't be recorded yet");
             }

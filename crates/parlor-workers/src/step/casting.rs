@@ -77,23 +77,16 @@ impl StepRunner {
         events: &[Arc<Envelope>],
         records: &[Option<SceneRecord>],
     ) {
-        if self.casting.get().is_none() {
+        if !self.casts_change() {
             return;
         }
         let mut outdated = BTreeSet::new();
         for (event, record) in events.iter().zip(records) {
-            let Some(world) = self.worlds.get(&event.world) else {
-                continue;
-            };
-            let is_known = record.as_ref().is_none_or(|record| {
-                let conversation = &record.conversation;
-                conversation.kind == ConversationKind::Session
-                    || conversation
-                        .participants
-                        .iter()
-                        .all(|name| world.named(name).is_some())
-            });
-            if !is_known {
+            if let Some(SceneRecord { conversation, .. }) = record
+                && conversation.kind != ConversationKind::Session
+                && let Some(world) = self.worlds.get(&event.world)
+                && (conversation.participants.iter()).any(|name| world.named(name).is_none())
+            {
                 outdated.insert(event.world.clone());
             }
         }
@@ -105,13 +98,9 @@ impl StepRunner {
 
 /// Whether someone is waiting for an answer to the event. Nobody is for an overheard line or a feed post.
 fn expects_answer(body: &EventBody) -> bool {
-    match body {
+    match body.original() {
         EventBody::Opening(_) => true,
         EventBody::Said(message) => message.conversation_kind != ConversationKind::Feed,
-        EventBody::Again(again) => expects_answer(&again.body),
-        EventBody::Overheard(_)
-        | EventBody::Arrival(_)
-        | EventBody::Wrote(_)
-        | EventBody::Answered(_) => false,
+        _ => false,
     }
 }

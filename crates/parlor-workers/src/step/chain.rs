@@ -3,7 +3,7 @@
 //! (docs/decisions/the-step.md).
 
 use super::commit::DecidedBatch;
-use super::{PendingResult, PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
+use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
     Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
@@ -88,25 +88,27 @@ impl StepRunner {
         steps_max: usize,
         batch: &mut DecidedBatch,
     ) {
+        let trace = latest.trace;
+        let follower = |mut effects: Effects| {
+            effects.follows = true;
+            PreparedStep::new(effects, trace)
+        };
         draft.add(&latest.effects);
         for _ in 1..steps_max {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
-                Link::Step(effects) => Some(follower(&latest, effects)),
+                Link::Step(effects) => Some(effects),
                 Link::Nothing => None,
                 // The aside must come before the answer.
                 Link::Send => break,
             };
-            let answer = match self.follow(&mut draft, &mut latest, is_said).await {
-                Link::Step(effects) => Some(follower(&latest, effects)),
-                Link::Nothing | Link::Send => None,
-            };
+            let answer = self.follow(&mut draft, &mut latest, is_said).await;
             batch.add(latest);
             if let Some(aside) = aside {
-                batch.add(aside);
+                batch.add(follower(aside));
             }
             match answer {
-                Some(answer) => latest = answer,
-                None => return,
+                Link::Step(effects) => latest = follower(effects),
+                Link::Nothing | Link::Send => return,
             }
         }
         batch.add(latest);
@@ -248,19 +250,6 @@ impl Draft {
         let knows_all = self.is_whole && (takes_part || self.loaded.is_empty());
         memory.reverse();
         (memory.len() == window || knows_all).then_some(memory)
-    }
-}
-
-fn follower(before: &PreparedStep, effects: Effects) -> PreparedStep {
-    PreparedStep {
-        effects: Effects {
-            follows: true,
-            ..effects
-        },
-        becomes: PendingResult::Step,
-        world: None,
-        trace: before.trace,
-        spans: None,
     }
 }
 

@@ -64,14 +64,9 @@ impl StepRunner {
     /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. An arrival
     /// that a model decided too late for any of its choice to apply is returned as slow again.
     pub async fn write_spoken(&self, mut prepared: Vec<PreparedStep>) -> Vec<BatchItem> {
-        let mut indexes = Vec::new();
-        for (n, step) in prepared.iter().enumerate() {
-            if matches!(step.becomes, PendingResult::Decided(_)) {
-                indexes.push(n);
-            }
-        }
-        let decided =
-            prepared.extract_if(.., |step| matches!(step.becomes, PendingResult::Decided(_)));
+        let is_decided = |step: &PreparedStep| matches!(step.becomes, PendingResult::Decided(_));
+        let indexes = Vec::from_iter((0..prepared.len()).filter(|n| is_decided(&prepared[*n])));
+        let decided = prepared.extract_if(.., |step| is_decided(step));
         let arrivals: Vec<_> = decided
             .filter_map(|step| match step.becomes {
                 PendingResult::Decided(arrival) => Some(*arrival),
@@ -139,15 +134,14 @@ impl StepRunner {
         let prepared = std::mem::take(&mut decided.prepared);
         let written = self.write_spoken(prepared).await;
         for (index, written) in decided.indexes.drain(..).zip(written) {
-            match (decided.taken.get_mut(index), written) {
+            match (&mut decided.taken[index], written) {
                 // The later steps of a chain add what they send to the first one's.
-                (Some(BatchItem::Over(StepResult::Done(rows))), written) => {
+                (BatchItem::Over(StepResult::Done(rows)), written) => {
                     if let BatchItem::Over(StepResult::Done(more)) = written {
                         rows.extend(more);
                     }
                 }
-                (Some(taken), written) => *taken = written,
-                (None, _) => {}
+                (taken, written) => *taken = written,
             }
         }
     }
@@ -164,12 +158,11 @@ impl StepRunner {
         }
         let started = Instant::now();
         let mut calls = 0;
-        let mut outcomes = self
-            .retry_forever("commit", || {
-                calls += 1;
-                self.store.commit(batch)
-            })
-            .await;
+        let commit = || {
+            calls += 1;
+            self.store.commit(batch)
+        };
+        let mut outcomes = self.retry_forever("commit", commit).await;
         let took = started.elapsed();
         if calls > 1 && self.outbox_is_the_durability() {
             sent_again(batch, &mut outcomes);
@@ -187,7 +180,7 @@ impl StepRunner {
         what: &'static str,
         mut call: impl FnMut() -> F,
     ) -> T {
-        let mut backoff = Backoff::new(uuid::Uuid::nil());
+        let mut backoff = Backoff::new(Uuid::nil());
         loop {
             match call().await {
                 Ok(value) => return value,
@@ -255,13 +248,7 @@ impl BatchCounts {
             self.fallbacks += u64::from(new.message.fallback);
         }
         self.opened += effects.opened.len() as u64;
-        let ends = matches!(
-            effects.guard,
-            Guard::Advance {
-                close_at: Some(_),
-                ..
-            }
-        );
+        let ends = matches!(effects.guard, Guard::Advance { close_at, .. } if close_at.is_some());
         // A side thread near the end of its parent's count may end with its first line.
         let closed = effects.opened.iter().filter(|c| !c.is_active()).count();
         self.closed += closed as u64 + u64::from(ends);

@@ -34,10 +34,8 @@ impl StepRunner {
             return Break(refuse(unknown_character(event)));
         };
         let Some(record) = record else {
-            return Break(refuse(format!(
-                "the store has no conversation {}",
-                event.conversation
-            )));
+            let id = event.conversation;
+            return Break(refuse(format!("the store has no conversation {id}")));
         };
         if record.conversation.world != world.name {
             return Break(refuse(format!(

@@ -1,15 +1,28 @@
 //! Loads the scenes of a batch with one query.
 
 use super::StepRunner;
-use parlor_model::{Envelope, EventBody, MessageId};
+use super::timing::BatchTimer;
+use parlor_model::Envelope;
 use parlor_ports::store::{SceneRecord, SceneRequest};
 use std::sync::Arc;
+use std::time::Instant;
 
 impl StepRunner {
-    pub(super) async fn scenes(&self, events: &[Arc<Envelope>]) -> Vec<Option<SceneRecord>> {
+    pub(super) async fn load(
+        &self,
+        events: &[Arc<Envelope>],
+    ) -> (Vec<Option<SceneRecord>>, BatchTimer) {
+        let (started, received_at) = (Instant::now(), self.clock.now());
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
-        self.retry_forever("scenes", || self.store.scenes(&requests))
-            .await
+        let scenes = || self.store.scenes(&requests);
+        let records = self.retry_forever("scenes", scenes).await;
+        self.refresh_casts(events, &records).await;
+        let timer = BatchTimer {
+            received_at,
+            started,
+            loaded: started.elapsed(),
+        };
+        (records, timer)
     }
 
     fn request(&self, event: &Envelope) -> SceneRequest {
@@ -19,22 +32,10 @@ impl StepRunner {
         let viewer = world.and_then(|world| world.character(&event.recipient));
         SceneRequest {
             conversation: event.conversation,
-            message: message_of(&event.body),
+            message: event.body.message().map(|message| message.id),
             viewer: viewer.map(|viewer| viewer.name.clone()).unwrap_or_default(),
             window: (runtime.zip(viewer)).map_or(0, |(runtime, viewer)| runtime.window_of(viewer)),
             recall: world.map_or(0, |world| world.memory.recall),
         }
-    }
-}
-
-/// The message that an event is about.
-pub(crate) fn message_of(body: &EventBody) -> Option<MessageId> {
-    match body {
-        EventBody::Opening(_)
-        | EventBody::Arrival(_)
-        | EventBody::Wrote(_)
-        | EventBody::Answered(_) => None,
-        EventBody::Said(message) | EventBody::Overheard(message) => Some(message.id),
-        EventBody::Again(again) => message_of(&again.body),
     }
 }

@@ -6,7 +6,7 @@ mod casting;
 mod chain;
 mod commit;
 mod decide;
-pub(crate) mod load;
+mod load;
 mod local_cast;
 mod place_cache;
 mod requeue;
@@ -23,25 +23,24 @@ use self::commit::DecidedBatch;
 pub use self::local_cast::LocalCast;
 use self::spans::StepSpans;
 use self::speak::DialectMeters;
-use self::timing::{BatchTimer, EventTimer};
+use self::timing::EventTimer;
 use self::travel::{ArrivalStep, PendingDecision, is_arrival};
 use crate::activity::ActivityLog;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
-use chrono::{DateTime, Utc};
 use futures::future::join_all;
 use parking_lot::{Mutex, RwLock};
 use parlor_engine::plan::WordSource;
-use parlor_engine::{Decision, Engine, Plan, Scene, SpokenLine};
+use parlor_engine::{Decision, Engine, Plan, Scene};
 use parlor_model::world::Pace;
 use parlor_model::{
     Character, Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug, World,
 };
 use parlor_ports::decision::DecisionModel;
-use parlor_ports::dialect::Dialect;
+use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
-use parlor_ports::{PortResult, exemplar, metric, trace};
+use parlor_ports::{PortResult, exemplar, metric};
 use std::collections::HashMap;
 use std::ops::ControlFlow::{Break, Continue};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -125,7 +124,7 @@ struct DecidedStep {
 /// A step with the result of generating its words.
 struct SpokenStep {
     lines: DecidedStep,
-    spoken: PortResult<Vec<SpokenLine>>,
+    spoken: PortResult<Vec<Utterance>>,
     latency: LatencyBreakdown,
     spans: Option<Box<StepSpans>>,
 }
@@ -157,6 +156,16 @@ enum PendingResult {
 }
 
 impl PreparedStep {
+    fn new(effects: Effects, trace: Uuid) -> Self {
+        Self {
+            effects,
+            becomes: PendingResult::Step,
+            world: None,
+            trace,
+            spans: None,
+        }
+    }
+
     /// Attaches the spans to record for the step.
     pub(crate) fn tracked(self, spans: Option<Box<StepSpans>>) -> Self {
         Self { spans, ..self }
@@ -197,10 +206,12 @@ pub struct StepRunner {
     sent: Mutex<Vec<EventId>>,
     /// Whether a commit has cleared some of those rows since the last check.
     cleared_by_commit: AtomicBool,
-    traffic: Traffic,
-    activity: ActivityLog,
-    served: ServedInboxes,
-    local_cast: LocalCast,
+    pub(crate) traffic: Traffic,
+    /// Reports what this process settles.
+    pub activity: ActivityLog,
+    pub(crate) served: ServedInboxes,
+    /// The characters for whom this process acts.
+    pub local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
 }
@@ -246,10 +257,8 @@ impl StepRunner {
         clock: Arc<dyn Clock>,
         bus_is_durable: bool,
     ) -> Self {
-        let worlds: Vec<_> = runtimes
-            .iter()
-            .map(|runtime| runtime.engine.world().clone())
-            .collect();
+        let engines = runtimes.iter().map(|runtime| &runtime.engine);
+        let worlds: Vec<_> = engines.map(Engine::world).cloned().collect();
         let names = worlds.iter().map(|world| world.name.clone());
         let running = runtimes.into_iter().map(RunningWorld::new).map(RwLock::new);
         Self {
@@ -325,25 +334,6 @@ impl StepRunner {
         &self.clock
     }
 
-    pub fn traffic(&self) -> &Traffic {
-        &self.traffic
-    }
-
-    /// Reports what this process settles.
-    pub fn activity(&self) -> &ActivityLog {
-        &self.activity
-    }
-
-    /// The inboxes of conversations to which this process listens.
-    pub(crate) fn served(&self) -> &ServedInboxes {
-        &self.served
-    }
-
-    /// The characters for whom this process acts.
-    pub fn local_cast(&self) -> &LocalCast {
-        &self.local_cast
-    }
-
     /// True if the bus loses its messages on a restart.
     pub fn outbox_is_the_durability(&self) -> bool {
         self.clears_own_row
@@ -355,9 +345,6 @@ impl StepRunner {
     }
 
     /// Clears sent rows, unless commits have been clearing them, in which case the next commit will.
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable; the rows are kept for the next try.
     pub async fn clear_left(&self) -> PortResult<()> {
         if self.cleared_by_commit.swap(false, Ordering::Relaxed) {
             return Ok(());
@@ -365,20 +352,14 @@ impl StepRunner {
         self.clear_sent().await
     }
 
-    /// Clears sent rows that no commit has cleared.
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable; the rows are kept for the next try.
+    /// Clears sent rows that no commit has cleared. If that fails, they are kept for the next try.
     pub async fn clear_sent(&self) -> PortResult<()> {
         let ids = std::mem::take(&mut *self.sent.lock());
         if ids.is_empty() {
             return Ok(());
         }
         let cleared = self.store.clear_outbox(&ids).await;
-        if cleared.is_err() {
-            self.sent(ids);
-        }
-        cleared
+        cleared.inspect_err(|_| self.sent(ids))
     }
 
     /// Runs a batch of events through the step and returns their results in order. Waits for the store as long as it
@@ -389,10 +370,9 @@ impl StepRunner {
         while !taken.is_empty() {
             let (mut places, mut slow) = (Vec::new(), Vec::new());
             for (place, taken) in taken {
-                match (taken, steps.get_mut(place)) {
-                    (BatchItem::Over(step), Some(slot)) => *slot = step,
-                    (BatchItem::Over(_), None) => {}
-                    (BatchItem::Slow(deferred), _) => {
+                match taken {
+                    BatchItem::Over(step) => steps[place] = step,
+                    BatchItem::Slow(deferred) => {
                         places.push(place);
                         slow.push(self.speak(*deferred));
                     }
@@ -416,13 +396,12 @@ impl StepRunner {
             .iter()
             .filter_map(|event| ArrivalStep::of(event, taken_at));
         let received = self.receive(arriving.collect()).await;
-        self.record_refusal_spans(&arrivals, &received, taken_at);
+        spans::refused(&arrivals, &received, taken_at);
         let mut received = received.into_iter();
-        let mut heard = Vec::new();
+        let mut heard = Vec::new().into_iter();
         if !lines.is_empty() {
-            heard = self.take_lines(&lines, chain).await;
+            heard = self.take_lines(&lines, chain).await.into_iter();
         }
-        let mut heard = heard.into_iter();
         record_batch_metrics(&arrivals, started);
         let next = |event| {
             let taken = if is_arrival(event) {
@@ -436,15 +415,10 @@ impl StepRunner {
     }
 
     async fn take_lines(&self, events: &[Arc<Envelope>], chain: u16) -> Vec<BatchItem> {
-        let started = Instant::now();
-        let received_at = self.clock.now();
-        let records = self.scenes(events).await;
-        self.refresh_casts(events, &records).await;
-        let loaded = started.elapsed();
+        let (records, timer) = self.load(events).await;
         exemplar::of(first(events), || {
-            metrics::histogram!(metric::LOAD_SECONDS).record(loaded);
+            metrics::histogram!(metric::LOAD_SECONDS).record(timer.loaded);
         });
-        let batch_timer = BatchTimer::new(received_at, loaded);
         let chain = self.chain_length(events.len(), chain);
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
@@ -453,7 +427,7 @@ impl StepRunner {
         for some in events.chunks(CHUNK_EVENTS) {
             // Sequential is fine: no dialect waits here, because slow ones are left to the caller.
             for (event, record) in some.iter().zip(&mut records) {
-                next.push(self.decide(event, record, &batch_timer, None).await);
+                next.push(self.decide(event, record, &timer, None).await);
             }
             for next in next.drain(..) {
                 spoken.push(match next {
@@ -469,28 +443,22 @@ impl StepRunner {
             }
         }
         let taken = self.commit(decided).await;
-        self.record_refusal_spans(events, &taken, received_at);
-        record_batch_metrics(events, started);
+        spans::refused(events, &taken, timer.received_at);
+        record_batch_metrics(events, timer.started);
         taken
     }
 
     /// Runs one event through the step with words supplied from outside. With `last`, the line ends its
     /// conversation.
     pub async fn say(&self, event: &Arc<Envelope>, text: String, last: bool) -> StepResult {
-        let started = Instant::now();
-        let received_at = self.clock.now();
-        let events = std::slice::from_ref(event);
-        let records = self.scenes(events).await;
-        self.refresh_casts(events, &records).await;
-        let batch_timer = BatchTimer::new(received_at, started.elapsed());
+        let (records, timer) = self.load(std::slice::from_ref(event)).await;
         let record = records.into_iter().next().flatten();
         let given = Some(SuppliedWords { text, last });
         let mut decided = DecidedBatch::with_capacity(1);
-        let progress = match self.decide(event, record, &batch_timer, given).await {
+        decided.push(match self.decide(event, record, &timer, given).await {
             Continue(lines) => Progress::Commit(self.settle(self.find_words(lines).await)),
             Break(over) => over,
-        };
-        decided.push(progress);
+        });
         match self.commit(decided).await.pop() {
             Some(BatchItem::Over(step)) => step,
             Some(BatchItem::Slow(_)) | None => StepResult::Nothing,
@@ -516,22 +484,6 @@ impl StepRunner {
         tokio::select! {
             spoken = self.find_words(lines) => self.settle(spoken),
             () = self.until_closed(delivered.conversation) => self.done_with(&delivered),
-        }
-    }
-
-    fn record_refusal_spans(
-        &self,
-        events: &[Arc<Envelope>],
-        taken: &[BatchItem],
-        received_at: DateTime<Utc>,
-    ) {
-        if trace::tracer().is_none() {
-            return;
-        }
-        for (event, taken) in events.iter().zip(taken) {
-            if let BatchItem::Over(StepResult::Refused(reason)) = taken {
-                spans::refused(event, received_at, reason);
-            }
         }
     }
 }
@@ -576,12 +528,7 @@ fn first(events: &[Arc<Envelope>]) -> Option<Uuid> {
 fn record_batch_metrics(events: &[Arc<Envelope>], started: Instant) {
     let took = started.elapsed();
     exemplar::of(first(events), || {
-        metrics::histogram!(metric::BATCH_SIZE).record(count_f64(events.len()));
+        metrics::histogram!(metric::BATCH_SIZE).record(events.len() as f64);
         metrics::histogram!(metric::STEP_SECONDS).record(took);
     });
-}
-
-#[expect(clippy::cast_precision_loss, reason = "batch sizes are far below 2^52")]
-fn count_f64(n: usize) -> f64 {
-    n as f64
 }

@@ -141,10 +141,8 @@ impl CachedPlace {
     /// Ends a decided batch. Removes and returns its newcomers who stay; they count as present once it is written.
     pub(super) fn take_newcomers(&mut self) -> Vec<Occupant> {
         let new = std::mem::take(&mut self.new);
-        let here = std::mem::take(&mut self.record.here);
-        let (stay, here) = here.into_iter().partition(|here| new.contains(&here.slug));
-        self.record.here = here;
-        stay
+        let is_new = |here: &mut Occupant| new.contains(&here.slug);
+        self.record.here.extract_if(.., is_new).collect()
     }
 
     /// Adds the newcomers of a batch that has been written.

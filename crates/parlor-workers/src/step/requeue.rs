@@ -1,7 +1,6 @@
 //! Steps in which nothing is said: the event is dropped, or goes back into the outbox.
 
-use super::{PendingResult, PreparedStep, StepRunner, speak};
-use parlor_engine::{Engine, Scene};
+use super::{DecidedStep, PendingResult, PreparedStep, StepRunner, speak};
 use parlor_model::{Effects, Envelope, OutboxRow};
 use parlor_ports::{PortError, metric};
 use std::sync::Arc;
@@ -14,29 +13,19 @@ impl StepRunner {
         if self.clears_own_row {
             effects.clears.push(delivered.id);
         }
-        PreparedStep {
-            effects,
-            becomes: PendingResult::Step,
-            world: None,
-            trace: delivered.trace_id(),
-            spans: None,
-        }
+        PreparedStep::new(effects, delivered.trace_id())
     }
 
     /// Puts the event back into the outbox; a relay finds it there once the world resumes.
-    pub(crate) fn park(&self, delivered: &Arc<Envelope>, inbox: String) -> PreparedStep {
+    pub(crate) fn park(&self, delivered: &Envelope, inbox: String) -> PreparedStep {
         let row = self.parked_row(delivered, inbox, delivered.tries(), Duration::ZERO);
         self.put_back(delivered, row, PendingResult::Parked)
     }
 
     /// Puts the event back into the outbox, to retry when words may be available.
-    pub(super) fn wait(
-        &self,
-        engine: &Engine,
-        delivered: &Arc<Envelope>,
-        scene: &Scene,
-        error: &PortError,
-    ) -> PreparedStep {
+    pub(super) fn wait(&self, step: &DecidedStep, error: &PortError) -> PreparedStep {
+        let (delivered, scene) = (&step.delivered, &step.scene);
+        let engine = &step.running.runtime.engine;
         let tries = delivered.tries();
         let event = scene.envelope.id;
         let wait = speak::wait(engine.seed(), event, tries, error.retry_after());
@@ -62,9 +51,8 @@ impl StepRunner {
     ) -> PreparedStep {
         let tries = delivered.tries();
         let event = delivered.event().id;
-        let seed = self
-            .runtime(&delivered.world)
-            .map_or(0, |runtime| runtime.engine.seed());
+        let runtime = self.runtime(&delivered.world);
+        let seed = runtime.map_or(0, |runtime| runtime.engine.seed());
         let wait = speak::wait(seed, event, tries, error.retry_after());
         metrics::counter!(metric::WAITS).increment(1);
         if tries == 0 {
@@ -77,7 +65,7 @@ impl StepRunner {
     /// Puts the event back into the outbox, to be redelivered after `wait` with `tries` failed attempts.
     pub(super) fn retry_later(
         &self,
-        delivered: &Arc<Envelope>,
+        delivered: &Envelope,
         inbox: String,
         tries: u32,
         wait: Duration,
@@ -86,16 +74,10 @@ impl StepRunner {
         self.put_back(delivered, row.clone(), PendingResult::Waits(row))
     }
 
-    fn parked_row(
-        &self,
-        delivered: &Arc<Envelope>,
-        inbox: String,
-        tries: u32,
-        wait: Duration,
-    ) -> OutboxRow {
+    fn parked_row(&self, event: &Envelope, inbox: String, tries: u32, wait: Duration) -> OutboxRow {
         OutboxRow {
             inbox,
-            envelope: Arc::new(delivered.again(tries)),
+            envelope: Arc::new(event.again(tries)),
             due_at: self.clock.now() + wait,
             parked: true,
         }
@@ -106,13 +88,8 @@ impl StepRunner {
         self.put_back(delivered, row, PendingResult::Step)
     }
 
-    fn put_back(
-        &self,
-        delivered: &Envelope,
-        row: OutboxRow,
-        becomes: PendingResult,
-    ) -> PreparedStep {
-        let mut prepared = self.done_with(delivered);
+    fn put_back(&self, event: &Envelope, row: OutboxRow, becomes: PendingResult) -> PreparedStep {
+        let mut prepared = self.done_with(event);
         prepared.effects.sends.push(row);
         prepared.becomes = becomes;
         prepared

@@ -66,11 +66,9 @@ impl Reservations {
     }
 
     /// Whether any character at a place is reserved.
-    pub(super) fn any_of(&self, place_key: &PlaceKey) -> bool {
+    pub(super) fn any_of(&self, (world, place): &PlaceKey) -> bool {
         let taken = self.0.lock();
-        taken
-            .iter()
-            .any(|(world, place, _)| (world, place) == (&place_key.0, &place_key.1))
+        taken.iter().any(|(w, p, _)| w == world && p == place)
     }
 }
 

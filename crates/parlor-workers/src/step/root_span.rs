@@ -12,7 +12,6 @@ use uuid::Uuid;
 pub(crate) struct RootSpan(Option<(&'static dyn Tracer, DateTime<Utc>, Instant)>);
 
 impl RootSpan {
-    /// Starts timing now.
     pub(crate) fn begin(runner: &StepRunner) -> Self {
         Self(trace::tracer().map(|tracer| (tracer, runner.clock().now(), Instant::now())))
     }
@@ -30,10 +29,7 @@ impl RootSpan {
             Some((false, place)) => (0, Some((place.trace, place.span))),
             None => (0, None),
         };
-        let place = SpanContext {
-            trace,
-            span: parent,
-        };
+        let place = SpanContext::new(trace, parent);
         let id = trace::made_id(EventId(trace));
         let mut span = Span::new(place, id, SpanKind::Internal, name);
         span.link = link;
@@ -48,16 +44,10 @@ impl RootSpan {
         world: &Slug,
         event: OutboxRow,
     ) {
-        let place = SpanContext {
-            trace: session.0,
-            span: trace::made_id(EventId(session.0)),
-        };
+        let place = SpanContext::made(session.0, EventId(session.0));
         let id = trace::handled_id(EventId(line.0));
-        self.record(
-            Span::new(place, id, SpanKind::Internal, "say"),
-            world,
-            &[event],
-        );
+        let span = Span::new(place, id, SpanKind::Internal, "say");
+        self.record(span, world, &[event]);
     }
 
     /// Whether this trace is sampled.
@@ -70,10 +60,7 @@ impl RootSpan {
             return;
         };
         let took = started.elapsed();
-        let cause = SpanContext {
-            trace: span.trace,
-            span: span.id,
-        };
+        let cause = SpanContext::new(span.trace, span.id);
         let conversation = span.trace.to_string();
         tracer.record(
             span.at(began, took)

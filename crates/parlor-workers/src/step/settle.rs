@@ -6,23 +6,18 @@ use super::{DecidedStep, PendingResult, PreparedStep, SpokenStep, StepRunner, sp
 impl StepRunner {
     /// Generates the words of a plan.
     pub(super) async fn find_words(&self, lines: DecidedStep) -> SpokenStep {
-        let DecidedStep {
-            delivered,
-            running,
-            scene,
-            plan,
-            timer,
-        } = &lines;
+        let (delivered, running, scene) = (&lines.delivered, &lines.running, &lines.scene);
         let world = running.runtime.engine.world();
         let inbox = || world.inbox_in(&scene.conversation, &scene.me);
-        let mut spans = StepSpans::of(delivered, inbox, timer);
+        let mut spans = StepSpans::of(delivered, inbox, &lines.timer);
         let line_spans = spans.as_ref().map(|spans| spans.line_spans());
-        let spoken = speak::speak(running, plan, delivered.traceparent, line_spans.as_ref()).await;
+        let parent = delivered.traceparent;
+        let spoken = speak::speak(running, &lines.plan, parent, line_spans.as_ref()).await;
         if let (Some(spans), Some(line_spans)) = (&mut spans, line_spans) {
             spans.spoken(line_spans);
         }
         SpokenStep {
-            latency: timer.spoken(),
+            latency: lines.timer.spoken(),
             spoken,
             spans,
             lines,
@@ -31,33 +26,24 @@ impl StepRunner {
 
     /// Turns a spoken plan into effects. If no words were available, the event is retried later.
     pub(super) fn settle(&self, step: SpokenStep) -> PreparedStep {
-        let DecidedStep {
-            delivered,
-            running,
-            scene,
-            plan,
-            ..
-        } = step.lines;
-        let engine = &running.runtime.engine;
+        let lines = step.lines;
         let spoken = match step.spoken {
             Ok(spoken) => spoken,
-            Err(error) => {
-                let waits = self.wait(engine, &delivered, &scene, &error);
-                return waits.tracked(step.spans);
-            }
+            Err(error) => return self.wait(&lines, &error).tracked(step.spans),
         };
-        let mut effects = engine.settle(&scene, plan, spoken, self.clock.now());
+        let engine = &lines.running.runtime.engine;
+        let mut effects = engine.settle(&lines.scene, lines.plan, spoken, self.clock.now());
         for said in &mut effects.messages {
             said.latency = Some(step.latency);
         }
         if self.clears_own_row {
-            effects.clears.push(delivered.id);
+            effects.clears.push(lines.delivered.id);
         }
         PreparedStep {
             effects,
             becomes: PendingResult::Step,
             world: Some(engine.world().clone()),
-            trace: delivered.traceparent.trace,
+            trace: lines.delivered.trace_id(),
             spans: step.spans,
         }
     }

@@ -1,9 +1,10 @@
 //! The spans of a step, collected as it runs and recorded when it ends.
 
-use super::PendingResult;
 use super::timing::EventTimer;
+use super::{BatchItem, PendingResult, StepResult};
 use crate::step::speak::LineSpans;
 use chrono::{DateTime, Utc};
+use parking_lot::Mutex;
 use parlor_model::{Effects, Envelope, OutboxRow};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
@@ -64,10 +65,7 @@ impl StepSpans {
 
     /// The parent of the step's parts while the step is running.
     fn place(&self) -> SpanContext {
-        SpanContext {
-            trace: self.delivered.traceparent.trace,
-            span: self.base,
-        }
+        SpanContext::new(self.delivered.trace_id(), self.base)
     }
 
     fn next_part(&self) -> u64 {
@@ -90,10 +88,7 @@ impl StepSpans {
         let Some(spans) = spans else {
             return ActiveSpan::at(delivered.traceparent).during(work).await;
         };
-        let here = ActiveSpan::at(SpanContext {
-            span: spans.next_part(),
-            ..spans.place()
-        });
+        let here = ActiveSpan::at(SpanContext::new(spans.place().trace, spans.next_part()));
         let (began, started) = (spans.tracer.now(), Instant::now());
         let done = here.during(work).await;
         spans.part(name, began, started.elapsed());
@@ -102,12 +97,16 @@ impl StepSpans {
 
     /// A collector for the spans of the step's lines.
     pub(super) fn line_spans(&self) -> LineSpans {
-        LineSpans::new(self.tracer, self.place())
+        LineSpans {
+            tracer: self.tracer,
+            place: self.place(),
+            spans: Mutex::default(),
+        }
     }
 
     /// Adds the spans of the step's lines, whether or not words were found.
     pub(super) fn spoken(&mut self, line_spans: LineSpans) {
-        self.parts.extend(line_spans.spans());
+        self.parts.extend(line_spans.spans.into_inner());
     }
 
     /// Records the step once it is written.
@@ -118,30 +117,21 @@ impl StepSpans {
         outcome: &CommitOutcome,
         written: &CommitTiming,
     ) {
-        if matches!(
-            (outcome, becomes),
-            (CommitOutcome::Stale, PendingResult::Arrived(_))
-        ) {
+        let (done, became) = match (outcome, becomes) {
             // Lost a race at the place: the arrival is retried and recorded then.
-            return;
-        }
-        let done = *outcome == CommitOutcome::Applied
-            && matches!(becomes, PendingResult::Step | PendingResult::Arrived(_));
-        let became = match (outcome, becomes) {
-            (CommitOutcome::Stale, _) => "handled before",
-            (_, PendingResult::Step | PendingResult::Arrived(_) | PendingResult::Decided(_)) => {
-                "done"
-            }
-            (_, PendingResult::Parked) => "parked",
-            (_, PendingResult::Waits(_)) => "waits",
+            (CommitOutcome::Stale, PendingResult::Arrived(_)) => return,
+            (CommitOutcome::Stale, _) => (false, "handled before"),
+            (_, PendingResult::Step | PendingResult::Arrived(_)) => (true, "done"),
+            (_, PendingResult::Decided(_)) => (false, "done"),
+            (_, PendingResult::Parked) => (false, "parked"),
+            (_, PendingResult::Waits(_)) => (false, "waits"),
         };
-        self.commit(written);
+        self.add_commit(written);
         let sends = if done { &effects.sends[..] } else { &[] };
         self.record(done, became, written, sends);
     }
 
-    /// Adds the span of the commit.
-    fn commit(&mut self, written: &CommitTiming) {
+    fn add_commit(&mut self, written: &CommitTiming) {
         let id = trace::within_id(self.base, 1);
         let commit = Span::new(self.place(), id, SpanKind::Client, "commit");
         self.parts.push(commit.at(written.began, written.took));
@@ -158,7 +148,7 @@ impl StepSpans {
 
     /// Records a line that was stored.
     pub(crate) fn stored(mut self, written: &CommitTiming) {
-        self.commit(written);
+        self.add_commit(written);
         self.record(true, "done", written, &[]);
     }
 
@@ -169,35 +159,36 @@ impl StepSpans {
         } else {
             self.base
         };
-        let made = self.delivered.traceparent;
         let took = last.began - self.began;
         let took = took.to_std().unwrap_or_default() + last.took;
-        let process = process(made, id, &self.delivered, &self.inbox)
+        let process = process(&self.delivered, id, &self.inbox)
             .with("parlor.step", became)
             .at(self.began, took);
         self.tracer.record(process);
         for span in self.parts {
             self.tracer.record(Span { parent: id, ..span });
         }
-        let within = SpanContext {
-            trace: made.trace,
-            span: id,
-        };
+        let within = SpanContext::new(self.delivered.trace_id(), id);
         for row in sends {
             created(self.tracer, row, within, last);
         }
     }
 }
 
-/// Records that an event can never be handled.
-pub(super) fn refused(delivered: &Envelope, began: DateTime<Utc>, reason: &str) {
-    let Some(tracer) = trace::tracer().filter(|tracer| tracer.wants(delivered.trace_id())) else {
+/// Records the events of a batch that can never be handled.
+pub(super) fn refused(events: &[Arc<Envelope>], taken: &[BatchItem], began: DateTime<Utc>) {
+    let Some(tracer) = trace::tracer() else {
         return;
     };
-    let id = base(delivered, began);
-    let inbox = delivered.recipient.as_str();
-    let span = process(delivered.traceparent, id, delivered, inbox).failed("refused", reason);
-    tracer.record(span.at(began, Duration::ZERO));
+    for (event, taken) in events.iter().zip(taken) {
+        if let BatchItem::Over(StepResult::Refused(reason)) = taken
+            && tracer.wants(event.trace_id())
+        {
+            let (id, inbox) = (base(event, began), event.recipient.as_str());
+            let span = process(event, id, inbox).failed("refused", reason);
+            tracer.record(span.at(began, Duration::ZERO));
+        }
+    }
 }
 
 /// Records the creation of an event, as a child of `cause`.
@@ -209,10 +200,7 @@ pub(crate) fn created(
 ) {
     let trace = row.envelope.trace_id();
     let parent = if trace == cause.trace { cause.span } else { 0 };
-    let place = SpanContext {
-        trace,
-        span: parent,
-    };
+    let place = SpanContext::new(trace, parent);
     let id = trace::made_id(row.envelope.id);
     let name = format!("create {}", row.inbox);
     let span = Span::new(place, id, SpanKind::Producer, name);
@@ -221,7 +209,8 @@ pub(crate) fn created(
     tracer.record(span);
 }
 
-fn process(made: SpanContext, id: u64, delivered: &Envelope, inbox: &str) -> Span {
+fn process(delivered: &Envelope, id: u64, inbox: &str) -> Span {
+    let made = delivered.traceparent;
     let span = Span::new(made, id, SpanKind::Consumer, format!("process {inbox}"));
     let recipient = if delivered.arriving().is_some() {
         "parlor.place"
@@ -234,14 +223,12 @@ fn process(made: SpanContext, id: u64, delivered: &Envelope, inbox: &str) -> Spa
 /// Adds the attributes of a messaging operation, following OpenTelemetry's conventions. The messaging system is
 /// added to all spans when they are exported.
 pub(crate) fn about(span: Span, operation: &'static str, envelope: &Envelope, inbox: &str) -> Span {
+    let conversation = envelope.conversation.to_string();
     span.with("messaging.operation.name", operation)
         .with("messaging.operation.type", operation)
         .with("messaging.destination.name", inbox)
         .with("messaging.message.id", envelope.id.to_string())
-        .with(
-            "messaging.message.conversation_id",
-            envelope.conversation.to_string(),
-        )
+        .with("messaging.message.conversation_id", conversation)
         .with("parlor.world", envelope.world.as_str())
 }
 

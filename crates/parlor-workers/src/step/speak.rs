@@ -5,7 +5,7 @@ use foldhash::HashMap;
 use futures::future::try_join_all;
 use metrics::{Counter, Histogram};
 use parking_lot::Mutex;
-use parlor_engine::{Plan, PlannedLine, SpokenLine, WordSource};
+use parlor_engine::{Plan, PlannedLine, WordSource};
 use parlor_model::{Dice, EventId};
 use parlor_ports::dialect::Utterance;
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
@@ -44,13 +44,11 @@ pub(crate) async fn speak(
     plan: &Plan,
     place: SpanContext,
     line_spans: Option<&LineSpans>,
-) -> PortResult<Vec<SpokenLine>> {
+) -> PortResult<Vec<Utterance>> {
     let Some(line_spans) = line_spans else {
         if let [line] = plan.lines.as_slice() {
-            let spoken = ActiveSpan::at(place)
-                .during(speak_line(running, line))
-                .await?;
-            return Ok(vec![spoken]);
+            let here = ActiveSpan::at(place);
+            return Ok(vec![here.during(speak_line(running, line)).await?]);
         }
         let lines = plan.lines.iter().map(|line| speak_line(running, line));
         return ActiveSpan::at(place).during(try_join_all(lines)).await;
@@ -59,41 +57,25 @@ pub(crate) async fn speak(
     try_join_all(lines.map(|(n, line)| line_spans.line(running, line, n))).await
 }
 
-/// Collects the spans of a plan's lines.
+/// Collects the spans of a plan's lines, which are children of `place`.
 pub(crate) struct LineSpans {
-    tracer: &'static dyn Tracer,
-    place: SpanContext,
-    spans: Mutex<Vec<Span>>,
+    pub(super) tracer: &'static dyn Tracer,
+    pub(super) place: SpanContext,
+    pub(super) spans: Mutex<Vec<Span>>,
 }
 
 impl LineSpans {
-    /// A collector whose spans are children of `place`.
-    pub(crate) fn new(tracer: &'static dyn Tracer, place: SpanContext) -> Self {
-        Self {
-            tracer,
-            place,
-            spans: Mutex::default(),
-        }
-    }
-
-    pub(crate) fn spans(self) -> Vec<Span> {
-        self.spans.into_inner()
-    }
-
     async fn line(
         &self,
         running: &RunningWorld,
         line: &PlannedLine,
         n: u64,
-    ) -> PortResult<SpokenLine> {
+    ) -> PortResult<Utterance> {
         let WordSource::Prompt(prompt) = &line.words else {
             return speak_line(running, line).await;
         };
         let id = trace::within_id(self.place.span, LINES_FROM + n);
-        let here = ActiveSpan::at(SpanContext {
-            span: id,
-            ..self.place
-        });
+        let here = ActiveSpan::at(SpanContext::new(self.place.trace, id));
         let (began, started) = (self.tracer.now(), Instant::now());
         let spoken = here.during(speak_line(running, line)).await;
         let name = format!("speak {}", prompt.speaker.dialect);
@@ -110,15 +92,9 @@ impl LineSpans {
     }
 }
 
-async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<SpokenLine> {
+async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Utterance> {
     let prompt = match &line.words {
-        WordSource::Given(text) => {
-            return Ok(SpokenLine {
-                text: text.clone(),
-                fallback: false,
-                sentiment: None,
-            });
-        }
+        WordSource::Given(text) => return Ok(Utterance::new(text)),
         WordSource::Prompt(prompt) => prompt,
     };
     let started = Instant::now();
@@ -129,20 +105,14 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Sp
     };
     running.meters.count(dialect, &spoken, started.elapsed());
     match spoken {
-        Ok(said) => Ok(SpokenLine {
-            text: said.text,
-            fallback: said.fallback,
-            sentiment: said.sentiment,
-        }),
-        Err(error) if error.is_retryable() => Err(error),
-        Err(error) => {
+        Err(error) if !error.is_retryable() => {
             tracing::warn!(character = %prompt.speaker.slug, %error, "no words found");
-            Ok(SpokenLine {
-                text: SPEECHLESS.to_owned(),
+            Ok(Utterance {
                 fallback: true,
-                sentiment: None,
+                ..Utterance::new(SPEECHLESS)
             })
         }
+        spoken => spoken,
     }
 }
 
@@ -215,10 +185,8 @@ pub(crate) fn wait(
     let ceiling = WAIT_FIRST
         .saturating_mul(1_u32.checked_shl(tries).unwrap_or(u32::MAX))
         .min(WAIT_LONGEST);
-    let share = Dice::new(seed, event.0)
-        .roll(&format!("wait {tries}"))
-        .unit();
-    let own = ceiling / 2 + (ceiling / 2).mul_f64(share);
+    let mut roll = Dice::new(seed, event.0).roll(&format!("wait {tries}"));
+    let own = ceiling / 2 + (ceiling / 2).mul_f64(roll.unit());
     retry_after.unwrap_or_default().min(RETRY_AFTER_MAX) + own
 }
 

@@ -6,9 +6,10 @@ use std::time::{Duration, Instant};
 
 /// The timing of a batch whose scenes are loaded.
 pub(super) struct BatchTimer {
-    received_at: DateTime<Utc>,
-    loaded: Duration,
-    loaded_at: Instant,
+    pub(super) received_at: DateTime<Utc>,
+    pub(super) started: Instant,
+    /// How long loading took.
+    pub(super) loaded: Duration,
 }
 
 /// The timing of one decided event.
@@ -20,15 +21,6 @@ pub(super) struct EventTimer {
 }
 
 impl BatchTimer {
-    /// Times a batch received at `received_at`, whose scenes have just finished loading and took `loaded`.
-    pub(super) fn new(received_at: DateTime<Utc>, loaded: Duration) -> Self {
-        Self {
-            received_at,
-            loaded,
-            loaded_at: Instant::now(),
-        }
-    }
-
     /// The timing of an event that has just been decided.
     pub(super) fn decided(&self, event: &Envelope) -> EventTimer {
         let decided_at = Instant::now();
@@ -40,7 +32,7 @@ impl BatchTimer {
                 // The clock of another machine may be ahead.
                 waited: u64::try_from(waited).unwrap_or(0),
                 loaded: micros(self.loaded),
-                decided: micros(decided_at - self.loaded_at),
+                decided: micros(decided_at - (self.started + self.loaded)),
                 spoke: 0,
             },
             decided_at,

@@ -13,11 +13,11 @@ use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, ArrivalOutcome, Departure, Stop, TravelChoice, TravelQuestion};
 use parlor_model::travel::PlaceRecord;
 use parlor_model::world::{Pace, Place};
-use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy, Prompt, World};
+use parlor_model::{Dice, Effects, Envelope, EventId, Incident, MovedBy, World};
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
-use parlor_ports::dialect::Dialect;
 use parlor_ports::metric;
 use parlor_ports::store::CommitOutcome;
+use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::travel::{PastRequest, PlaceRequest};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -83,11 +83,6 @@ impl ArrivalStep {
     fn place_key(&self) -> PlaceKey {
         (self.event.world.clone(), self.event.recipient.clone())
     }
-
-    /// The move that arrives.
-    fn made(&self) -> Option<&Move> {
-        self.event.arriving()
-    }
 }
 
 /// True for an event that is for a place.
@@ -99,42 +94,25 @@ impl StepRunner {
     /// Runs arrivals through the step, both new ones and those that a model has decided. Returns their results in
     /// order.
     pub(super) async fn receive(&self, arrivals: Vec<ArrivalStep>) -> Vec<BatchItem> {
-        let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
-        taken.resize_with(arrivals.len(), || None);
+        let nothing = |_| BatchItem::Over(StepResult::Nothing);
+        let mut taken: Vec<_> = (0..arrivals.len()).map(nothing).collect();
         let mut open: Vec<_> = arrivals.into_iter().enumerate().collect();
         while let Some((_, first)) = open.first() {
             let place_key = first.place_key();
             let here = open.extract_if(.., |(_, arrival)| arrival.place_key() == place_key);
-            let here = here.collect();
-            self.receive_at(&place_key, here, &mut taken).await;
-        }
-        let taken = taken.into_iter();
-        taken
-            .map(|t| t.unwrap_or(BatchItem::Over(StepResult::Nothing)))
-            .collect()
-    }
-
-    /// Runs the arrivals at one place through the step.
-    async fn receive_at(
-        &self,
-        place_key: &PlaceKey,
-        mut open: Vec<(usize, ArrivalStep)>,
-        taken: &mut [Option<BatchItem>],
-    ) {
-        let mut attempts = 0;
-        while !open.is_empty() {
-            attempts += 1;
-            let ends = self.attempt(place_key, &open, attempts).await;
-            let mut next = Vec::new();
-            for ((n, arrival), end) in open.into_iter().zip(ends) {
-                match (end, taken.get_mut(n)) {
-                    (None, _) => next.push((n, arrival)),
-                    (end, Some(slot)) => *slot = end,
-                    (Some(_), None) => {}
+            let (mut here, mut attempts): (Vec<_>, _) = (here.collect(), 0);
+            while !here.is_empty() {
+                attempts += 1;
+                let ends = self.attempt(&place_key, &here, attempts).await;
+                for ((n, arrival), end) in std::mem::take(&mut here).into_iter().zip(ends) {
+                    match end {
+                        Some(end) => taken[n] = end,
+                        None => here.push((n, arrival)),
+                    }
                 }
             }
-            open = next;
         }
+        taken
     }
 
     /// One attempt: loads the place, decides, and commits once. Returns `None` for an arrival that must be retried,
@@ -193,9 +171,7 @@ impl StepRunner {
         }
         drop((cached, leaving));
         for (n, step) in at.into_iter().zip(written) {
-            if let Some(slot) = taken.get_mut(n) {
-                *slot = step.map(BatchItem::Over);
-            }
+            taken[n] = step.map(BatchItem::Over);
         }
         taken
     }
@@ -211,7 +187,7 @@ impl StepRunner {
     ) -> (Vec<Arrival>, bool) {
         let now = self.clock.now();
         let from_moves = || -> Option<Vec<Arrival>> {
-            let made = arrivals.iter().map(|(_, arrival)| arrival.made());
+            let made = arrivals.iter().map(|(_, arrival)| arrival.event.arriving());
             made.map(|made| Arrival::from_move(made?)).collect()
         };
         let is_enough = attempts == 1 && self.decision_model(&place_key.0).is_none();
@@ -333,19 +309,16 @@ impl StepRunner {
             };
             return defer(DeferredWork::Arrival(pending));
         }
-        let onward = match (departure, chosen) {
+        let onward = match (&departure, &chosen) {
             (None, _) => None,
             // The model's choice wins over the rules, if any of it still applies.
-            (Some(_), Some((departure, incident))) => Some((departure, incident, MovedBy::Model)),
+            (Some(_), Some((chosen, incident))) => Some((chosen, incident.clone(), MovedBy::Model)),
             (Some(departure), None) => {
-                let incident = narrate(&running, &stop, travel, &departure, &mut arrival).await;
+                let incident = narrate(&running, &stop, travel, departure, &mut arrival).await;
                 Some((departure, incident, MovedBy::Script))
             }
         };
         let pace = record.pace.map_or(engine.pace(), Pace::duration);
-        let onward = onward
-            .as_ref()
-            .map(|(d, incident, by)| (d, incident.clone(), *by));
         let mut effects = stop.settle(onward, self.clock.now(), pace);
         if self.clears_own_row {
             effects.clears.push(arrival.delivered.id);
@@ -360,17 +333,11 @@ impl StepRunner {
     }
 
     pub(super) async fn ask_model(&self, pending: PendingDecision) -> ArrivalStep {
-        let PendingDecision {
-            mut arrival,
-            asked,
-            past,
-            decision_model,
-        } = pending;
-        let before = self.before(&arrival, &past).await;
-        let question = question(asked, &before);
-        let decided = arrival
-            .during("decide", decision_model.decide(&question))
-            .await;
+        let mut arrival = pending.arrival;
+        let before = self.before(&arrival, &pending.past).await;
+        let question = question(pending.asked, &before);
+        let decides = pending.decision_model.decide(&question);
+        let decided = arrival.during("decide", decides).await;
         arrival.asked += 1;
         match decided.map(|answer| TravelChoice::read(&answer)) {
             Ok(Ok(choice)) => arrival.choice = Some(choice),
@@ -385,7 +352,7 @@ impl StepRunner {
 
     /// Describes what happened before an arrival. Empty on failure: a question without history is better than none.
     async fn before(&self, arrival: &ArrivalStep, past: &PastRequest) -> String {
-        let Some(made) = arrival.made().filter(|_| past.limit > 0) else {
+        let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
             return String::new();
         };
         let lately = self.store.lately(past).await.unwrap_or_else(|error| {
@@ -402,13 +369,11 @@ impl StepRunner {
         prepared: Vec<PreparedStep>,
         is_last: bool,
     ) -> Vec<Option<StepResult>> {
-        let arrivals: Vec<Option<ArrivalStep>> = prepared
-            .iter()
-            .map(|step| match &step.becomes {
-                PendingResult::Arrived(arrival) => Some(ArrivalStep::clone(arrival)),
-                _ => None,
-            })
-            .collect();
+        let arrival = |step: &PreparedStep| match &step.becomes {
+            PendingResult::Arrived(arrival) => Some(ArrivalStep::clone(arrival)),
+            _ => None,
+        };
+        let arrivals: Vec<_> = prepared.iter().map(arrival).collect();
         let steps = self.write_guarded(prepared).await;
         let mut written = Vec::with_capacity(steps.len());
         for ((step, outcome), arrival) in steps.into_iter().zip(arrivals) {
@@ -423,15 +388,13 @@ impl StepRunner {
 
     /// Puts an arrival back into the outbox for a moment.
     async fn requeue_arrival(&self, arrival: ArrivalStep) -> StepResult {
-        let delivered = &arrival.delivered;
-        let world = self.worlds.get(&delivered.world);
-        let place = world
-            .as_ref()
-            .and_then(|w| w.place(&delivered.recipient).cloned());
-        let (Some(world), Some(place)) = (world, place) else {
+        let Some(world) = self.worlds.get(&arrival.delivered.world) else {
             return StepResult::Nothing;
         };
-        let prepared = self.retry_arrival(&world, &place, arrival, BUSY_WAIT);
+        let Some(place) = world.place(&arrival.delivered.recipient) else {
+            return StepResult::Nothing;
+        };
+        let prepared = self.retry_arrival(&world, place, arrival, BUSY_WAIT);
         let written = self.write_guarded(vec![prepared]).await.pop();
         written.map_or(StepResult::Nothing, |(step, _)| step)
     }
@@ -462,25 +425,18 @@ async fn narrate(
     let place: &Place = stop.place;
     let name = place.dialect.as_ref().or(travel.scenes.as_ref());
     let dialect = name.and_then(|name| Some((name, running.runtime.dialects.get(name)?)));
-    let words = match dialect {
-        None => None,
-        Some((name, dialect)) => {
-            let prompt = travel::prompt_of(stop.world, place, departure, name, stop.dice);
-            let speaks = speak(place, &**dialect, &prompt);
-            arrival.during(&format!("speak {name}"), speaks).await
-        }
+    let Some((name, dialect)) = dialect else {
+        return travel::incident_of(place, departure, None);
     };
-    travel::incident_of(place, departure, words)
-}
-
-async fn speak(place: &Place, dialect: &dyn Dialect, prompt: &Prompt) -> Option<String> {
-    match dialect.speak(prompt).await {
-        Ok(said) => Some(said.text),
-        Err(error) => {
+    let prompt = travel::prompt_of(stop.world, place, departure, name, stop.dice);
+    let speaks = async {
+        let said = dialect.speak(&prompt).await;
+        said.inspect_err(|error| {
             tracing::warn!(place = %place.slug, %error, "no words for what happens here");
-            None
-        }
-    }
+        })
+    };
+    let said = arrival.during(&format!("speak {name}"), speaks).await;
+    travel::incident_of(place, departure, said.ok().map(|said| said.text))
 }
 
 fn question(asked: TravelQuestion, before: &str) -> DecisionRequest {
@@ -494,6 +450,6 @@ fn question(asked: TravelQuestion, before: &str) -> DecisionRequest {
 /// Counts what was written.
 pub(super) fn count(effects: &Effects) {
     for new in &effects.moves {
-        metrics::counter!(metric::MOVES, "by" => new.made.by.as_str()).increment(1);
+        metrics::counter!(metric::MOVES, "by" => new.made.by.word()).increment(1);
     }
 }

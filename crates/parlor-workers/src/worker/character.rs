@@ -51,18 +51,6 @@ impl Default for Concurrency {
     }
 }
 
-impl Concurrency {
-    /// Handles one message at a time.
-    fn one_by_one(self) -> Self {
-        Self {
-            prefetch: 1,
-            batch_max: 1,
-            lanes: 1,
-            ..self
-        }
-    }
-}
-
 /// When a delivery is acknowledged.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum AckMode {
@@ -80,20 +68,23 @@ pub struct Handling {
     pub effort: Duration,
 }
 
-pub struct CharacterOptions {
-    pub world: Arc<World>,
-    pub inboxes: Vec<String>,
-    /// Name of the consumer.
-    pub group: String,
-    pub load: Concurrency,
-    pub handling: Handling,
+/// Makes roles for the inboxes of a world, as they appear.
+#[derive(Clone)]
+pub struct RoleFactory {
+    pub(crate) runner: Arc<StepRunner>,
+    pub(crate) bus: Arc<dyn Bus>,
+    pub(crate) relay: RelayHandle,
+    /// The limits of each role.
+    pub(crate) load: Concurrency,
+    pub(crate) handling: Handling,
 }
 
 pub struct CharacterRole {
-    options: CharacterOptions,
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
+    factory: RoleFactory,
+    world: Arc<World>,
+    inboxes: Vec<String>,
+    /// Name of the consumer.
+    pub group: String,
     /// The result of [`CharacterRole::listen`].
     listening: Option<PortResult<Box<dyn Subscription>>>,
 }
@@ -110,22 +101,42 @@ pub(crate) struct Lane {
     chain: u16,
 }
 
-impl CharacterRole {
+impl RoleFactory {
     pub fn new(
-        options: CharacterOptions,
         runner: Arc<StepRunner>,
         bus: Arc<dyn Bus>,
         relay: RelayHandle,
+        load: Concurrency,
     ) -> Self {
         Self {
-            options,
             runner,
             bus,
             relay,
-            listening: None,
+            load,
+            handling: Handling::default(),
         }
     }
 
+    /// A role in the consumer group of the whole cast, whether its inboxes are consumed together or separately. On
+    /// Kafka a group with another name would receive all messages again.
+    pub fn role(&self, world: Arc<World>, inboxes: Vec<String>) -> CharacterRole {
+        let mut factory = self.clone();
+        if !self.handling.effort.is_zero() {
+            // One message at a time.
+            let load = &mut factory.load;
+            (load.prefetch, load.batch_max, load.lanes) = (1, 1, 1);
+        }
+        CharacterRole {
+            factory,
+            group: world.topology_of_all(&[]).cast_group,
+            world,
+            inboxes,
+            listening: None,
+        }
+    }
+}
+
+impl CharacterRole {
     /// Subscribes early, once, for callers that can't wait for [`CharacterRole::run`] to do it. Any error is
     /// returned by `run`.
     pub async fn listen(&mut self) {
@@ -133,27 +144,19 @@ impl CharacterRole {
     }
 
     async fn subscribe(&mut self) -> PortResult<Box<dyn Subscription>> {
-        let load = self.load();
         let options = SubscribeOptions {
-            group: self.options.group.clone(),
+            group: self.group.clone(),
             // Moved, not cloned: there may be a million of them, and they aren't needed again.
-            inboxes: std::mem::take(&mut self.options.inboxes),
-            prefetch: load.prefetch.saturating_add(self.slow_max()),
+            inboxes: std::mem::take(&mut self.inboxes),
+            prefetch: self.factory.load.prefetch.saturating_add(self.slow_max()),
         };
-        self.bus.subscribe(options).await
-    }
-
-    fn load(&self) -> Concurrency {
-        if self.options.handling.effort.is_zero() {
-            self.options.load
-        } else {
-            self.options.load.one_by_one()
-        }
+        self.factory.bus.subscribe(options).await
     }
 
     fn slow_max(&self) -> u16 {
-        let is_slow = self.runner.is_slow(&self.options.world.name);
-        if is_slow { self.load().slow_max } else { 0 }
+        let RoleFactory { runner, load, .. } = &self.factory;
+        let is_slow = runner.is_slow(&self.world.name);
+        if is_slow { load.slow_max } else { 0 }
     }
 
     /// Runs until cancelled, finishing the batches in flight first. Slow lines get a grace period; any not spoken by
@@ -166,13 +169,13 @@ impl CharacterRole {
             Some(listening) => listening?,
             None => self.subscribe().await?,
         };
-        let (handling, load, slow_max) = (self.options.handling, self.load(), self.slow_max());
+        let (load, slow_max) = (self.factory.load, self.slow_max());
         let lane = Lane {
-            world: self.options.world.clone(),
-            runner: self.runner,
-            relay: self.relay,
+            world: self.world,
+            runner: self.factory.runner,
+            relay: self.factory.relay,
             settler: subscription.settler(),
-            handling,
+            handling: self.factory.handling,
             chain: load.chain,
         };
         let batch_max = load.batch_max.max(1);
@@ -257,7 +260,7 @@ impl Lane {
     pub(crate) fn count_received(&self, deliveries: &[Delivery]) {
         metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
         let inboxes = deliveries.iter().map(|delivery| delivery.inbox.as_str());
-        self.runner.traffic().delivered(inboxes);
+        self.runner.traffic.delivered(inboxes);
     }
 
     /// Handles one batch from delivery to acknowledgement; slow lines go to the slow path.
@@ -387,9 +390,8 @@ impl Lane {
     }
 
     async fn settle(&self, ends: Vec<(Delivery, Verdict)>) {
-        self.runner
-            .traffic()
-            .settled(ends.iter().map(|(delivery, _)| delivery.inbox.as_str()));
+        let inboxes = ends.iter().map(|(delivery, _)| delivery.inbox.as_str());
+        self.runner.traffic.settled(inboxes);
         for (delivery, verdict) in &ends {
             if let Verdict::DeadLetter(reason) = verdict {
                 metrics::counter!(metric::DEAD_LETTERS).increment(1);
@@ -416,9 +418,8 @@ impl Lane {
 }
 
 fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
-    let deliveries = deliveries.into_iter();
-    let ids = deliveries.filter_map(|delivery| delivery.content.as_ref().ok());
-    ids.map(|envelope| envelope.id).collect()
+    let id = |delivery: &Delivery| Some(delivery.content.as_ref().ok()?.id);
+    deliveries.into_iter().filter_map(id).collect()
 }
 
 /// Whether the event is for a character that was free to leave and has left.
@@ -459,16 +460,14 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
         if inbox != delivery.inbox {
             return Err(wrong_inbox(inbox));
         }
-        return Ok(envelope.clone());
-    }
-    let recipient = world.character(&envelope.recipient);
-    let recipient = recipient.ok_or_else(|| unknown_character(envelope))?;
-    // The inbox depends on the conversation, which only the store can confirm.
-    if world.routing.inbox == InboxKind::Conversation && recipient.inbox.is_none() {
-        return Ok(envelope.clone());
-    }
-    if !world.is_inbox_of(recipient, &delivery.inbox) {
-        return Err(wrong_inbox(world.inbox_of(recipient)));
+    } else {
+        let recipient = world.character(&envelope.recipient);
+        let recipient = recipient.ok_or_else(|| unknown_character(envelope))?;
+        // Only the store can confirm an inbox that depends on the conversation.
+        let is_known = world.routing.inbox != InboxKind::Conversation || recipient.inbox.is_some();
+        if is_known && !world.is_inbox_of(recipient, &delivery.inbox) {
+            return Err(wrong_inbox(world.inbox_of(recipient)));
+        }
     }
     Ok(envelope.clone())
 }

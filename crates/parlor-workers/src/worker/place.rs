@@ -2,12 +2,9 @@
 //! [`crate::worker::character`] role on a place's inbox; events for the characters who live there come to the same
 //! inbox.
 
-use crate::relay::RelayHandle;
-use crate::step::StepRunner;
-use crate::worker::character::{CharacterOptions, CharacterRole, Concurrency, Handling};
+use crate::worker::character::{CharacterRole, RoleFactory};
 use parlor_model::World;
 use parlor_model::world::Place;
-use parlor_ports::bus::Bus;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,29 +12,14 @@ use std::time::Duration;
 /// broker little more than one.
 const APART: Duration = Duration::from_millis(8);
 
-/// The role of one place.
-pub fn place_role(
-    world: &Arc<World>,
-    place: &Place,
-    load: Concurrency,
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
-) -> CharacterRole {
+pub fn place_role(world: &Arc<World>, place: &Place, mut factory: RoleFactory) -> CharacterRole {
+    // While one batch is written, the next accumulates.
+    factory.load.lanes = 1;
+    factory.load.apart = APART;
     let inbox = world.inbox_of_place(place);
-    let options = CharacterOptions {
-        world: world.clone(),
-        group: group_of(&inbox),
-        inboxes: vec![inbox],
-        load: Concurrency {
-            // While one batch is written, the next accumulates.
-            lanes: 1,
-            apart: APART,
-            ..load
-        },
-        handling: Handling::default(),
-    };
-    CharacterRole::new(options, runner, bus, relay)
+    let mut role = factory.role(world.clone(), vec![inbox.clone()]);
+    role.group = group_of(&inbox);
+    role
 }
 
 /// The consumer group of a place's inbox: `library-group` for `library-messages`.

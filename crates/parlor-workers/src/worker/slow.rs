@@ -96,10 +96,8 @@ impl SlowPath {
     /// Gives the lines being spoken a moment to finish; the rest are abandoned and redelivered.
     pub(crate) async fn end(self) {
         self.tasks.close();
-        if tokio::time::timeout(GRACE, self.tasks.wait())
-            .await
-            .is_err()
-        {
+        let finished = tokio::time::timeout(GRACE, self.tasks.wait()).await;
+        if finished.is_err() {
             let lines = self.tasks.len();
             tracing::info!(lines, "abandoned slow lines; they will be redelivered");
             self.give_up.cancel();

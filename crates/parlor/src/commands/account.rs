@@ -151,7 +151,7 @@ async fn invite(store: &dyn Store, count: u32, expires: TimeDelta) -> anyhow::Re
 }
 
 async fn hash(password: String) -> anyhow::Result<parlor_ports::accounts::PasswordHash> {
-    let hash = Passwords::new().hash(password).await;
+    let hash = Passwords::default().hash(password).await;
     hash.map_err(|problem| anyhow::anyhow!(problem.detail().to_owned()))
 }
 

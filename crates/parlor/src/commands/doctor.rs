@@ -199,7 +199,7 @@ async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding
     });
     if findings.last().is_some_and(|f| f.ok) {
         findings.push(outbox(store, worlds).await);
-        findings.push(words(store, &SystemClock).await);
+        findings.push(words(store).await);
     }
     findings
 }
@@ -220,9 +220,9 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
 }
 
 /// How far the full-text index is behind what was said.
-async fn words(store: &dyn Store, clock: &dyn Clock) -> Finding {
+async fn words(store: &dyn Store) -> Finding {
     let behind = match Recall::unindexed_since(store).await {
-        Ok(since) => since.map_or(0, |since| (clock.now() - since).num_seconds()),
+        Ok(since) => since.map_or(0, |since| (SystemClock.now() - since).num_seconds()),
         Err(error) => return Finding::bad("words", error, "check the store"),
     };
     if behind <= WORDS_BEHIND_SECONDS {

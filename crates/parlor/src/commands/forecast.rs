@@ -19,7 +19,7 @@ use clap::Args;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::world::{DEFAULT_BATCH, Schedule};
 use parlor_model::{Clock, ManualClock, SystemClock, World};
-use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole};
+use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{GenerationOptions, TopicSource};
 use people::SimulatedPeople;
 use report::YearReport;
@@ -82,7 +82,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let rules = producer.generator().rules();
     let people = SimulatedPeople::sign_up(&*store, &world, rules, seed, args.people, begun).await?;
     let schedule = schedule_of(&world)?;
-    let options = ScheduleOptions {
+    let role = ScheduleRole {
         schedule: Some(schedule.clone()),
         seed,
         holder: random_id(),
@@ -91,14 +91,11 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
             workers: 1,
             ..GenerationOptions::default()
         },
+        producer: producer.clone(),
+        store: store.clone(),
+        clock: clock.clone(),
     };
-    let role = ScheduleRole::new(options, producer.clone(), store.clone(), clock.clone());
-    let visit = async |evening| {
-        people
-            .look_after(&*store, &world.name, rules, evening)
-            .await
-    };
-    simulate(&schedule, &role, &clock, begun..until, visit).await?;
+    simulate(&schedule, &role, &clock, begun..until, &people).await?;
     let report = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
     store.close().await;
     if args.json {
@@ -129,13 +126,13 @@ impl Drop for ScratchDir {
     }
 }
 
-/// Has companions talk on schedule, and people `visit` them an hour after each day's last run.
+/// Has companions talk on schedule, and people visit them an hour after each day's last run.
 async fn simulate(
     schedule: &Schedule,
     role: &ScheduleRole,
     clock: &ManualClock,
     period: Range<DateTime<Utc>>,
-    visit: impl AsyncFn(DateTime<Utc>) -> anyhow::Result<()>,
+    people: &SimulatedPeople<'_>,
 ) -> anyhow::Result<()> {
     let days_until = |at: DateTime<Utc>| (at - period.start).num_days().unsigned_abs();
     let bar = ProgressBar::new("days", 0..days_until(period.end), true);
@@ -147,7 +144,7 @@ async fn simulate(
         if next.is_none_or(|next| next.date_naive() != due_at.date_naive()) {
             let evening = due_at + TimeDelta::hours(1);
             clock.set(evening);
-            visit(evening).await?;
+            people.look_after(evening).await?;
         }
         now = due_at;
         bar.draw(days_until(now));

@@ -11,7 +11,7 @@ use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use clap::Args;
 use parlor_dialect::llm::UsageMeter;
-use parlor_model::world::{DEFAULT_BATCH, DialectKind};
+use parlor_model::world::DialectKind;
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
@@ -81,7 +81,12 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let source = topics::source(&scripted.generator().rules().pool, &world.about, &authors);
     let producer = Arc::new(scripted.with_authors(authors).with_runaway(only.runaway));
     let seed = wiring::seed_of(&config.settings, &world);
-    let new = new_run(&world, &args, &only, seed);
+    let new = NewCompanionRun {
+        percent: args.percent,
+        accounts_max: args.users,
+        only: only.owner,
+        ..NewCompanionRun::of(&world, seed, clock.now())
+    };
     let begun = Instant::now();
     if args.dry_run {
         let run = dry_run(&*store, &producer, source.as_deref(), new).await?;
@@ -163,23 +168,6 @@ impl SingleAccount {
             owner: Some(account.id),
             runaway: runaway.map(|one| one.id),
         })
-    }
-}
-
-fn new_run(world: &World, args: &GenerateArgs, only: &SingleAccount, seed: u64) -> NewCompanionRun {
-    NewCompanionRun {
-        world: world.name.clone(),
-        seed,
-        at: SystemClock.now(),
-        due_at: None,
-        percent: args.percent,
-        accounts_max: args.users,
-        batch: world
-            .schedule
-            .as_ref()
-            .map_or(DEFAULT_BATCH, |schedule| schedule.batch),
-        only: only.owner,
-        unless_running: false,
     }
 }
 
@@ -291,19 +279,14 @@ fn print_summary(
         "run {}: {} people, {} conversations and {} messages {verb}, {} companions ran away, {seconds:.1} s",
         run.id, tally.accounts, tally.conversations, tally.messages, tally.runaways
     ))?;
-    let sizes: Vec<String> = tally
-        .participants
-        .iter()
-        .map(|(size, count)| format!("{size}: {count}"))
-        .collect();
+    let sizes = tally.participants.iter();
+    let sizes: Vec<_> = sizes.map(|(size, n)| format!("{size}: {n}")).collect();
     if !sizes.is_empty() {
         say(&format!("  taking part  {}", sizes.join(", ")))?;
     }
     for (reason, count) in &tally.skipped {
-        say(&format!(
-            "  skipped      {count} ({})",
-            reason.replace('_', " ")
-        ))?;
+        let reason = reason.replace('_', " ");
+        say(&format!("  skipped      {count} ({reason})"))?;
     }
     Ok(())
 }

@@ -123,18 +123,14 @@ fn random_key() -> anyhow::Result<ApiKey> {
 
 async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     let records = store.keys(KEYS_MAX).await?;
-    if as_json {
-        return records
-            .iter()
-            .try_for_each(|record| say(&to_json(record).to_string()));
-    }
-    if records.is_empty() {
+    if records.is_empty() && !as_json {
         return say("there are no keys: 'parlor key create' makes one");
     }
     let (terminal, now) = (Terminal::stdout(), SystemClock.now());
-    records
-        .iter()
-        .try_for_each(|record| say(&line(record, now, terminal)))
+    records.iter().try_for_each(|record| match as_json {
+        true => say(&to_json(record).to_string()),
+        false => say(&line(record, now, terminal)),
+    })
 }
 
 fn line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {

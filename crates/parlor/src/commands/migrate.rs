@@ -2,7 +2,7 @@
 
 use crate::config::Config;
 use crate::output::say;
-use crate::server::{ownership, resolve, wiring};
+use crate::server::{ownership, resolve};
 use crate::{ExitStatus, worlds};
 use parlor_model::{Clock, SystemClock};
 use std::sync::Arc;
@@ -37,7 +37,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
         report("pending")?;
         return Ok(ExitStatus::well_if(pending.is_empty()));
     }
-    wiring::migrate(&*store, false).await?;
+    store.migrate().await?;
     report("applied")?;
     let bus = resolve::bus(&config.settings, &store, clock).await?;
     if bus.capabilities().shared {

@@ -37,7 +37,7 @@ pub(crate) mod webhook;
 pub(crate) mod world;
 
 use crate::config::Config;
-use crate::server::{resolve, wiring};
+use crate::server::resolve;
 use anyhow::Context;
 use parlor_model::SystemClock;
 use parlor_model::account::{Account, Username};
@@ -48,7 +48,7 @@ use std::time::Duration;
 /// Opens the store and brings its schema up to date.
 async fn open_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    store.migrate().await?;
     Ok(store)
 }
 

@@ -9,11 +9,10 @@ use crate::output::say;
 use crate::render::Terminal;
 use crate::server::{models, recording, wiring};
 use crate::{ExitStatus, worlds};
-use anyhow::bail;
+use anyhow::{Context, bail};
 use chrono::DateTime;
-use parlor_dialect::llm::UsageMeter;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{Character, Clock, ManualClock, SystemClock, World};
+use parlor_model::{Character, ManualClock, World};
 use parlor_ports::store::{Change, Happening, Store, Upkeep};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
@@ -38,18 +37,15 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         message: args.message,
     };
     let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
-    let now: Arc<dyn Clock> = Arc::new(SystemClock);
-    let meter = UsageMeter::new(store.clone(), now.clone());
     let end = EarlyEnd::new(args.calls);
-    let models = models::for_play(config, &meter, &end, now)?;
+    let models = models::for_play(config, store.clone(), &end)?;
     let pace = wiring::pace_of(&config.settings, &world);
     let mut runtime = wiring::runtime(world.clone(), seed, pace, models)?;
     let mut recorder = None;
     if let Some(path) = &args.record {
         if std::fs::metadata(path).is_ok_and(|file| file.len() > 0) {
             bail!(
-                "'{}' is there already: name another file, or continue it with `parlor replay {} --resume`",
-                path.display(),
+                "'{0}' is there already: name another file, or continue it with `parlor replay {0} --resume`",
                 path.display()
             );
         }
@@ -58,7 +54,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         runtime = listened;
         recorder = Some(begun);
     }
-    let runner = StepRunner::new(vec![runtime], store, clock.clone() as Arc<dyn Clock>, false);
+    let runner = StepRunner::new(vec![runtime], store, clock.clone(), false);
     if args.format == TranscriptFormat::Text {
         eprintln!("{} · seed {seed}", world.title);
     }
@@ -82,22 +78,17 @@ pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result
             say(&serde_json::to_string(message)?)
         }
         (TranscriptFormat::Jsonl, _) => Ok(()),
-        (TranscriptFormat::Text, _) => Terminal::stdout()
-            .happening(what)
-            .map_or(Ok(()), |line| say(&line)),
+        (TranscriptFormat::Text, _) => Terminal::stdout().print(what),
     }
 }
 
 fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
     let Some(name) = name else { return Ok(None) };
-    match world.find(name) {
-        Some(character) => Ok(Some(character.clone())),
-        None => bail!(
-            "there is no character '{name}' in '{}'; its cast: {}",
-            world.name,
-            worlds::cast_list(world)
-        ),
-    }
+    let found = world.find(name).with_context(|| {
+        let (world, cast) = (&world.name, worlds::cast_list(world));
+        format!("there is no character '{name}' in '{world}'; its cast: {cast}")
+    })?;
+    Ok(Some(found.clone()))
 }
 
 /// A new store, and its clock at the moment at which every play begins.

@@ -116,7 +116,7 @@ fn print_json(
         "tokens": {
             "system": built.report.system_tokens,
             "total": built.report.tokens,
-            "contextMax": world.llm.context_tokens_max,
+            "contextMax": world.llm.context_tokens(),
             "replyMax": built.request.tokens_out_max,
         },
         "dropped": {
@@ -157,7 +157,7 @@ fn print_text(
     say(&format!(
         "  tokens    {} of {} (system {}, turns {}), reply up to {}",
         built.report.tokens,
-        world.llm.context_tokens_max,
+        world.llm.context_tokens(),
         built.report.system_tokens,
         built.report.turn_tokens.iter().sum::<usize>(),
         built.request.tokens_out_max
@@ -185,21 +185,16 @@ fn scripted(prompt: &parlor_model::Prompt) -> String {
 
 fn left_out(report: &PromptSize) -> String {
     let count = |n: usize, what: &str| (n > 0).then(|| format!("{n} {what}"));
-    let parts: Vec<String> = [
+    let cut = |is_cut: bool, what: &str| is_cut.then(|| format!("the end of {what}"));
+    let parts = [
         count(report.lore_dropped, "lore entries"),
         count(report.examples_dropped, "example dialogues"),
         count(report.recalled_dropped, "recalled lines"),
         count(report.memory_dropped, "lines of the conversation"),
-        report
-            .persona_cut
-            .then(|| "the end of the persona".to_owned()),
-        report
-            .heard_cut
-            .then(|| "the end of the line to answer".to_owned()),
-    ]
-    .into_iter()
-    .flatten()
-    .collect();
+        cut(report.persona_cut, "the persona"),
+        cut(report.heard_cut, "the line to answer"),
+    ];
+    let parts: Vec<_> = parts.into_iter().flatten().collect();
     if parts.is_empty() {
         "nothing".to_owned()
     } else {

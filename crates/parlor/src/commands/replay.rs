@@ -8,9 +8,8 @@ use crate::early_end::EarlyEnd;
 use crate::output::unwritable;
 use crate::server::{models, recording, wiring};
 use anyhow::{Context, bail};
-use parlor_dialect::llm::UsageMeter;
 use parlor_engine::Engine;
-use parlor_model::{Clock, ManualClock, MessageId, SystemClock, World};
+use parlor_model::{ManualClock, MessageId, World};
 use parlor_ports::private;
 use parlor_ports::store::{Change, Happening, Store};
 use parlor_store_sqlite::SqliteOptions;
@@ -125,9 +124,7 @@ impl ReplayContext<'_> {
 
     /// A runner on which the real dialects generate new words.
     fn speaking(&self, seed: u64, listener: Option<&PromptNotes>) -> anyhow::Result<StepRunner> {
-        let now: Arc<dyn Clock> = Arc::new(SystemClock);
-        let meter = UsageMeter::new(self.store.clone(), now.clone());
-        let models = models::for_play(self.config, &meter, &self.end, now)?;
+        let models = models::for_play(self.config, self.store.clone(), &self.end)?;
         let mut runtime = wiring::runtime(self.world.clone(), seed, self.pace, models)?;
         if let Some(listener) = listener {
             runtime.dialects = listener.listen_to(runtime.dialects);

@@ -3,31 +3,23 @@
 use crate::ExitStatus;
 use crate::args::{LogFormat, RoleName, RunArgs};
 use crate::config::{Config, Settings};
+use crate::ids::random_id;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::gateway::{GatewayParts, characters, gateway};
 use crate::server::lifecycle::Lifecycle;
-use crate::server::presence::{self, RoleScope};
+use crate::server::process::Server;
 use crate::server::split;
-use crate::server::wiring::{self, ProcessKind, ServerParts};
-use crate::server::workers::{
-    BotPlan, ConversationKeys, Starts, bot_service, cast_role, chosen, jobs, look_after_directory,
-    places, start_bots, trigger_of,
-};
-use crate::server::{chat, gauges, schedule};
+use crate::server::wiring::{self, ProcessKind};
+use crate::server::workers::Starts;
 use crate::telemetry::traces;
 use anyhow::{Context, bail};
 use clap::ValueEnum;
-use parlor_dialect::llm::UsageMeter;
 use parlor_gateway::{
-    Auth, ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve, serve_deliveries,
+    ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve_deliveries,
 };
-use parlor_ports::bus::Bus;
-use parlor_ports::cache::Cache;
-use parlor_ports::store::{Happening, Store};
+use parlor_ports::store::Happening;
 use parlor_workers::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
-use parlor_workers::{Indexer, RelayHandle, StepRunner};
 use std::sync::Arc;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpListener;
@@ -50,8 +42,7 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         tries_usual_broker: args.role == RoleName::Bot,
         sweeps: args.role == RoleName::Relay,
         no_migrate: args.no_migrate,
-        record: None,
-        has_faults: false,
+        ..ProcessKind::default()
     };
     let parts = wiring::assemble(config, purpose).await?;
     let lifecycle = Lifecycle::new()?;
@@ -63,215 +54,111 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         // The supervisor shows the activity of all its roles.
         end_with_stdin(&lifecycle);
     } else if !args.quiet && config.settings.log_format == LogFormat::Text {
-        let settled = parts.runner.activity().show();
+        let settled = parts.runner.activity.show();
         lifecycle.helper(show(settled, lifecycle.shutdown.clone()));
     }
-    start(&lifecycle, listener, &args, parts).await
+    let mut server = Server { parts, lifecycle };
+    let deliveries = match args.role {
+        RoleName::ChatWs => Some(deliveries(&server.parts.settings).await?),
+        _ => None,
+    };
+    let address = deliveries.as_ref().map(|(_, address)| address.clone());
+    server.start(&name, &args.names, args.place, address);
+    start_role(&server, &args, listener, deliveries)?;
+    server.finish().await
 }
 
 /// Prints what this process settles, as `parlor up` does, until the output is closed.
 async fn show(mut settled: mpsc::Receiver<Happening>, shutdown: CancellationToken) {
     let terminal = Terminal::stdout();
     while let Some(Some(what)) = shutdown.run_until_cancelled(settled.recv()).await {
-        if terminal
-            .happening(&what)
-            .is_some_and(|line| say(&line).is_err())
-        {
+        if terminal.print(&what).is_err() {
             return;
         }
     }
 }
 
-async fn start(
-    lifecycle: &Lifecycle,
-    listener: TcpListener,
+fn start_role(
+    server: &Server,
     args: &RunArgs,
-    parts: ServerParts,
-) -> anyhow::Result<ExitStatus> {
-    let ServerParts {
-        settings,
-        worlds,
-        models,
-        clock,
-        store,
-        bus,
-        cache,
-        runner,
-        relay,
-        relay_handle,
-        director,
-        authors,
-        meter,
-        follower,
-        metrics,
-        ..
-    } = parts;
-    gauges::expose_info(&name_of(args.role));
-    let keys = ConversationKeys::default();
-    let cast = RoleScope {
-        worlds: &worlds,
-        names: &args.names,
-    };
-    let deliveries = match args.role {
-        RoleName::ChatWs => Some(deliveries(&settings).await?),
-        _ => None,
-    };
-    presence::announce(
-        lifecycle,
-        &runner,
-        &name_of(args.role),
-        &cast,
-        args.place,
-        deliveries.as_ref().map(|(_, address)| address.clone()),
-    );
-    lifecycle.helper(relay.run(lifecycle.shutdown.clone()));
-    lifecycle.helper(meter.clone().run(lifecycle.shutdown.clone()));
-    if let Some(follower) = follower {
-        lifecycle.helper(follower.run(lifecycle.shutdown.clone()));
-    }
+    listener: TcpListener,
+    deliveries: Option<(TcpListener, String)>,
+) -> anyhow::Result<()> {
+    let (parts, worlds) = (&server.parts, &server.parts.worlds);
+    let chat_worlds = worlds.iter().filter(|world| world.has_chat());
     let (mut trigger, mut sign_in, mut chat_endpoint) = (None, None, None);
     match args.role {
-        RoleName::Gateway | RoleName::Characters => {
-            let for_people = worlds.iter().any(|world| world.has_chat());
+        RoleName::Gateway => {
             // People delete their lines here, and the process that holds the session is notified.
-            let room = (for_people && args.role == RoleName::Gateway).then(|| {
-                let parts = outside(&runner, &relay_handle, &cache);
-                chat::service(lifecycle, &settings, parts)
-            });
-            let parts = GatewayParts {
-                settings: &settings,
-                models: &models,
-                store: &store,
-                bus: &bus,
-                director: &director,
-                relay: &relay_handle,
-                runner: &runner,
-                clock: &clock,
-                metrics: &metrics,
-                chat: room,
-                chat_endpoint: false,
-                rooms: (args.role == RoleName::Gateway)
-                    .then(|| chat::rooms(lifecycle, &settings, &runner, &cache)),
-            };
-            if args.role == RoleName::Gateway {
-                gateway(lifecycle, listener, &parts)?;
-            } else {
-                characters(lifecycle, listener, &parts)?;
-            }
-            // The chat service's tasks end when its last handle is dropped.
-            drop(parts);
-            return finish(lifecycle, &bus, &store, &meter).await;
+            let chat = || server.start_chat(outside(server));
+            return server.start_gateway(listener, server.has_chat().then(chat), false);
         }
+        RoleName::Characters => return server.start_characters_api(listener),
         RoleName::Character => {
-            for world in &worlds {
+            for world in worlds {
                 if world.has_chat() {
                     bail!(
                         "the characters of '{}' answer people: run its mind and its dispatcher",
                         world.name
                     );
                 }
-                let (runner, bus) = (runner.clone(), bus.clone());
-                let relay = relay_handle.clone();
-                let shutdown = lifecycle.shutdown.clone();
-                if args.names.is_empty() {
-                    let whom = if args.newcomers {
-                        CastFilter::Newcomers
-                    } else {
-                        CastFilter::All
-                    };
-                    let role = cast_role(world, whom, &settings, runner, bus, relay);
-                    lifecycle.vital("characters", role.run(shutdown));
-                } else {
-                    let role = chosen(world, &args.names, &settings, runner, bus, relay)?;
-                    lifecycle.vital("character", role.run(shutdown));
+                match args.names.as_slice() {
+                    [] if args.newcomers => server.start_cast(world, CastFilter::Newcomers),
+                    [] => server.start_cast(world, CastFilter::All),
+                    names => server.start_characters(world, names)?,
                 }
             }
-            trigger = trigger_of(&worlds, &args.names, &director, &keys);
+            trigger = server.trigger_of(&args.names);
         }
-        RoleName::Auth => sign_in = Some(crate::server::auth::service(&settings, &store, &clock)?),
+        RoleName::Auth => sign_in = Some(server.auth_service()?),
         RoleName::Place => {
-            for world in &worlds {
-                let parts = (&runner, &bus, &relay_handle);
-                places(lifecycle, world, &args.names, &settings, parts)?;
+            for world in worlds {
+                server.start_places(world, &args.names)?;
             }
         }
         RoleName::Bot => {
-            for world in &worlds {
-                let bots = BotPlan::named(world, &args.names, args.count, args.dialect.clone())?;
-                let parts = (&runner, &bus, &relay_handle, &director);
-                start_bots(lifecycle, world, bots, &settings, parts, &keys)?;
+            for world in worlds {
+                server.start_bots(world, &args.names, args.count, args.dialect.clone())?;
             }
         }
         RoleName::Directory => {
             for world in worlds.iter().filter(|world| world.has_bots()) {
-                let bot_service = bot_service(&runner, &bus, &relay_handle, &director);
-                look_after_directory(lifecycle, world, &runner, &bus, bot_service);
+                server.start_directory(world);
             }
         }
         RoleName::Jobs => {
-            for world in &worlds {
-                jobs(
-                    lifecycle,
-                    world,
-                    Starts::of(args.start_once, args.keep_going),
-                    &store,
-                    &director,
-                    &keys,
-                );
-                schedule::start(lifecycle, world, &settings, (&store, &clock), &authors)?;
+            for world in worlds {
+                server.start_jobs(world, Starts::of(args.start_once, args.keep_going));
+                server.start_schedule(world)?;
             }
         }
         RoleName::ChatWs => {
-            let deliveries = deliveries.context("a chat-ws listens for updates")?;
-            let parts = chat_parts(lifecycle, deliveries, &runner, &relay_handle, &cache);
-            let room = chat::service(lifecycle, &settings, parts);
-            chat_endpoint = Some(ChatEndpoint {
-                worlds: runner.worlds().clone(),
-                chat: room,
-                auth: Auth::new(store.clone(), clock.clone()).with_issuer(settings.issuer()?),
-                clock: clock.clone(),
-                ids: keys.0.clone(),
-                limits: ChatLimits::default(),
-                text_bytes_max: settings.limits.message_bytes,
-                shutdown: lifecycle.shutdown.clone(),
-            });
+            let (listener, address) = deliveries.context("a chat-ws listens for updates")?;
+            chat_endpoint = Some(start_chat_ws(server, listener, address)?);
         }
-        RoleName::Mind | RoleName::Dispatcher => {
-            let parts = outside(&runner, &relay_handle, &cache);
-            if args.role == RoleName::Dispatcher {
-                chat::webhooks(lifecycle, &runner);
-            }
-            for world in worlds.iter().filter(|world| world.has_chat()) {
-                if args.role == RoleName::Mind {
-                    chat::responder(lifecycle, &settings, world, &parts, &bus);
-                } else {
-                    chat::dispatcher(lifecycle, &settings, world, &parts, &bus);
-                }
-            }
+        RoleName::Mind => {
+            let chat = outside(server);
+            chat_worlds.for_each(|world| server.start_responder(world, &chat));
         }
-        RoleName::Relay => {
-            let indexer = Indexer::new(store.clone(), clock.clone());
-            lifecycle.helper(indexer.run(lifecycle.shutdown.clone()));
-            let worlds = runner.worlds().clone();
-            let (bus, store) = (bus.clone(), store.clone());
-            lifecycle.helper(gauges::poll(worlds, bus, store, lifecycle.shutdown.clone()));
+        RoleName::Dispatcher => {
+            let chat = outside(server);
+            server.start_webhooks();
+            chat_worlds.for_each(|world| server.start_dispatcher(world, &chat));
         }
+        RoleName::Relay => server.start_upkeep(),
     }
     let router = role_router(RoleListener {
         role: name_of(args.role),
-        store: store.clone(),
-        bus: bus.clone(),
-        metrics,
-        allowed_hosts: settings.allowed_hosts.clone(),
+        store: parts.store.clone(),
+        bus: parts.bus.clone(),
+        metrics: parts.metrics.clone(),
+        allowed_hosts: parts.settings.allowed_hosts.clone(),
         trigger,
         sign_in,
         chat_endpoint,
     });
-    lifecycle.vital(
-        "listener",
-        serve(listener, router, lifecycle.shutdown.clone()),
-    );
-    finish(lifecycle, &bus, &store, &meter).await
+    server.serve("listener", listener, router);
+    Ok(())
 }
 
 fn name_of(role: RoleName) -> String {
@@ -290,47 +177,31 @@ async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)
     Ok((listener, address))
 }
 
-/// The shared parts of a `chat-ws`. Other processes push updates to it on a separate listener.
-fn chat_parts(
-    lifecycle: &Lifecycle,
-    (listener, address): (TcpListener, String),
-    runner: &Arc<StepRunner>,
-    relay: &RelayHandle,
-    cache: &Arc<dyn Cache>,
-) -> ChatParts {
-    let others = Arc::new(GrpcCourier::default());
-    let parts = chat::parts(runner, relay, cache, address, Some(others));
-    lifecycle.vital(
-        "deliveries",
-        serve_deliveries(
-            listener,
-            parts.here.clone(),
-            parts.courier.clone(),
-            lifecycle.shutdown.clone(),
-        ),
-    );
-    parts
+/// Starts the service of a `chat-ws`. Other processes push updates to it on `deliveries`, which they reach at `address`.
+fn start_chat_ws(
+    server: &Server,
+    deliveries: TcpListener,
+    address: String,
+) -> anyhow::Result<ChatEndpoint> {
+    let chat = server.chat_parts(address, Some(Arc::new(GrpcCourier::default())));
+    let (here, courier) = (chat.here.clone(), chat.courier.clone());
+    let serving = serve_deliveries(deliveries, here, courier, server.shutdown());
+    server.lifecycle.vital("deliveries", serving);
+    Ok(ChatEndpoint {
+        worlds: server.parts.runner.worlds().clone(),
+        chat: server.start_chat(chat),
+        auth: server.auth()?,
+        clock: server.parts.clock.clone(),
+        ids: Arc::new(random_id),
+        limits: ChatLimits::default(),
+        text_bytes_max: server.parts.settings.limits.message_bytes,
+        shutdown: server.shutdown(),
+    })
 }
 
 /// The shared chat parts of a process that holds no sessions, and so needs no address.
-fn outside(runner: &Arc<StepRunner>, relay: &RelayHandle, cache: &Arc<dyn Cache>) -> ChatParts {
-    let others = Arc::new(GrpcCourier::default());
-    chat::parts(runner, relay, cache, String::new(), Some(others))
-}
-
-/// Waits until the process is stopped, then closes what it has open.
-pub(super) async fn finish(
-    lifecycle: &Lifecycle,
-    bus: &Arc<dyn Bus>,
-    store: &Arc<dyn Store>,
-    meter: &UsageMeter,
-) -> anyhow::Result<ExitStatus> {
-    lifecycle.until_stopped().await;
-    // Calls that were in flight have finished by now.
-    meter.close().await;
-    bus.close().await;
-    store.close().await;
-    lifecycle.ended()
+fn outside(server: &Server) -> ChatParts {
+    server.chat_parts(String::new(), Some(Arc::new(GrpcCourier::default())))
 }
 
 /// A role must not outlive the supervisor that holds the other end of its standard input.

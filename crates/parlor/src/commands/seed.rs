@@ -6,9 +6,9 @@ use crate::ids::random_id;
 use crate::output::say;
 use crate::{ExitStatus, worlds};
 use clap::Args;
-use parlor_engine::companions::{CompanionRules, newcomers};
+use parlor_engine::companions::newcomers;
 use parlor_model::companion::COMPANIONS_MAX;
-use parlor_model::{AccountId, Clock, Dice, NewCompanion, SystemClock, World};
+use parlor_model::{AccountId, Clock, Dice, SystemClock};
 use uuid::Uuid;
 
 /// People that are written at a time.
@@ -38,25 +38,20 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     let world = worlds::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
     let producer = crate::server::schedule::producer(&world)?;
-    let people = PeopleGenerator {
-        world: &world,
-        rules: producer.generator().rules(),
-        seed: config.settings.seed.unwrap_or(SEED_DEFAULT),
-        companions: usize::try_from(args.companions)?,
-    };
+    let rules = producer.generator().rules();
+    let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
+    let count = usize::try_from(args.companions)?;
+    let companions_of = |id| newcomers::drawn(&world, rules, count, Dice::new(seed, id));
     let store = open_store(config).await?;
     if let Some(username) = &args.account {
         let account = named_account(&*store, username).await?;
-        let companions = people.companions_of(account.id.0);
+        let (companions, now) = (companions_of(account.id.0), SystemClock.now());
         let household = store
-            .give_companions(&world.name, account.id, &companions, SystemClock.now())
+            .give_companions(&world.name, account.id, &companions, now)
             .await?;
         if args.coins > 0 {
             let key = format!("seed {}", random_id());
-            let coins = i64::from(args.coins);
-            store
-                .pay(account.id, coins, &key, SystemClock.now())
-                .await?;
+            store.pay(account.id, args.coins.into(), &key, now).await?;
         }
         store.close().await;
         say(&format!(
@@ -67,10 +62,15 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         ))?;
         return Ok(ExitStatus::Well);
     }
+    let person = |number: u64| {
+        let name = format!("parlor seed {seed} {number}");
+        let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
+        (AccountId(id), companions_of(id))
+    };
     let mut made = 0;
     while made < args.users {
         let next = args.users.min(made + WRITTEN_AT_ONCE);
-        let new: Vec<_> = (made..next).map(|number| people.person(number)).collect();
+        let new: Vec<_> = (made..next).map(person).collect();
         store
             .seed_households(&world.name, &new, SystemClock.now())
             .await?;
@@ -82,26 +82,4 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         args.users, args.companions, world.name
     ))?;
     Ok(ExitStatus::Well)
-}
-
-struct PeopleGenerator<'a> {
-    world: &'a World,
-    rules: &'a CompanionRules,
-    seed: u64,
-    /// Companions per person.
-    companions: usize,
-}
-
-impl PeopleGenerator<'_> {
-    /// The person with this number, and their companions.
-    fn person(&self, number: u64) -> (AccountId, Vec<NewCompanion>) {
-        let name = format!("parlor seed {} {number}", self.seed);
-        let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
-        (AccountId(id), self.companions_of(id))
-    }
-
-    fn companions_of(&self, id: Uuid) -> Vec<NewCompanion> {
-        let dice = Dice::new(self.seed, id);
-        newcomers::drawn(self.world, self.rules, self.companions, dice)
-    }
 }

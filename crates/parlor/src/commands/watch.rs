@@ -84,10 +84,14 @@ async fn whole_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
     let latest = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
     let answer = reqwest::get(&latest)
         .await
-        .with_context(|| format!("no server answers at {url}: start one with `parlor up`"))?;
+        .with_context(|| no_server(url))?;
     let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
     found.retain(|one| short_id::could_be(text) && short_id::begins(one.id, text));
     Ok(short_id::only(text, found)?.id)
+}
+
+fn no_server(url: &str) -> String {
+    format!("no server answers at {url}: start one with `parlor up`")
 }
 
 impl WatchTarget {
@@ -117,12 +121,7 @@ impl WatchTarget {
         if let Some(id) = &self.last_id {
             request = request.header("last-event-id", id);
         }
-        let response = request.send().await.with_context(|| {
-            format!(
-                "no server answers at {}: start one with `parlor up`",
-                self.url
-            )
-        })?;
+        let response = request.send().await.with_context(|| no_server(&self.url))?;
         if !response.status().is_success() {
             let status = response.status();
             let body: serde_json::Value = response.json().await.unwrap_or_default();
@@ -152,13 +151,9 @@ impl WatchTarget {
         if event.kind == "characters.moved" {
             return self.moved(&event.data);
         }
-        let context = || {
-            format!(
-                "the server sent a '{}' event that can't be read",
-                event.kind
-            )
-        };
-        let Some(what) = happening(&event.kind, &event.data).with_context(context)? else {
+        let kind = &event.kind;
+        let context = || format!("the server sent a '{kind}' event that can't be read");
+        let Some(what) = happening(kind, &event.data).with_context(context)? else {
             return Ok(false);
         };
         match (self.format, &what) {

@@ -26,19 +26,6 @@ use std::path::{Path, PathBuf};
 
 /// Silences the bus libraries, which log errors that the buses handle themselves.
 const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
-/// Settings that may have no value.
-const UNSET: [&str; 10] = [
-    "guests",
-    "when_watched",
-    "log_file",
-    "pace",
-    "seed",
-    "auth_addr",
-    "characters_addr",
-    "chat_addr",
-    "deliveries_at",
-    "tuning.chain",
-];
 /// Parlor's variables that are not settings.
 const NOT_SETTINGS: [&str; 7] = [
     "PARLOR_API_KEY",
@@ -102,27 +89,21 @@ pub(crate) struct Settings {
     /// How long a server waits at its start for a broker or a database that is not there yet.
     pub(crate) wait: Pace,
     /// Pause between lines; overrides the worlds' own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) pace: Option<Pace>,
     /// Seed of the dice; overrides the worlds' own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) seed: Option<u64>,
     /// Address of the HTTP listener.
     #[serde(deserialize_with = "crate::addresses::listen_setting")]
     pub(crate) listen: SocketAddr,
     /// `host:port` of the role that signs people in. If unset, this process does it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) auth_addr: Option<String>,
     /// `host:port` of the role that manages the characters people talk with. If unset, the gateway does it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) characters_addr: Option<String>,
     /// `host:port` of the chat-ws to which a gateway forwards people. If unset, they connect to it directly.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) chat_addr: Option<String>,
     /// The address at which a chat-ws receives updates from other processes.
     pub(crate) deliveries: SocketAddr,
     /// The host at which other processes reach `deliveries`. Defaults to that address itself.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) deliveries_at: Option<String>,
     /// Host names that requests may carry besides loopback names and the listen address.
     pub(crate) allowed_hosts: Vec<String>,
@@ -137,13 +118,10 @@ pub(crate) struct Settings {
     /// Who may make an account for themselves.
     pub(crate) sign_up: SignUp,
     /// Whether the first lines of a chat need no account; overrides the worlds' own setting.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) guests: Option<bool>,
     /// What happens while somebody looks at a quiet world; overrides the worlds' own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) when_watched: Option<WhenWatched>,
     /// An issuer whose tokens are accepted in addition to the server's own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) issuer: Option<IssuerSettings>,
     /// What a million tokens cost, by provider and model.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -152,7 +130,6 @@ pub(crate) struct Settings {
     pub(crate) log: String,
     pub(crate) log_format: LogFormat,
     /// Where a server's log goes; none: to standard error.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) log_file: Option<PathBuf>,
     /// The maximum combined size of the log file and its predecessor, in bytes.
     pub(crate) log_bytes_max: u64,
@@ -173,10 +150,8 @@ pub(crate) struct Limits {
     /// Most concurrent connections of one person to a chat-ws.
     pub(crate) connections_per_person: usize,
     /// Most tokens that language models may read and write for one person per day.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) tokens_per_person_day: Option<u64>,
     /// The most that those tokens may cost, according to `prices`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) cost_per_person_day: Option<f64>,
 }
 
@@ -191,7 +166,6 @@ pub(crate) struct Tuning {
     /// Concurrent steps per consumer.
     pub(crate) lanes: usize,
     /// Lines of a conversation that one process may say in a row without the bus. `None`: as the bus suggests.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) chain: Option<u16>,
     /// Connections to PostgreSQL per process.
     pub(crate) store_connections: u32,
@@ -331,7 +305,7 @@ impl Config {
     /// Variables that have Parlor's prefix but match no setting.
     pub(crate) fn unknown_variables(&self) -> Vec<String> {
         let values = self.values().unwrap_or_default();
-        let is_known = |key: &str| values.iter().any(|(k, _)| k == key) || UNSET.contains(&key);
+        let is_known = |key: &str| values.iter().any(|(k, _)| k == key);
         let is_unknown = |name: &&String| setting_of(name).is_some_and(|key| !is_known(&key));
         self.env.keys().filter(is_unknown).cloned().collect()
     }
@@ -483,15 +457,11 @@ impl Layer {
             _ => None,
         };
         let parsed = parsed.unwrap_or_else(|| Value::from(value));
-        let mut keys: Vec<&str> = key.split('.').collect();
-        let last = keys.pop().unwrap_or(key);
-        let mut values = Dict::from([(last.to_owned(), parsed)]);
-        for key in keys.into_iter().rev() {
-            values = Dict::from([(key.to_owned(), Value::from(values))]);
-        }
+        let nest = |inner, key: &str| Value::from(Dict::from([(key.to_owned(), inner)]));
+        let nested = key.rsplit('.').fold(parsed, nest);
         Self {
             name: name.to_owned(),
-            values,
+            values: nested.into_dict().unwrap_or_default(),
         }
     }
 }
@@ -530,23 +500,21 @@ fn explain(error: figment::Error) -> anyhow::Error {
     anyhow::anyhow!(messages.join("\n"))
 }
 
+/// Adds a row for each setting in `value` that has a value.
 fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
-    if let Some(dict) = value.as_dict() {
-        for (key, value) in dict {
-            let key = if prefix.is_empty() {
-                key.clone()
-            } else {
-                format!("{prefix}.{key}")
-            };
-            flatten(&key, value, rows);
+    match value {
+        Value::Empty(..) => {}
+        Value::Dict(_, dict) => {
+            let dot = if prefix.is_empty() { "" } else { "." };
+            for (key, value) in dict {
+                flatten(&format!("{prefix}{dot}{key}"), value, rows);
+            }
         }
-    } else {
-        let text = match serde_json::to_value(value) {
-            Ok(serde_json::Value::String(text)) => text,
-            Ok(other) => other.to_string(),
-            Err(_) => String::new(),
-        };
-        rows.push((prefix.to_owned(), text));
+        Value::String(_, text) => rows.push((prefix.to_owned(), text.clone())),
+        other => {
+            let json = serde_json::to_value(other).unwrap_or_default();
+            rows.push((prefix.to_owned(), json.to_string()));
+        }
     }
 }
 

@@ -2,79 +2,69 @@
 
 use crate::config::Settings;
 use crate::ids::random_id;
+use crate::server::process::Server;
 use anyhow::Context;
 use parlor_gateway::auth::{Proxies, SigningKey};
 use parlor_gateway::{Auth, AuthMode, AuthService, HttpProxy, Upstreams, WebSocketProxy};
-use parlor_model::Clock;
-use parlor_ports::store::Store;
 use std::io;
 use std::sync::Arc;
-use tokio_util::sync::CancellationToken;
 
-/// Where people sign in: at the role that the settings name, or in this process.
-pub(crate) fn sign_in(
-    settings: &Settings,
-    store: &Arc<dyn Store>,
-    clock: &Arc<dyn Clock>,
-) -> anyhow::Result<AuthMode> {
-    let proxies = proxies(settings)?;
-    match &settings.auth_addr {
-        Some(address) => HttpProxy::new("auth", address, proxies)
-            .map(AuthMode::There)
-            .map_err(anyhow::Error::msg),
-        None => {
-            let key = SigningKey::load_or_make(&settings.data_dir);
-            let key = key.or_else(|error| ephemeral_key(settings, error))?;
-            let service = service_with(key, settings, store, clock)?;
-            Ok(AuthMode::Here(
-                service.on_own_machine(settings.listen.ip().is_loopback()),
-            ))
+impl Server {
+    /// Where people sign in: at the role that the settings name, or in this process.
+    pub(super) fn sign_in(&self) -> anyhow::Result<AuthMode> {
+        let settings = &self.parts.settings;
+        let proxies = proxies(settings)?;
+        if let Some(address) = &settings.auth_addr {
+            let proxy = HttpProxy::new("auth", address, proxies).map_err(anyhow::Error::msg)?;
+            return Ok(AuthMode::There(proxy));
         }
+        let key = SigningKey::load_or_make(&settings.data_dir);
+        let key = key.or_else(|error| ephemeral_key(settings, error))?;
+        let service = self.auth_service_with(key)?;
+        let is_local = settings.listen.ip().is_loopback();
+        Ok(AuthMode::Here(service.on_own_machine(is_local)))
+    }
+
+    /// Signs people in with the key of the data directory.
+    pub(crate) fn auth_service(&self) -> anyhow::Result<AuthService> {
+        let key = SigningKey::load_or_make(&self.parts.settings.data_dir).context(
+            "the key that signs access tokens can't be read or created (see --data-dir)",
+        )?;
+        self.auth_service_with(key)
+    }
+
+    fn auth_service_with(&self, key: SigningKey) -> anyhow::Result<AuthService> {
+        let settings = &self.parts.settings;
+        let service = AuthService::new(self.auth()?, key, Arc::new(random_id), proxies(settings)?);
+        Ok(service.with_sign_up(settings.sign_up))
+    }
+
+    /// What checks the tokens of those who have signed in.
+    pub(crate) fn auth(&self) -> anyhow::Result<Auth> {
+        let auth = Auth::new(self.parts.store.clone(), self.parts.clock.clone());
+        Ok(auth.with_issuer(self.parts.settings.issuer()?))
+    }
+
+    /// The roles to which a gateway forwards requests.
+    pub(super) fn upstreams(&self) -> anyhow::Result<Upstreams> {
+        let settings = &self.parts.settings;
+        let proxies = proxies(settings)?;
+        let characters = settings.characters_addr.as_deref();
+        let characters =
+            characters.map(|address| HttpProxy::new("characters", address, proxies.clone()));
+        let chat = settings.chat_addr.as_deref();
+        let chat =
+            chat.map(|address| WebSocketProxy::new(address, proxies.clone(), self.shutdown()));
+        Ok(Upstreams {
+            characters: characters.transpose().map_err(anyhow::Error::msg)?,
+            chat: chat.transpose().map_err(anyhow::Error::msg)?,
+        })
     }
 }
 
 /// The proxies that are trusted to report the client's address.
 fn proxies(settings: &Settings) -> anyhow::Result<Proxies> {
     Proxies::new(&settings.trusted_proxies).map_err(|why| anyhow::anyhow!("trusted_proxies: {why}"))
-}
-
-/// The roles to which a gateway forwards requests.
-pub(crate) fn upstreams(
-    settings: &Settings,
-    shutdown: &CancellationToken,
-) -> anyhow::Result<Upstreams> {
-    let proxies = proxies(settings)?;
-    let characters = settings.characters_addr.as_deref();
-    let characters =
-        characters.map(|address| HttpProxy::new("characters", address, proxies.clone()));
-    let chat = settings.chat_addr.as_deref();
-    let chat = chat.map(|address| WebSocketProxy::new(address, proxies.clone(), shutdown.clone()));
-    Ok(Upstreams {
-        characters: characters.transpose().map_err(anyhow::Error::msg)?,
-        chat: chat.transpose().map_err(anyhow::Error::msg)?,
-    })
-}
-
-/// Signs people in with the key of the data directory.
-pub(crate) fn service(
-    settings: &Settings,
-    store: &Arc<dyn Store>,
-    clock: &Arc<dyn Clock>,
-) -> anyhow::Result<AuthService> {
-    let key = SigningKey::load_or_make(&settings.data_dir)
-        .context("the key that signs access tokens can't be read or created (see --data-dir)")?;
-    service_with(key, settings, store, clock)
-}
-
-fn service_with(
-    key: SigningKey,
-    settings: &Settings,
-    store: &Arc<dyn Store>,
-    clock: &Arc<dyn Clock>,
-) -> anyhow::Result<AuthService> {
-    let auth = Auth::new(store.clone(), clock.clone()).with_issuer(settings.issuer()?);
-    let service = AuthService::new(auth, key, Arc::new(random_id), proxies(settings)?);
-    Ok(service.with_sign_up(settings.sign_up))
 }
 
 /// Falls back to a temporary key if the data directory is unwritable. Open worlds need no sign-in, and people who do

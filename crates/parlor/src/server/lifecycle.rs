@@ -19,27 +19,20 @@ const GRACE_PERIOD: Duration = Duration::from_secs(8);
 pub(crate) struct Lifecycle {
     pub(crate) tasks: TaskTracker,
     pub(crate) shutdown: CancellationToken,
-    signals: Arc<Mutex<Signals>>,
+    signals: Arc<Mutex<[Signal; 2]>>,
     /// Why the process is ending, if a vital task failed.
     failure: Arc<OnceLock<String>>,
-}
-
-struct Signals {
-    interrupt: Signal,
-    terminate: Signal,
 }
 
 impl Lifecycle {
     /// Installs the handlers that make a signal stop the process gracefully. Call it before announcing readiness.
     pub(crate) fn new() -> io::Result<Self> {
-        let signals = Signals {
-            interrupt: signal(SignalKind::interrupt())?,
-            terminate: signal(SignalKind::terminate())?,
-        };
+        let interrupt = signal(SignalKind::interrupt())?;
+        let terminate = signal(SignalKind::terminate())?;
         Ok(Self {
             tasks: TaskTracker::new(),
             shutdown: CancellationToken::new(),
-            signals: Arc::new(Mutex::new(signals)),
+            signals: Arc::new(Mutex::new([interrupt, terminate])),
             failure: Arc::default(),
         })
     }
@@ -76,10 +69,7 @@ impl Lifecycle {
     /// Waits for a signal or for a vital task to fail, then for every task to end.
     pub(crate) async fn until_stopped(&self) {
         let mut signals = self.signals.lock().await;
-        let Signals {
-            interrupt,
-            terminate,
-        } = &mut *signals;
+        let [interrupt, terminate] = &mut *signals;
         tokio::select! {
             _ = interrupt.recv() => {}
             _ = terminate.recv() => {}

@@ -11,6 +11,7 @@ pub(crate) mod lifecycle;
 pub(crate) mod models;
 pub(crate) mod ownership;
 pub(crate) mod presence;
+pub(crate) mod process;
 pub(crate) mod recording;
 pub(crate) mod resolve;
 pub(crate) mod schedule;

@@ -9,7 +9,8 @@ use parlor_dialect::llm::{
     UsageMeter, Wrap,
 };
 use parlor_model::world::DialectKind;
-use parlor_model::{Clock, Dice, Slug, World};
+use parlor_model::{Clock, Dice, Slug, SystemClock, World};
+use parlor_ports::store::Store;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -33,14 +34,14 @@ pub(crate) fn assemble(
     wrapped(config, model_use, metered(meter.clone()), clock)
 }
 
-/// The models for a play, which may end early.
+/// The models for a play, which may end early. Their usage is recorded in `store`.
 pub(crate) fn for_play(
     config: &Config,
-    meter: &Arc<UsageMeter>,
+    store: Arc<dyn Store>,
     end: &Arc<EarlyEnd>,
-    clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
-    let (metered, end) = (metered(meter.clone()), end.clone());
+    let clock = Arc::new(SystemClock);
+    let (metered, end) = (metered(UsageMeter::new(store, clock.clone())), end.clone());
     let wrap: Wrap = Arc::new(move |world, model| end.around(metered(world, model)));
     wrapped(config, ModelUse::OnlyByName, wrap, clock)
 }
@@ -127,7 +128,7 @@ fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedMo
     models
 }
 
-fn uses_model(world: &World) -> bool {
+pub(crate) fn uses_model(world: &World) -> bool {
     world.dialects.values().any(|d| d.kind == DialectKind::Llm)
 }
 
@@ -151,10 +152,7 @@ pub(crate) fn of_worlds(
     Ok(models.collect())
 }
 
-/// Checks that a cost limit can be enforced.
-///
-/// # Errors
-/// Fails if a model that people talk with has no price, since it would count as free.
+/// Where there is a cost limit, refuses a model without a price that people talk with: it would count as free.
 pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Result<()> {
     let settings = &config.settings;
     if settings.limits.cost_per_person_day.is_none() {

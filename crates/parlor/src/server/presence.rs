@@ -1,13 +1,9 @@
-//! Announces a process to the others.
+//! What a process tells the others about itself.
 
-use crate::ids::random_id;
-use crate::server::lifecycle::Lifecycle;
 use chrono::{DateTime, Utc};
 use parlor_model::{Slug, World};
 use parlor_ports::presence::RoleReport;
-use parlor_workers::{PresenceOptions, PresenceRole, StepRunner};
 use std::sync::Arc;
-use uuid::Uuid;
 
 /// The role whose `names` are places rather than characters.
 const PLACE: &str = "place";
@@ -18,26 +14,6 @@ pub(crate) struct RoleScope<'a> {
     pub(crate) worlds: &'a [Arc<World>],
     /// Names or slugs of the characters or places that it acts for. Empty means all, or nobody.
     pub(crate) names: &'a [String],
-}
-
-/// Announces this process until shutdown. `place` is a supervisor's id for it, and `deliveries` is where it receives
-/// updates from others.
-pub(crate) fn announce(
-    lifecycle: &Lifecycle,
-    runner: &Arc<StepRunner>,
-    role: &str,
-    cast: &RoleScope<'_>,
-    place: Option<Uuid>,
-    deliveries: Option<String>,
-) {
-    let report = RoleReport {
-        pid: Some(std::process::id()),
-        deliveries,
-        ..report(role, cast, runner.clock().now())
-    };
-    let id = place.unwrap_or_else(random_id);
-    let service = PresenceRole::new(PresenceOptions { id, report }, runner.clone());
-    lifecycle.helper(service.run(lifecycle.shutdown.clone()));
 }
 
 pub(crate) fn host_name() -> String {

@@ -22,9 +22,6 @@ pub(crate) fn read(path: &Path) -> anyhow::Result<Recording> {
 }
 
 /// The header of the recording in `path`, if there is one: a continued run keeps its dice and its rules.
-///
-/// # Errors
-/// Fails if the file is not a recording.
 pub(crate) fn header_in(path: &Path) -> anyhow::Result<Option<RecordingHeader>> {
     let is_empty = std::fs::metadata(path).map_or(true, |file| file.len() == 0);
     if is_empty {

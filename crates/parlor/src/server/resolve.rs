@@ -82,9 +82,6 @@ pub(crate) async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
 }
 
 /// The options for opening the store if it is SQLite; `None` if it is PostgreSQL.
-///
-/// # Errors
-/// Fails if it is neither, or its address can't be parsed.
 pub(crate) fn sqlite(settings: &Settings) -> anyhow::Result<Option<SqliteOptions>> {
     let options = match settings.store.as_str() {
         "sqlite" => SqliteOptions::file(settings.data_dir.join(DATABASE_FILE)),

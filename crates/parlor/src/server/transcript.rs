@@ -1,6 +1,5 @@
 //! Prints what is said while a server runs.
 
-use crate::output::say;
 use crate::render::Terminal;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Store;
@@ -27,8 +26,7 @@ pub(crate) async fn transcript(
             Ok(changes) if !changes.is_empty() => {
                 for change in changes {
                     from = change.cursor;
-                    let line = terminal.happening(&change.what);
-                    if line.is_some_and(|line| say(&line).is_err()) {
+                    if terminal.print(&change.what).is_err() {
                         return;
                     }
                 }

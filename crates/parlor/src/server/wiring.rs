@@ -10,7 +10,7 @@ use crate::{data_dir, telemetry, worlds};
 use anyhow::{Context, bail};
 use parlor_bus::faulty::FaultyBus;
 use parlor_dialect::llm::{Models, UsageMeter};
-use parlor_dialect::registry::{self, BuildOptions};
+use parlor_dialect::registry;
 use parlor_engine::Engine;
 use parlor_gateway::auth::SignUp;
 use parlor_model::world::Pace;
@@ -23,7 +23,7 @@ use parlor_ports::faults::FaultSwitches;
 use parlor_ports::private;
 use parlor_ports::store::Store;
 use parlor_workers::replay::Recorder;
-use parlor_workers::{Relay, RelayHandle, RelayOptions, StepRunner, WorldDirector, WorldRuntime};
+use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
 use prometheus_client::registry::Registry;
 use std::collections::{BTreeMap, HashMap};
 use std::fs::File;
@@ -53,7 +53,8 @@ pub(crate) struct ServerParts {
     pub(crate) bus: Arc<dyn Bus>,
     pub(crate) cache: Arc<dyn Cache>,
     pub(crate) runner: Arc<StepRunner>,
-    pub(crate) relay: Relay,
+    /// Taken by the task that runs it.
+    pub(crate) relay: Option<Relay>,
     pub(crate) relay_handle: RelayHandle,
     pub(crate) director: Arc<dyn Director>,
     /// The models that write companions' conversations, by world and then by dialect.
@@ -62,7 +63,6 @@ pub(crate) struct ServerParts {
     pub(crate) models: BTreeMap<Slug, String>,
     /// Records the usage of language models.
     pub(crate) meter: Arc<UsageMeter>,
-    /// Records the run.
     pub(crate) recorder: Option<Recorder>,
     /// Lets casts grow; absent in a recorded run.
     pub(crate) follower: Option<Arc<CatalogueFollower>>,
@@ -126,10 +126,11 @@ pub(crate) async fn assemble(
     for (world, name) in files.iter_mut().zip(purpose.worlds) {
         // An upgrade brings new bundled worlds, and must not admit guests on its own.
         let may_invite = !(is_old_store && worlds::is_bundled(name));
-        let visiting = &mut Arc::make_mut(world).visiting;
+        let world = Arc::make_mut(world);
+        let (visiting, trigger) = (&mut world.visiting, &mut world.trigger);
         visiting.guests = settings.sign_up == SignUp::Open
             && settings.guests.unwrap_or(visiting.guests && may_invite);
-        visiting.when_watched = settings.when_watched.unwrap_or(visiting.when_watched);
+        trigger.when_watched = settings.when_watched.unwrap_or(trigger.when_watched);
     }
     let mut casts = Casts::of(files.clone());
     let mut worlds = files.clone();
@@ -247,7 +248,7 @@ pub(crate) async fn assemble(
     } else {
         Vec::new()
     };
-    let (relay, relay_handle) = Relay::new(runner.clone(), bus.clone(), RelayOptions { sweeps });
+    let (relay, relay_handle) = Relay::new(runner.clone(), bus.clone(), sweeps);
     let director: Arc<dyn Director> =
         Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
     let models = models::of_worlds(&worlds, config)?;
@@ -260,7 +261,7 @@ pub(crate) async fn assemble(
         bus,
         cache,
         runner,
-        relay,
+        relay: Some(relay),
         relay_handle,
         director,
         authors,
@@ -313,31 +314,23 @@ pub(crate) fn runtime(
     models: Option<Arc<Models>>,
 ) -> anyhow::Result<WorldRuntime> {
     let context = || format!("world '{}'", world.name);
-    let dialects = registry::build(&world, &BuildOptions { models }).with_context(context)?;
-    let dialects = dialects
-        .names()
-        .filter_map(|name| Some((name.to_owned(), dialects.get(name)?)))
-        .collect();
+    let dialects = registry::build(&world, models.as_deref()).with_context(context)?;
     let engine = Engine::new(world.clone(), seed, pace).with_context(context)?;
     Ok(WorldRuntime { engine, dialects })
 }
 
 /// The language models that decide where characters of these worlds go.
-///
-/// # Errors
-/// A world names a model that it may not ask.
 fn decision_models(
     worlds: &[Arc<World>],
     models: Option<Arc<Models>>,
 ) -> anyhow::Result<HashMap<Slug, Arc<dyn DecisionModel>>> {
-    let options = BuildOptions { models };
     let mut decision_models = HashMap::new();
     for world in worlds {
         let travel = world.mechanics.get("travel");
         let Some(name) = travel.and_then(|travel| travel["mind"].as_str()) else {
             continue;
         };
-        let mind = registry::mind(world, name, &options)
+        let mind = registry::mind(world, name, models.as_deref())
             .with_context(|| format!("world '{}'", world.name))?;
         decision_models.extend(mind.map(|mind| (world.name.clone(), mind)));
     }
@@ -345,21 +338,15 @@ fn decision_models(
 }
 
 /// The models that write whole conversations in worlds whose people have companions.
-///
-/// # Errors
-/// Fails if a world names a model that it may not use.
 pub(crate) fn authors_of(
     worlds: &[Arc<World>],
     models: Option<&Arc<Models>>,
 ) -> anyhow::Result<HashMap<Slug, Authors>> {
-    let options = BuildOptions {
-        models: models.cloned(),
-    };
     let with_companions = worlds
         .iter()
         .filter(|world| world.mechanics.contains_key("group"));
     let authors = with_companions.map(|world| {
-        let found = registry::authors(world, &options)
+        let found = registry::authors(world, models.map(Arc::as_ref))
             .with_context(|| format!("world '{}'", world.name))?;
         Ok((world.name.clone(), found))
     });
@@ -401,9 +388,6 @@ fn check_needs_no_lines(world: &World) -> anyhow::Result<()> {
 }
 
 /// Applies pending migrations or, with `refuse`, only checks that there are none.
-///
-/// # Errors
-/// Fails if migrations are pending and may not be applied, or if they fail.
 pub(crate) async fn migrate(store: &dyn Store, refuse: bool) -> anyhow::Result<()> {
     if !refuse {
         return Ok(store.migrate().await?);
@@ -435,12 +419,7 @@ pub(crate) fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
         data_dir::mend(dir);
         return Ok(None);
     }
-    data_dir::make(dir).with_context(|| {
-        format!(
-            "the data directory '{}' can't be made: set --data-dir",
-            dir.display()
-        )
-    })?;
+    data_dir::make(dir)?;
     let path = dir.join(data_dir::LOCK_FILE);
     let file =
         private::create(&path).with_context(|| format!("'{}' can't be made", path.display()))?;

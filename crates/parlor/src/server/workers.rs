@@ -1,104 +1,132 @@
 //! Starts the workers of a world: its characters, places, bots and jobs.
 
-use crate::config::Settings;
 use crate::ids::random_id;
-use crate::server::lifecycle::Lifecycle;
+use crate::server::process::Server;
 use anyhow::{Context, bail};
 use parlor_gateway::RoleTrigger;
 use parlor_model::world::TriggerStart;
 use parlor_model::{Slug, World};
 use parlor_ports::bus::Bus;
-use parlor_ports::director::Director;
-use parlor_ports::store::Store;
 use parlor_workers::bots::directory::DirectoryRole;
 use parlor_workers::bots::{BotsOptions, BotsRole};
-use parlor_workers::jobs::{JobsOptions, JobsRole};
+use parlor_workers::jobs::JobsRole;
 use parlor_workers::travel::PlaceWatch;
-use parlor_workers::worker::cast::{CastFilter, CastOptions, CastRole};
-use parlor_workers::worker::character::{CharacterOptions, CharacterRole, Concurrency, Handling};
+use parlor_workers::worker::cast::{CastFilter, CastRole};
+use parlor_workers::worker::character::{Concurrency, RoleFactory};
 use parlor_workers::worker::place::place_role;
 use parlor_workers::{BotApiRole, BotService, RelayHandle, StepRunner};
 use std::sync::Arc;
-use uuid::Uuid;
 
-/// Where keys of new conversations come from.
-pub(crate) struct ConversationKeys(pub(crate) Arc<dyn Fn() -> Uuid + Send + Sync>);
-
-impl Default for ConversationKeys {
-    fn default() -> Self {
-        Self(Arc::new(random_id))
+impl Server {
+    /// What every role that runs steps is given.
+    fn step_handles(&self) -> (Arc<StepRunner>, Arc<dyn Bus>, RelayHandle) {
+        let relay = self.parts.relay_handle.clone();
+        (self.parts.runner.clone(), self.parts.bus.clone(), relay)
     }
-}
 
-/// Starts the roles of the named places of a world, or of all places if none is named.
-pub(crate) fn places(
-    lifecycle: &Lifecycle,
-    world: &Arc<World>,
-    names: &[String],
-    settings: &Settings,
-    (runner, bus, relay): (&Arc<StepRunner>, &Arc<dyn Bus>, &RelayHandle),
-) -> anyhow::Result<()> {
-    let find = |name: &String| {
-        world.find_place(name).with_context(|| {
-            let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
-            format!(
-                "there is no place '{name}' in '{}'; its places: {places}",
-                world.name
-            )
+    fn role_factory(&self) -> RoleFactory {
+        let (runner, bus, relay) = self.step_handles();
+        RoleFactory::new(runner, bus, relay, self.concurrency())
+    }
+
+    pub(super) fn concurrency(&self) -> Concurrency {
+        let settings = &self.parts.settings;
+        Concurrency {
+            prefetch: settings.tuning.prefetch,
+            batch_max: settings.tuning.batch,
+            lanes: settings.tuning.lanes,
+            chain: settings.tuning.chain.unwrap_or(1),
+            // More concurrent calls would only queue at the provider, and time out there.
+            slow_max: u16::try_from(settings.llm_concurrency_max).unwrap_or(u16::MAX),
+            ..Concurrency::default()
+        }
+    }
+
+    /// Acts for the cast of a world, or a part of it, as it grows.
+    pub(crate) fn start_cast(&self, world: &World, whom: CastFilter) {
+        let role = CastRole {
+            world: world.name.clone(),
+            whom,
+            factory: self.role_factory(),
+        };
+        self.lifecycle
+            .vital("characters", role.run(self.shutdown()));
+    }
+
+    /// Acts for the characters that are named.
+    pub(crate) fn start_characters(
+        &self,
+        world: &Arc<World>,
+        names: &[String],
+    ) -> anyhow::Result<()> {
+        let mut inboxes = Vec::new();
+        for name in names {
+            let Some(character) = world.find(name) else {
+                let cast = first_few(world.cast.iter().map(|c| c.name.as_str()));
+                bail!(
+                    "there is no character '{name}' in '{}'; its cast: {cast}",
+                    world.name
+                );
+            };
+            let slug = std::slice::from_ref(&character.slug);
+            self.parts.runner.local_cast.add(&world.name, slug);
+            let inbox = world.inbox_of(character);
+            if !inboxes.contains(&inbox) {
+                inboxes.push(inbox);
+            }
+        }
+        let role = self.role_factory().role(world.clone(), inboxes);
+        self.lifecycle.vital("character", role.run(self.shutdown()));
+        Ok(())
+    }
+
+    /// A character that runs alone serves its world's trigger aliases, and speaks first itself.
+    pub(crate) fn trigger_of(&self, names: &[String]) -> Option<RoleTrigger> {
+        let world = self.parts.worlds.first()?;
+        Some(RoleTrigger {
+            world: world.clone(),
+            from: world.find(names.first()?)?.slug.clone(),
+            director: self.parts.director.clone(),
+            ids: Arc::new(random_id),
         })
-    };
-    let chosen: Vec<_> = match names {
-        [] => world.places.iter().collect(),
-        _ => names.iter().map(find).collect::<anyhow::Result<_>>()?,
-    };
-    for place in chosen {
-        let (runner, bus, relay) = (runner.clone(), bus.clone(), relay.clone());
-        let role = place_role(world, place, concurrency(settings), runner, bus, relay);
-        lifecycle.vital("place", role.run(lifecycle.shutdown.clone()));
     }
-    // A process that serves all places already knows that they are up.
-    if !names.is_empty() {
-        let watch = PlaceWatch::new(world.name.clone(), runner.clone(), relay.clone());
-        lifecycle.helper(watch.run(lifecycle.shutdown.clone()));
+
+    /// Starts the roles of the named places of a world, or of all places if none is named.
+    pub(crate) fn start_places(&self, world: &Arc<World>, names: &[String]) -> anyhow::Result<()> {
+        let find = |name: &String| {
+            world.find_place(name).with_context(|| {
+                let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
+                format!(
+                    "there is no place '{name}' in '{}'; its places: {places}",
+                    world.name
+                )
+            })
+        };
+        let chosen: Vec<_> = match names {
+            [] => world.places.iter().collect(),
+            _ => names.iter().map(find).collect::<anyhow::Result<_>>()?,
+        };
+        for place in chosen {
+            let role = place_role(world, place, self.role_factory());
+            self.lifecycle.vital("place", role.run(self.shutdown()));
+        }
+        // A process that serves all places already knows that they are up.
+        if !names.is_empty() {
+            let (runner, _, relay) = self.step_handles();
+            let watch = PlaceWatch::new(world.name.clone(), runner, relay);
+            self.lifecycle.helper(watch.run(self.shutdown()));
+        }
+        Ok(())
     }
-    Ok(())
-}
 
-/// Lists the first names, for an error message.
-fn first_few<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    names.take(20).collect::<Vec<_>>().join(", ")
-}
-
-pub(crate) fn concurrency(settings: &Settings) -> Concurrency {
-    Concurrency {
-        prefetch: settings.tuning.prefetch,
-        batch_max: settings.tuning.batch,
-        lanes: settings.tuning.lanes,
-        chain: settings.tuning.chain.unwrap_or(1),
-        // More concurrent calls would only queue at the provider, and time out there.
-        slow_max: u16::try_from(settings.llm_concurrency_max).unwrap_or(u16::MAX),
-        ..Concurrency::default()
-    }
-}
-
-/// Bots that a process is to hold.
-pub(crate) struct BotPlan {
-    pub(crate) count: u32,
-    pub(crate) names: Vec<Slug>,
-    pub(crate) dialect: Option<String>,
-}
-
-impl BotPlan {
-    /// Builds the plan from the names and count that a caller gave.
-    ///
-    /// # Errors
-    /// Fails if a name is invalid, there are fewer bots than names, or the dialect doesn't exist.
-    pub(crate) fn named(
+    /// Starts `count` bots; by default as many as are named, or one.
+    pub(crate) fn start_bots(
+        &self,
         world: &World,
         names: &[String],
         count: Option<u32>,
         dialect: Option<String>,
-    ) -> anyhow::Result<Self> {
+    ) -> anyhow::Result<()> {
         let names: Vec<Slug> = names.iter().map(Slug::new).collect::<Result<_, _>>()?;
         let named = u32::try_from(names.len()).unwrap_or(u32::MAX);
         let count = count.unwrap_or_else(|| named.max(1));
@@ -115,140 +143,72 @@ impl BotPlan {
                 known.join(", ")
             );
         }
-        Ok(Self {
+        let options = BotsOptions {
+            world: world.name.clone(),
             count,
             names,
             dialect,
+            host: random_id(),
+            keys: Arc::new(random_id),
+            load: self.concurrency(),
+        };
+        let (runner, bus, relay) = self.step_handles();
+        let role = BotsRole::new(options, runner, bus, relay, self.parts.director.clone())?;
+        self.lifecycle.vital("bots", role.run(self.shutdown()));
+        Ok(())
+    }
+
+    /// The API for bots that run elsewhere.
+    pub(super) fn bot_service(&self) -> Arc<BotService> {
+        let (runner, bus, relay) = self.step_handles();
+        let (director, ids) = (self.parts.director.clone(), Arc::new(random_id));
+        Arc::new(BotService {
+            runner,
+            bus,
+            relay,
+            director,
+            ids,
         })
     }
-}
 
-/// Starts bots.
-pub(crate) fn start_bots(
-    lifecycle: &Lifecycle,
-    world: &World,
-    bots: BotPlan,
-    settings: &Settings,
-    (runner, bus, relay, director): (
-        &Arc<StepRunner>,
-        &Arc<dyn Bus>,
-        &RelayHandle,
-        &Arc<dyn Director>,
-    ),
-    keys: &ConversationKeys,
-) -> anyhow::Result<()> {
-    let options = BotsOptions {
-        world: world.name.clone(),
-        count: bots.count,
-        names: bots.names,
-        dialect: bots.dialect,
-        host: random_id(),
-        keys: keys.0.clone(),
-        load: concurrency(settings),
-    };
-    let (runner, bus) = (runner.clone(), bus.clone());
-    let role = BotsRole::new(options, runner, bus, relay.clone(), director.clone())?;
-    lifecycle.vital("bots", role.run(lifecycle.shutdown.clone()));
-    Ok(())
-}
-
-/// The API for bots that run elsewhere.
-pub(crate) fn bot_service(
-    runner: &Arc<StepRunner>,
-    bus: &Arc<dyn Bus>,
-    relay: &RelayHandle,
-    director: &Arc<dyn Director>,
-) -> Arc<BotService> {
-    Arc::new(BotService::new(
-        runner.clone(),
-        bus.clone(),
-        relay.clone(),
-        director.clone(),
-        Arc::new(random_id),
-    ))
-}
-
-/// Looks after the directory of a world, and serves its API for bots on the bus.
-pub(crate) fn look_after_directory(
-    lifecycle: &Lifecycle,
-    world: &World,
-    runner: &Arc<StepRunner>,
-    bus: &Arc<dyn Bus>,
-    bot_service: Arc<BotService>,
-) {
-    let served = BotApiRole::new(world.name.clone(), bot_service);
-    lifecycle.vital("desk", served.run(lifecycle.shutdown.clone()));
-    let role = DirectoryRole::new(world.name.clone(), runner.clone(), bus.clone());
-    lifecycle.helper(role.run(lifecycle.shutdown.clone()));
-}
-
-/// A role that acts for the cast of a world, or a part of it, as it grows.
-pub(crate) fn cast_role(
-    world: &World,
-    whom: CastFilter,
-    settings: &Settings,
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
-) -> CastRole {
-    let options = CastOptions {
-        world: world.name.clone(),
-        whom,
-        load: concurrency(settings),
-    };
-    CastRole::new(options, runner, bus, relay)
-}
-
-/// A role that acts for the characters that are named.
-pub(crate) fn chosen(
-    world: &Arc<World>,
-    names: &[String],
-    settings: &Settings,
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
-) -> anyhow::Result<CharacterRole> {
-    let mut inboxes = Vec::new();
-    for name in names {
-        let Some(character) = world.find(name) else {
-            let cast = first_few(world.cast.iter().map(|c| c.name.as_str()));
-            bail!(
-                "there is no character '{name}' in '{}'; its cast: {cast}",
-                world.name
-            );
+    /// Looks after the directory of a world, and serves its API for bots on the bus.
+    pub(crate) fn start_directory(&self, world: &World) {
+        let served = BotApiRole {
+            world: world.name.clone(),
+            api: self.bot_service(),
         };
-        let slug = std::slice::from_ref(&character.slug);
-        runner.local_cast().add(&world.name, slug);
-        let inbox = world.inbox_of(character);
-        if !inboxes.contains(&inbox) {
-            inboxes.push(inbox);
-        }
+        self.lifecycle.vital("desk", served.run(self.shutdown()));
+        let (runner, bus, _) = self.step_handles();
+        let role = DirectoryRole::new(world.name.clone(), runner, bus);
+        self.lifecycle.helper(role.run(self.shutdown()));
     }
-    let options = CharacterOptions {
-        world: world.clone(),
-        group: parlor_workers::worker::cast::group_of(world),
-        inboxes,
-        load: concurrency(settings),
-        handling: Handling::default(),
-    };
-    Ok(CharacterRole::new(options, runner, bus, relay))
+
+    /// Keeps a world going as its trigger says, or as it is asked to.
+    pub(crate) fn start_jobs(&self, world: &World, starts: Starts) {
+        // Bots begin by themselves.
+        if world.has_chat() || world.has_bots() {
+            return;
+        }
+        let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
+        // A world with a schedule waits for its scheduled times.
+        if world.trigger.start == TriggerStart::Cron || (!always && starts == Starts::None) {
+            return;
+        }
+        let role = JobsRole {
+            world: world.name.clone(),
+            travels: world.travels(),
+            always,
+            keys: Arc::new(random_id),
+            store: self.parts.store.clone(),
+            director: self.parts.director.clone(),
+        };
+        self.lifecycle.helper(role.run(self.shutdown()));
+    }
 }
 
-/// A character that runs alone serves its world's trigger aliases, and speaks first itself.
-pub(crate) fn trigger_of(
-    worlds: &[Arc<World>],
-    names: &[String],
-    director: &Arc<dyn Director>,
-    keys: &ConversationKeys,
-) -> Option<RoleTrigger> {
-    let (world, name) = (worlds.first()?, names.first()?);
-    let from: Slug = world.find(name)?.slug.clone();
-    Some(RoleTrigger {
-        world: world.clone(),
-        from,
-        director: director.clone(),
-        ids: keys.0.clone(),
-    })
+/// Lists the first names, for an error message.
+fn first_few<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    names.take(20).collect::<Vec<_>>().join(", ")
 }
 
 /// How many conversations are started in a world whose own trigger starts none.
@@ -291,32 +251,4 @@ impl Starts {
             }
         }
     }
-}
-
-/// Keeps a world going as its trigger says, or as it is asked to.
-pub(crate) fn jobs(
-    lifecycle: &Lifecycle,
-    world: &Arc<World>,
-    starts: Starts,
-    store: &Arc<dyn Store>,
-    director: &Arc<dyn Director>,
-    keys: &ConversationKeys,
-) {
-    // Bots begin by themselves.
-    if world.has_chat() || world.has_bots() {
-        return;
-    }
-    let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
-    // A world with a schedule waits for its scheduled times.
-    if world.trigger.start == TriggerStart::Cron || (!always && starts == Starts::None) {
-        return;
-    }
-    let options = JobsOptions {
-        world: world.name.clone(),
-        travels: world.travels(),
-        always,
-        keys: keys.0.clone(),
-    };
-    let role = JobsRole::new(options, store.clone(), director.clone());
-    lifecycle.helper(role.run(lifecycle.shutdown.clone()));
 }

@@ -1,6 +1,6 @@
 //! Parses topics from external text: a feed (RSS, Atom or JSON Feed), or TOML with `[[topics]]`.
 
-use anyhow::{Context, bail};
+use anyhow::{Context, ensure};
 use parlor_model::encoding;
 use parlor_model::world::Topic;
 use quick_xml::NsReader;
@@ -23,9 +23,7 @@ pub(crate) fn topics_of(bytes: &[u8], category: Option<&str>) -> anyhow::Result<
         Some(b'{') => entries_of_json(text)?,
         _ => return topics_of_toml(text),
     };
-    let topics = entries
-        .into_iter()
-        .filter_map(|entry| entry.topic(category));
+    let topics = entries.into_iter().filter_map(|one| one.topic(category));
     Ok(topics.take(TOPICS_MAX).collect())
 }
 
@@ -78,16 +76,14 @@ fn entries_of_json(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
         tags: Option<Vec<String>>,
     }
     let feed: JsonFeed = serde_json::from_str(text).context("this is not a JSON Feed")?;
-    if !feed.version.contains("jsonfeed.org") {
-        bail!("this is JSON, but not a JSON Feed");
-    }
-    let entries = feed.items.into_iter().map(|item| TopicEntry {
-        title: item
-            .title
-            .or(item.summary)
-            .or(item.content_text)
-            .unwrap_or_default(),
-        category: item.tags.into_iter().flatten().next().unwrap_or_default(),
+    let is_feed = feed.version.contains("jsonfeed.org");
+    ensure!(is_feed, "this is JSON, but not a JSON Feed");
+    let entries = feed.items.into_iter().map(|item| {
+        let title = item.title.or(item.summary).or(item.content_text);
+        TopicEntry {
+            title: title.unwrap_or_default(),
+            category: item.tags.into_iter().flatten().next().unwrap_or_default(),
+        }
     });
     Ok(entries.collect())
 }
@@ -189,9 +185,7 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
             _ => {}
         }
     }
-    if !is_feed {
-        bail!("this is neither RSS nor Atom");
-    }
+    ensure!(is_feed, "this is neither RSS nor Atom");
     Ok(entries)
 }
 
@@ -204,10 +198,8 @@ fn plain(text: &str) -> Cow<'_, str> {
 /// escaped twice.
 pub(crate) fn tidy(text: &str) -> Option<String> {
     let text = plain(text);
-    let words: Vec<&str> = text
-        .split(|c: char| c.is_whitespace() || c.is_control())
-        .filter(|word| !word.is_empty())
-        .collect();
+    let words = text.split(|c: char| c.is_whitespace() || c.is_control());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
     let line: String = words.join(" ").chars().take(TOPIC_CHARS_MAX).collect();
     (!line.is_empty()).then_some(line)
 }

@@ -11,7 +11,7 @@ use parlor_engine::settings::pool::Pool;
 use parlor_model::World;
 use parlor_model::world::Topic;
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
-use parlor_workers::companions::schedule::TopicSource;
+use parlor_workers::companions::TopicSource;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -85,12 +85,10 @@ impl TopicSource for ModelSource {
         let reply = reply.map_err(|undecided| undecided.reason)?;
         let topics = reply["topics"].as_array().into_iter().flatten();
         let topics = topics.filter_map(|topic| {
+            let category = topic["category"].as_str().and_then(tidy);
             Some(Topic {
                 text: tidy(topic["text"].as_str()?)?,
-                category: topic["category"]
-                    .as_str()
-                    .and_then(tidy)
-                    .map(|name| name.to_lowercase()),
+                category: category.map(|name| name.to_lowercase()),
                 sentiment: topic["sentiment"].as_f64().unwrap_or(0.0).clamp(-1.0, 1.0),
                 season: None,
                 until: None,
@@ -106,13 +104,9 @@ impl TopicSource for ModelSource {
 
 impl ModelSource {
     fn question(&self) -> DecisionRequest {
-        let known = if self.categories.is_empty() {
-            String::new()
-        } else {
-            format!(
-                " Categories that are known: {}.",
-                self.categories.join(", ")
-            )
+        let known = match self.categories.as_slice() {
+            [] => String::new(),
+            known => format!(" Categories that are known: {}.", known.join(", ")),
         };
         let text = format!(
             "Name {ASKED_FOR} harmless topics of a few words each that everybody could have an opinion about \
@@ -193,9 +187,7 @@ async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
         .context("the download of the feed was interrupted")?
     {
         bytes.extend_from_slice(&chunk);
-        if bytes.len() > BYTES_MAX {
-            bail!("the feed is larger than 4 MiB");
-        }
+        ensure!(bytes.len() <= BYTES_MAX, "the feed is larger than 4 MiB");
     }
     Ok(bytes)
 }

@@ -5,19 +5,14 @@ use crate::kafka::dead;
 use async_trait::async_trait;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, Verdict};
-use std::sync::Arc;
 
 /// Settles the deliveries of one subscription, whatever partitions it has at the moment.
-pub(super) struct KafkaSettler {
-    pub(super) shared: Arc<ConsumerState>,
-}
-
 #[async_trait]
-impl Settler for KafkaSettler {
+impl Settler for ConsumerState {
     async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         let mut rejected = Vec::new();
         {
-            let mut assignments = self.shared.assignments.lock();
+            let mut assignments = self.assignments.lock();
             for (delivery, verdict) in verdicts {
                 match verdict {
                     Verdict::Ack => assignments.acknowledge(delivery.token),
@@ -35,10 +30,10 @@ impl Settler for KafkaSettler {
             return Ok(());
         }
         let tokens: Vec<DeliveryToken> = rejected.iter().map(|(d, ..)| d.token).collect();
-        let kept = dead::keep(&self.shared.core, rejected).await;
+        let kept = dead::keep(&self.core, rejected).await;
         let mut outcome = Ok(());
         {
-            let mut assignments = self.shared.assignments.lock();
+            let mut assignments = self.assignments.lock();
             for (token, kept) in tokens.into_iter().zip(kept) {
                 match kept {
                     Ok(()) => assignments.acknowledge(token),
@@ -54,9 +49,9 @@ impl Settler for KafkaSettler {
     }
 }
 
-impl KafkaSettler {
+impl ConsumerState {
     fn notify(&self) {
-        self.shared.records_ready.notify_one();
-        self.shared.progress.notify_all();
+        self.records_ready.notify_one();
+        self.progress.notify_all();
     }
 }

@@ -127,11 +127,6 @@ pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
     }
     // The last word may be incomplete.
     let words = line.rfind(' ').map_or(line, |blank| &line[..blank]);
-    with_ellipsis(words, chars_max)
-}
-
-/// `words` and an ellipsis, in at most `chars_max` characters.
-pub(super) fn with_ellipsis(words: &str, chars_max: usize) -> String {
     let words = words.trim_end();
     if words.ends_with(ends_sentence) {
         return words.to_owned();

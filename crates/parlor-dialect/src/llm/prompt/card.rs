@@ -100,8 +100,7 @@ fn examples(
         let words = data::in_style(prompt, &said.text, names);
         format!("{}: {words}", data::name(from))
     };
-    let dialogue = |lines: &[ExampleLine]| Vec::from_iter(lines.iter().map(labelled)).join("\n");
+    let dialogue = |lines: &Vec<ExampleLine>| Vec::from_iter(lines.iter().map(labelled)).join("\n");
     let examples = card.examples(macros);
-    let examples = examples.iter().take(EXAMPLES_MAX);
-    examples.map(|example| dialogue(&example.lines)).collect()
+    examples.iter().take(EXAMPLES_MAX).map(dialogue).collect()
 }

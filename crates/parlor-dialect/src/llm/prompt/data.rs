@@ -116,13 +116,8 @@ pub(in crate::llm) fn is_colon(c: char) -> bool {
 
 /// The start of the words before a colon that could be a name.
 fn start_of_sentence(before: &str) -> usize {
-    before
-        .rfind([
-            '.', '!', '?', '…', ';', ',', ':', '：', '。', '！', '？', '，', '|', '/', '।', '؟',
-        ])
-        .map_or(0, |at| {
-            at + before[at..].chars().next().map_or(1, char::len_utf8)
-        })
+    const ENDS: &str = ".!?…;,:：。！？，|/।؟";
+    before.trim_end_matches(|c| !ENDS.contains(c)).len()
 }
 
 fn is_gap(c: char) -> bool {

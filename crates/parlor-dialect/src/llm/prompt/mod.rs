@@ -56,7 +56,7 @@ pub struct PromptLimits {
 impl From<&Llm> for PromptLimits {
     fn from(llm: &Llm) -> Self {
         Self {
-            context_tokens_max: llm.context_tokens_max,
+            context_tokens_max: llm.context_tokens(),
             reply_tokens_max: llm.reply_tokens_max,
             line_chars_max: llm.line_chars_max,
         }
@@ -273,9 +273,8 @@ impl<'a> PromptDraft<'a> {
 
     /// Adds a line. Consecutive lines from the same side are merged into one turn.
     fn add(&self, turns: &mut Vec<PromptTurn>, line: &PromptLine, text: &str) {
-        let is_own = line.from == self.prompt.speaker.name;
         let words = data::said(text, &self.names);
-        let (role, text) = if is_own {
+        let (role, text) = if line.from == self.prompt.speaker.name {
             (TurnRole::Assistant, words)
         } else {
             (TurnRole::User, labelled(line, &words))
@@ -316,6 +315,7 @@ impl FittedRequest {
         limits: &PromptLimits,
         mut report: PromptSize,
     ) -> Self {
+        let tokens_of = |turn: &PromptTurn| TURN_TOKENS + estimate(&turn.text);
         report.system_tokens = TURN_TOKENS + estimate(&system);
         report.turn_tokens = turns.iter().map(tokens_of).collect();
         report.tokens = report.system_tokens + report.turn_tokens.iter().sum::<usize>();
@@ -374,10 +374,7 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     let shares = share(&requests.collect::<Vec<_>>(), room);
     let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
         let text = head(&lore.text, tokens?).to_owned();
-        Some(Lore {
-            text,
-            ..lore.clone()
-        })
+        Some(Lore { text, ..*lore })
     });
     let lore: Vec<Lore> = fitting.collect();
     let report = PromptSize {
@@ -414,8 +411,4 @@ fn cost(line: &PromptLine) -> usize {
 
 fn example_cost(text: &str) -> usize {
     estimate(text) + LABEL_TOKENS
-}
-
-fn tokens_of(turn: &PromptTurn) -> usize {
-    TURN_TOKENS + estimate(&turn.text)
 }

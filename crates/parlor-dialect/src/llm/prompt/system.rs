@@ -42,7 +42,9 @@ impl SystemText<'_> {
         section(&mut text, "persona", &persona);
         section(&mut text, "scene", &self.scene());
         section(&mut text, "memories", &self.memories());
-        section(&mut text, "examples", &self.sample());
+        let heading = "How you talk, from other conversations:";
+        let examples = headed(heading, self.examples.to_vec());
+        section(&mut text, "examples", &examples);
         section(&mut text, "author", &self.texts.author);
         section(&mut text, "rules", &self.rules());
         text
@@ -118,35 +120,21 @@ impl SystemText<'_> {
              it on. Name {who}, and tell it in your own words."
         )];
         lines.push(format!("What {who} said to you: {words}"));
-        if !self.lead_up.is_empty() {
-            lines.push("What was said before that, oldest first:".to_owned());
-            lines.extend(self.lead_up.iter().map(|line| self.listed(line)));
-        }
+        let lead_up = self.lead_up.iter().map(|line| self.listed(line)).collect();
+        lines.extend(headed("What was said before that, oldest first:", lead_up));
         lines
     }
 
     fn memories(&self) -> Vec<String> {
-        if self.recalled.is_empty() {
-            return Vec::new();
-        }
-        let mut lines = vec!["What you remember from before; use it where it fits:".to_owned()];
-        lines.extend(self.recalled.iter().map(|recalled| {
+        let lines = self.recalled.iter().map(|recalled| {
             let listed = self.listed(&recalled.line);
             match self.prompt.at {
                 Some(now) => format!("{listed} [{}]", words::ago(recalled.at, now)),
                 None => listed,
             }
-        }));
-        lines
-    }
-
-    fn sample(&self) -> Vec<String> {
-        if self.examples.is_empty() {
-            return Vec::new();
-        }
-        let mut lines = vec!["How you talk, from other conversations:".to_owned()];
-        lines.extend(self.examples.iter().cloned());
-        lines
+        });
+        let heading = "What you remember from before; use it where it fits:";
+        headed(heading, lines.collect())
     }
 
     fn rules(&self) -> Vec<String> {
@@ -217,6 +205,14 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
 pub(super) fn scene_note(note: &str) -> String {
     let note = data::paragraphs(note);
     format!("About the scene: {}", head(&note, NOTE_TOKENS_MAX))
+}
+
+/// The lines under a heading; nothing if there are none.
+fn headed(heading: &str, mut lines: Vec<String>) -> Vec<String> {
+    if !lines.is_empty() {
+        lines.insert(0, heading.to_owned());
+    }
+    lines
 }
 
 fn list_or(names: &[String], nobody: &str) -> String {

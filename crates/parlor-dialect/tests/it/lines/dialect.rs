@@ -3,7 +3,7 @@
 use super::prompt::reply;
 use crate::support::load;
 use parlor_dialect::llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
-use parlor_dialect::registry::{self, BuildError, BuildOptions, BuiltDialects};
+use parlor_dialect::registry::{self, BuildError, BuiltDialects};
 use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_model::{AnswerState, CrisisHelp, Dice, MessageKind, Prompt, PromptLine, SystemClock};
 use parlor_ports::PortResult;
@@ -51,8 +51,7 @@ fn models(provider: &FakeProvider, default: ModelSpec) -> Models {
 
 fn dialects(source: &str, models: Option<Models>) -> Result<BuiltDialects, BuildError> {
     let world = load(source).unwrap_or_else(|problems| panic!("{problems}"));
-    let models = models.map(Arc::new);
-    registry::build(&world, &BuildOptions { models })
+    registry::build(&world, models.as_ref())
 }
 
 /// The world's own Ross answers Rachel.
@@ -302,7 +301,8 @@ async fn an_address_in_a_world_file_is_refused_unless_the_operator_lists_it() {
     let inner = provider.spec(Provider::OpenAi, "any").to_string();
     let source = WORLD.replace("[llm]", &format!("[llm]\nmodel = \"{inner}\""));
 
-    let error = dialects(&source, Some(models(&provider, ModelSpec::None))).unwrap_err();
+    let built = dialects(&source, Some(models(&provider, ModelSpec::None)));
+    let error = built.err().unwrap();
 
     assert!(error.to_string().contains("llm_endpoints"), "{error}");
     assert_eq!(provider.count(), 0);
@@ -433,7 +433,7 @@ async fn who_speaks_of_killing_themselves_gets_a_gentle_answer_from_every_voice(
     let language = help.recognise("I want to die.").unwrap();
     let is_gentle = |said: &Utterance| language.answers.contains(&said.text);
 
-    let scripted = dialects(WORLD, None).unwrap().get("voice").unwrap();
+    let scripted = dialects(WORLD, None).unwrap()["voice"].clone();
     let said = scripted.speak(&in_need(WORLD)).await.unwrap();
     assert!(is_gentle(&said) && !said.fallback, "{said:?}");
 
@@ -441,10 +441,7 @@ async fn who_speaks_of_killing_themselves_gets_a_gentle_answer_from_every_voice(
     provider.reply_with(|_| "I am here.".to_owned());
     let spec = || provider.spec(Provider::OpenAi, "test-model");
     let waits = WORLD.replace("[llm]", "[llm]\non_failure = \"wait\"");
-    let voice = dialects(&waits, Some(models(&provider, spec())))
-        .unwrap()
-        .get("voice")
-        .unwrap();
+    let voice = dialects(&waits, Some(models(&provider, spec()))).unwrap()["voice"].clone();
     let said = voice.speak(&in_need(&waits)).await.unwrap();
     assert_eq!(said.text, "I am here.");
     let told = asked(&provider).user;

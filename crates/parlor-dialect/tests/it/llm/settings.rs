@@ -88,7 +88,7 @@ async fn a_refused_setting_is_left_out_at_once_and_from_then_on() {
             assert_eq!(provider.count(), requests, "{of} {pointer}");
         }
         let name = pointer.rsplit('/').next().unwrap();
-        assert_eq!(model.refused_settings(), [name], "{of}");
+        assert_eq!(model.habits().refused_settings, [name], "{of}");
     }
 }
 
@@ -134,7 +134,7 @@ async fn other_errors_are_not_taken_for_a_refused_setting() {
         assert!(ask(&*model).await.is_err(), "{message}");
 
         assert_eq!(provider.count(), before + 1, "{message}");
-        assert!(model.refused_settings().is_empty(), "{message}");
+        assert!(model.habits().refused_settings.is_empty(), "{message}");
     }
 }
 

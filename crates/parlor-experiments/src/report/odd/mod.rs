@@ -164,8 +164,7 @@ fn intervening(plan: &Experiment, one: &Intervention) -> String {
 fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
     // Describe each post and intervention as in the first condition that has it.
     let mut planned = indexmap::IndexMap::new();
-    for (index, condition) in study.conditions.iter().enumerate() {
-        let plan = &condition.experiment;
+    for (index, plan) in study.plans().enumerate() {
         let posts = plan
             .posts
             .iter()

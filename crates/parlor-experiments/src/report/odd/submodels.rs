@@ -7,16 +7,12 @@ use parlor_engine::settings::feed::By;
 
 /// The first condition for which `holds` is true, and a label for it if it is not the study's first.
 fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Experiment, String)> {
-    let index = study
-        .conditions
-        .iter()
-        .position(|one| holds(&one.experiment))?;
-    let label = if index == 0 {
-        String::new()
-    } else {
-        format!(" (with {})", study.label_of(index))
+    let (index, plan) = study.plans().enumerate().find(|(_, plan)| holds(plan))?;
+    let label = match index {
+        0 => String::new(),
+        _ => format!(" (with {})", study.label_of(index)),
     };
-    Some((&study.conditions[index].experiment, label))
+    Some((plan, label))
 }
 
 pub(super) fn reading(plan: &Experiment) -> Vec<String> {

@@ -13,19 +13,13 @@ use axum::response::Response;
 use parlor_model::account::{NAME_RULE, is_person_name};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum length of a user id, the same as for a subject in `OpenID` Connect.
 const USER_BYTES_MAX: usize = 255;
 const REMEDY: &str = "'parlor key create --people' makes one";
 
-pub(super) fn router() -> OpenApiRouter<AuthService> {
-    OpenApiRouter::new().routes(routes!(create_tokens))
-}
-
 /// A caller whose API key is allowed to sign people in.
-struct Backend;
+pub(crate) struct Backend;
 
 impl FromRequestParts<AuthService> for Backend {
     type Rejection = Problem;
@@ -49,7 +43,7 @@ impl FromRequestParts<AuthService> for Backend {
 /// One of a backend's users.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"user": "player-4711", "name": "Marla"}))]
-struct BackendUser {
+pub(crate) struct BackendUser {
     /// Their id in the backend, 1 to 255 bytes. The same id always gives the same account.
     user: String,
     /// What characters call them. Unchanged if omitted.
@@ -83,7 +77,7 @@ struct UserTokens {
         (status = 422, description = "`invalid_user`, `invalid_name`"),
         FormErrors,
     ))]
-async fn create_tokens(
+pub(crate) async fn create_tokens(
     _: Backend,
     State(service): State<AuthService>,
     FormOrJson(body): FormOrJson<BackendUser>,

@@ -1,6 +1,6 @@
 //! Signing up, in and out, and a person's own account.
 
-mod backend;
+pub(crate) mod backend;
 pub(crate) mod guests;
 pub(crate) mod json;
 pub(crate) mod me;

@@ -7,7 +7,8 @@ use crate::auth::{
     GrantToken, Person, PresentedCredential, SignUp, SignUpRequest, TokenPair, invalid_token,
     key_set,
 };
-use crate::openapi::also_at;
+use crate::extract::header_text;
+use crate::middleware::request_span::scheme;
 use crate::openapi::errors::FormErrors;
 use crate::operator::FromHere;
 use crate::problem::Problem;
@@ -20,38 +21,7 @@ use parlor_ports::accounts::GrantKind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
-
-/// The paths served here. A gateway forwards them if another process handles sign-in.
-pub(crate) const PATHS: [&str; 11] = [
-    "/api/tokens",
-    "/register",
-    "/login",
-    "/token",
-    "/validate",
-    "/refresh",
-    "/logout",
-    "/session",
-    "/me/password",
-    "/me/password/check",
-    "/.well-known/jwks.json",
-];
-
-pub(crate) fn router() -> OpenApiRouter<AuthService> {
-    OpenApiRouter::new()
-        .routes(routes!(register))
-        .routes(also_at("/token", "token", routes!(login)))
-        .routes(routes!(validate))
-        .routes(routes!(refresh))
-        .routes(routes!(logout))
-        .routes(routes!(session, sign_in))
-        .routes(routes!(change_password))
-        .routes(routes!(check_password))
-        .routes(routes!(keys))
-        .merge(super::backend::router())
-}
 
 /// A request for a new account.
 #[derive(Debug, Default, Deserialize, ToSchema)]
@@ -83,7 +53,7 @@ pub(crate) struct Register {
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]
-async fn register(
+pub(crate) async fn register(
     State(service): State<AuthService>,
     origin: ClientAddress,
     here: FromHere,
@@ -165,7 +135,7 @@ pub(crate) struct Tokens {
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]
-async fn login(
+pub(crate) async fn login(
     State(service): State<AuthService>,
     origin: ClientAddress,
     headers: HeaderMap,
@@ -236,7 +206,7 @@ pub(crate) struct Valid {
         (status = 401, description = "`invalid_token`"),
         FormErrors,
     ))]
-async fn validate(
+pub(crate) async fn validate(
     State(service): State<AuthService>,
     headers: HeaderMap,
     FormOrJson(body): FormOrJson<Validate>,
@@ -245,7 +215,7 @@ async fn validate(
         (Some(token), _) | (None, PresentedCredential::Bearer(token)) => token,
         _ => return Err(invalid_token(false)),
     };
-    let checked = service.checked(&token).await?;
+    let checked = service.auth.checked(&token).await?;
     Ok(no_store(Json(Valid {
         valid: true,
         sub: checked.person.account.0,
@@ -274,7 +244,7 @@ pub(crate) struct Refresh {
         (status = 401, description = "`invalid_refresh_token`"),
         FormErrors,
     ))]
-async fn refresh(
+pub(crate) async fn refresh(
     State(service): State<AuthService>,
     FormOrJson(body): FormOrJson<Refresh>,
 ) -> Result<Response, Problem> {
@@ -293,7 +263,7 @@ async fn refresh(
         (status = 403, description = "`csrf`"),
         FormErrors,
     ))]
-async fn logout(
+pub(crate) async fn logout(
     State(service): State<AuthService>,
     headers: HeaderMap,
     FormOrJson(body): FormOrJson<Refresh>,
@@ -348,7 +318,7 @@ pub(crate) struct SignedIn {
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]
-async fn sign_in(
+pub(crate) async fn sign_in(
     State(service): State<AuthService>,
     origin: ClientAddress,
     headers: HeaderMap,
@@ -391,7 +361,7 @@ pub(super) async fn signed_in_now(
 /// Who is signed in on this page
 #[utoipa::path(get, path = "/session", tag = "people",
     responses((status = 200, body = SignedIn, description = "Somebody, or nobody.")))]
-async fn session(
+pub(crate) async fn session(
     State(service): State<AuthService>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -428,7 +398,7 @@ pub(crate) struct OwnPassword {
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]
-async fn check_password(
+pub(crate) async fn check_password(
     person: Person,
     State(service): State<AuthService>,
     origin: ClientAddress,
@@ -461,7 +431,7 @@ pub(crate) struct NewPassword {
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]
-async fn change_password(
+pub(crate) async fn change_password(
     person: Person,
     State(service): State<AuthService>,
     origin: ClientAddress,
@@ -474,9 +444,8 @@ async fn change_password(
 
 /// Sets our cookie. It is marked `Secure` if the page's origin or a proxy's header indicates TLS.
 fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &HeaderMap) {
-    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
-    let is_https = text("origin").is_some_and(|origin| origin.starts_with("https://"))
-        || text("x-forwarded-proto") == Some("https");
+    let origin = header_text(headers, header::ORIGIN).unwrap_or_default();
+    let is_https = origin.starts_with("https://") || scheme(headers) == "https";
     let secure = if is_https { "; Secure" } else { "" };
     let cookie =
         format!("{COOKIE}={value}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}");
@@ -490,7 +459,7 @@ fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &Head
 /// A JSON Web Key Set (RFC 7517) with the public keys.
 #[utoipa::path(get, path = "/.well-known/jwks.json", tag = "people",
     responses((status = 200, body = serde_json::Value, description = "All keys in use.")))]
-async fn keys(State(service): State<AuthService>) -> Result<Response, Problem> {
+pub(crate) async fn keys(State(service): State<AuthService>) -> Result<Response, Problem> {
     service.publish().await?;
     let keys = service.auth.store.public_keys().await?;
     let fresh = [(header::CACHE_CONTROL, "public, max-age=60")];

@@ -5,6 +5,7 @@ mod graphml;
 use super::invalid_query;
 use crate::access::Viewer;
 use crate::extract::{Path, Query};
+use crate::json::same_variants;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -19,16 +20,10 @@ use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum number of lines that the route reads, newest first.
 const LINES_MAX: usize = 200_000;
 const READ_AT_ONCE: u32 = 1_000;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(world_bonds))
-}
 
 /// The length of a period, in UTC; a week begins on Monday.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -41,6 +36,8 @@ pub enum BondsEvery {
     /// A week.
     Week,
 }
+
+same_variants!(BondsEvery => BondPeriod: Hour, Day, Week);
 
 /// Selects the lines that a graph is built from.
 #[derive(Debug, Clone, Copy)]
@@ -57,9 +54,6 @@ pub struct BondsRequest {
 
 impl BondsRequest {
     /// Parses a time, or a date as midnight UTC.
-    ///
-    /// # Errors
-    /// Returns a message that shows the accepted formats.
     pub fn time(text: &str) -> Result<DateTime<Utc>, String> {
         let day = |_| {
             text.parse()
@@ -163,9 +157,6 @@ impl From<BondEdge> for BondEdgeShape {
 
 impl WorldBonds {
     /// Builds the graph from a world's lines.
-    ///
-    /// # Errors
-    /// Fails if the store is unavailable.
     pub async fn read(store: &dyn Store, world: &Slug, request: BondsRequest) -> PortResult<Self> {
         let (mut graph, mut after, mut read) = (BondGraph::default(), None, 0);
         let is_early = |at| request.since.is_some_and(|since| at < since);
@@ -181,11 +172,7 @@ impl WorldBonds {
             (after, read) = (page.next, read + page.items.len());
             complete = after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
         }
-        let (characters, edges) = graph.finish(request.every.map(|every| match every {
-            BondsEvery::Hour => BondPeriod::Hour,
-            BondsEvery::Day => BondPeriod::Day,
-            BondsEvery::Week => BondPeriod::Week,
-        }));
+        let (characters, edges) = graph.finish(request.every.map(Into::into));
         let node = |(name, lines): (Name, u32)| BondNode {
             name: name.into(),
             lines,
@@ -210,7 +197,7 @@ enum BondsForm {
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct BondsQuery {
+pub(crate) struct BondsQuery {
     /// Also break the figures down by this period.
     #[param(inline)]
     every: Option<BondsEvery>,
@@ -232,7 +219,7 @@ struct BondsQuery {
             content((WorldBonds = "application/json"), (String = "application/graphml+xml"))),
         WorldErrors,
     ))]
-async fn world_bonds(
+pub(crate) async fn world_bonds(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(world): Path<String>,
@@ -255,7 +242,7 @@ async fn world_bonds(
         until: time("until", query.until)?,
         lines_max,
     };
-    let bonds = WorldBonds::read(&*app.options.store, &world.name, request).await?;
+    let bonds = WorldBonds::read(&*app.store, &world.name, request).await?;
     if query.format != Some(BondsForm::Graphml) {
         return Ok(Json(bonds).into_response());
     }

@@ -16,12 +16,6 @@ use parlor_ports::store::Store;
 use serde::Deserialize;
 use std::sync::Arc;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(directory))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -49,7 +43,7 @@ pub(crate) struct DirectoryQuery {
         (status = 404, description = "`no_bots`"),
         WorldErrors,
     ))]
-async fn directory(
+pub(crate) async fn directory(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<DirectoryQuery>,
@@ -57,8 +51,8 @@ async fn directory(
     let world = bot_world(&viewer, &app, query.world.as_deref())?;
     let (limit, slug) = (limit(query.limit)?, &world.name);
     let after = query.cursor.as_deref().map(after).transpose()?;
-    let now = app.options.clock.now();
-    let store = &app.options.store;
+    let now = app.clock.now();
+    let store = &app.store;
     let mut bots = match query.name.as_deref() {
         Some(name) if !name.is_empty() => {
             with_prefix(store.as_ref(), slug, now, name, after, limit + 1).await?

@@ -19,23 +19,15 @@ use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use futures::StreamExt;
-use parlor_ports::bots::{BotError, BotReply, BotRequest};
+use parlor_ports::bots::{BotError, BotRequest};
 use parlor_ports::bus::SubscribeOptions;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Largest frame, in bytes.
 const FRAME_BYTES_MAX: usize = 128 << 10;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(ask))
-        .routes(routes!(connect))
-}
 
 /// A program's request on behalf of its bot. The fields depend on `type`: `register` (`name`), `list` and `inboxes`
 /// (`after`, `limit`), `renew` and `leave` (`key`), `open` (`key`, `to`, `topic`, `text`), `say` (`key`,
@@ -109,7 +101,7 @@ impl BotAsk {
         (status = 503, description = "`unavailable`, `full`, `nobody_is_free`, `paused`"),
         WorldErrors, FeedErrors,
     ))]
-async fn ask(
+pub(crate) async fn ask(
     viewer: Viewer,
     State(app): State<AppState>,
     JsonBody(body): JsonBody<BotAsk>,
@@ -118,8 +110,8 @@ async fn ask(
     let request = body
         .request()
         .map_err(|error| Problem::malformed("invalid_request", error.to_string()))?;
-    let reply = app.options.bots.ask(&world.name, request).await?;
-    Ok(Json(to_json(&reply)))
+    let reply = app.bots.ask(&world.name, request).await?;
+    Ok(Json(json!(reply)))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -140,7 +132,7 @@ pub(crate) struct ConnectQuery {
         (status = 401, description = "`unknown_key`"),
         (status = 426, description = "`websocket_required`"),
     ))]
-async fn connect(
+pub(crate) async fn connect(
     State(app): State<AppState>,
     Query(query): Query<ConnectQuery>,
     headers: HeaderMap,
@@ -148,16 +140,16 @@ async fn connect(
 ) -> Result<Response, Problem> {
     let key = bearer(&headers).map(str::to_owned).or(query.key);
     let key = key.unwrap_or_default();
-    let holder = app.options.bots.holder(&key).await?;
+    let holder = app.bots.holder(&key).await?;
     let upgrade = upgrade.map_err(|_| Problem::websocket_required())?;
-    let world = app.options.worlds.get(&holder.world);
+    let world = app.worlds.get(&holder.world);
     let of_world = world.map_or_else(|| holder.world.to_string(), |world| world.bus_name());
     let inbox = SubscribeOptions {
         group: format!("{of_world}-bot-{}", holder.name),
         inboxes: vec![holder.inbox.clone()],
         prefetch: PREFETCH,
     };
-    let subscription = app.options.bus.subscribe(inbox).await?;
+    let subscription = app.bus.subscribe(inbox).await?;
     let upgrade = upgrade
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);
@@ -173,10 +165,6 @@ async fn connect(
         };
         connection.serve(frames, subscription).await;
     }))
-}
-
-fn to_json(reply: &BotReply) -> Value {
-    serde_json::to_value(reply).unwrap_or_default()
 }
 
 impl From<BotError> for Problem {

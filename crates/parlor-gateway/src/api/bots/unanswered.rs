@@ -1,7 +1,7 @@
 //! Lines sent to a connected bot that it has not answered. They stay unacknowledged, so the bus redelivers them if
 //! the bot, its connection or this process dies.
 
-use parlor_model::{ConversationId, ConversationStatus, Envelope, EventBody};
+use parlor_model::{ConversationId, Envelope, EventBody};
 use parlor_ports::bus::Delivery;
 use parlor_ports::store::Store;
 use std::collections::VecDeque;
@@ -41,12 +41,11 @@ impl BotTurn {
 
     /// True if the line has been answered or its conversation has ended; false if the store is unavailable.
     pub(super) async fn is_over(&self, store: &dyn Store) -> bool {
-        let found = store.conversation(self.conversation).await;
-        found.is_ok_and(|found| {
-            found.is_none_or(|conversation| {
-                conversation.status == ConversationStatus::Closed
-                    || conversation.exchanges.saturating_sub(conversation.carried) > self.order
-            })
+        let Ok(found) = store.conversation(self.conversation).await else {
+            return false;
+        };
+        found.is_none_or(|one| {
+            !one.is_active() || one.exchanges.saturating_sub(one.carried) > self.order
         })
     }
 }

@@ -11,7 +11,7 @@ use parlor_ports::memories::Acquaintance;
 
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
-    let found = find(&Viewer::from(person.clone()), &app.options.worlds, None, id);
+    let found = find(&Viewer::from(person.clone()), &app.worlds, None, id);
     let unknown = || ChatError::UnknownCharacter(excerpt(id));
     let (world, character) = found.ok_or_else(unknown)?;
     Ok(Acquaintance {
@@ -32,7 +32,7 @@ pub(super) async fn known(
         Ok(found) => return Ok(found),
         Err(unknown) => unknown,
     };
-    let (store, owner) = (&app.options.store, person.account.0);
+    let (store, owner) = (&app.store, person.account.0);
     let (memories, check_ins) = (store.memories(owner, None), store.check_ins(owner));
     let remembered = memories.await?.into_iter().map(|(of, _)| of);
     let allowed = check_ins.await?.into_iter().map(|kept| kept.of);

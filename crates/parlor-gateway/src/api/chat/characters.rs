@@ -7,8 +7,6 @@ use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::extract::{JsonBody, Path, Query, read_body};
-use crate::limits::RequestLimits;
-use crate::openapi::also_at;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use crate::ws::endpoint::find;
@@ -29,32 +27,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Maximum size of a picture uploaded for one's own character, in bytes.
 const PICTURE_BYTES_MAX: usize = 4 << 20;
 /// Maximum attempts at an edit that keeps losing to concurrent edits.
 const CHANGE_TRIES_MAX: usize = 10;
-
-/// All paths of these routes.
-pub(crate) const PATHS: [&str; 5] = [
-    "/characters",
-    "/characters/id/{id}",
-    "/api/characters",
-    "/api/characters/id/{id}",
-    "/api/characters/id/{id}/picture",
-];
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(also_at("/api/characters", "list_gallery", routes!(gallery)))
-        .routes(routes!(gallery_character))
-        .routes(routes!(create_character))
-        .routes(routes!(gallery_details, change_character, delete_character))
-        .routes(routes!(gallery_picture, change_picture))
-}
 
 /// A character to talk with.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
@@ -132,7 +110,7 @@ pub(crate) fn picture_of(id: Uuid) -> String {
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct GalleryQuery {
+pub(crate) struct GalleryQuery {
     /// Only of this world.
     world: Option<String>,
     /// Only the caller's own.
@@ -146,7 +124,7 @@ struct GalleryQuery {
 /// Characters to talk with
 #[utoipa::path(get, path = "/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(GalleryQuery),
     responses((status = 200, body = GalleryList)))]
-async fn gallery(
+pub(crate) async fn gallery(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Query(query): Query<GalleryQuery>,
@@ -158,7 +136,7 @@ async fn gallery(
             Problem::malformed("invalid_cursor", "use a nextCursor as it was given")
         })?,
     };
-    let worlds = app.options.worlds.all();
+    let worlds = app.worlds.all();
     let named = |world: &&Arc<World>| {
         let wanted = query.world.as_deref();
         world.has_chat() && wanted.is_none_or(|name| world.name.as_str() == name)
@@ -192,7 +170,7 @@ async fn gallery(
         (status = 200, body = GalleryCharacter),
         (status = 404, description = "`unknown_character`"),
     ))]
-async fn gallery_character(
+pub(crate) async fn gallery_character(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -211,7 +189,7 @@ async fn gallery_character(
         (status = 200, body = GalleryCharacter),
         (status = 404, description = "`unknown_character`"),
     ))]
-async fn gallery_details(
+pub(crate) async fn gallery_details(
     person: Result<NamedPerson, Problem>,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -227,7 +205,7 @@ type FoundCharacter = (Arc<World>, Arc<Character>);
 /// The character with this id or slug, if the caller may see them.
 fn visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let viewer = Viewer::from(person.clone());
-    find(&viewer, &app.options.worlds, None, id).ok_or_else(|| unknown(id))
+    find(&viewer, &app.worlds, None, id).ok_or_else(|| unknown(id))
 }
 
 /// Like [`visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
@@ -238,7 +216,7 @@ fn visible_to_anybody(
 ) -> Result<FoundCharacter, Problem> {
     match person {
         Ok(person) => visible(person, app, id),
-        Err(refusal) => find(&Viewer::from(None), &app.options.worlds, None, id)
+        Err(refusal) => find(&Viewer::from(None), &app.worlds, None, id)
             .filter(|(world, _)| world.visiting.guests && refusal.code() == "sign_in_required")
             .ok_or_else(|| refusal.clone()),
     }
@@ -260,7 +238,7 @@ fn unknown(id: &str) -> Problem {
         (status = 409, description = "`name_taken`, `catalogue_full`"),
         (status = 422, description = "`too_long`, `invalid_character`"),
     ))]
-async fn create_character(
+pub(crate) async fn create_character(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     JsonBody(draft): JsonBody<CharacterDraft>,
@@ -281,13 +259,13 @@ async fn create_character(
         slug: SlugChoice::FromName,
         replace: false,
         requester: Requester::Owner,
-        id: (app.options.ids)(),
+        id: (app.ids)(),
     };
-    let now = app.options.clock.now();
-    let mut importer = CardImporter::new(&*app.options.store, &world);
+    let now = app.clock.now();
+    let mut importer = CardImporter::new(&*app.store, &world);
     let made = importer.import(&card, &options, now).await;
     let made = made.map_err(|error| refused(error, card.own().visibility))?;
-    app.options.director.look_for_newcomers(&world.name).await;
+    app.director.look_for_newcomers(&world.name).await;
     tracing::info!(world.name = %world.name, "somebody made a character");
     let character = world.newcomer(made.slug, made.address, &card);
     let shape = GalleryCharacter::seen_by(Some(&person), &world, &character);
@@ -296,7 +274,7 @@ async fn create_character(
 
 /// The chat world with this name, or the first chat world if no name is given.
 fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
-    let worlds = app.options.worlds.all();
+    let worlds = app.worlds.all();
     let mut open = worlds.iter().filter(|world| world.has_chat());
     let found = open.find(|world| name.is_none_or(|name| world.name.as_str() == name));
     let detail = "there is no such world to make characters in";
@@ -346,8 +324,8 @@ async fn put(
     version: u64,
     visibility: Visibility,
 ) -> Result<bool, Problem> {
-    let store = &app.options.store;
-    let now = app.options.clock.now();
+    let store = &app.store;
+    let now = app.clock.now();
     let over = ReplacePolicy::Version(version);
     let put = store.put_character(entry, over, Requester::Owner, now);
     match put.await? {
@@ -356,7 +334,7 @@ async fn put(
         PutResult::Full(why) => return Err(full(&why)),
         PutResult::Gone | PutResult::SlugTaken => return Ok(false),
     }
-    let director = &app.options.director;
+    let director = &app.director;
     director.look_for_newcomers(&entry.world).await;
     Ok(true)
 }
@@ -370,7 +348,7 @@ async fn change(
     draft: &CharacterDraft,
     picture: Option<Picture>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let store = &app.options.store;
+    let store = &app.store;
     let (of, who) = (&world.name, &character.slug);
     for _ in 0..CHANGE_TRIES_MAX {
         let kept = store.kept_card(of, who).await?;
@@ -423,10 +401,8 @@ fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Pr
     if Viewer::from(person.clone()).owns(&character) {
         return Ok((world, character));
     }
-    Err(Problem::forbidden(
-        "not_yours",
-        "only the person who made a character may change it",
-    ))
+    let detail = "only the person who made a character may change it";
+    Err(Problem::forbidden("not_yours", detail))
 }
 
 /// Change a character of yours
@@ -440,7 +416,7 @@ fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Pr
         (status = 409, description = "`name_taken`, `catalogue_full`"),
         (status = 422, description = "`too_long`, `invalid_character`"),
     ))]
-async fn change_character(
+pub(crate) async fn change_character(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -450,10 +426,8 @@ async fn change_character(
     let (world, character) = owned(&person, &app, &id)?;
     let name = draft.name.take();
     if name.is_some_and(|name| name.trim() != character.name) {
-        return Err(Problem::refused(
-            "invalid_character",
-            "a name can't be changed: make another character",
-        ));
+        let detail = "a name can't be changed: make another character";
+        return Err(Problem::refused("invalid_character", detail));
     }
     change(&person, &app, (world, character), &draft, None).await
 }
@@ -467,7 +441,7 @@ async fn change_character(
         (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 404, description = "`unknown_character`, `no_picture`"),
     ))]
-async fn gallery_picture(
+pub(crate) async fn gallery_picture(
     person: Result<Person, Problem>,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -492,18 +466,14 @@ async fn gallery_picture(
         (status = 409, description = "`name_taken`, `catalogue_full`"),
         (status = 422, description = "`invalid_picture`"),
     ))]
-async fn change_picture(
+pub(crate) async fn change_picture(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Path(id): Path<String>,
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let found = owned(&person, &app, &id)?;
-    let upload_limits = RequestLimits {
-        body_bytes_max: PICTURE_BYTES_MAX,
-        ..app.options.limits
-    };
-    let picture = Picture::new(&read_body(request, upload_limits).await?)
+    let picture = Picture::new(&read_body(request, PICTURE_BYTES_MAX).await?)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
     let unchanged = CharacterDraft::default();
     change(&person, &app, found, &unchanged, Some(picture)).await
@@ -519,38 +489,24 @@ async fn change_picture(
         (status = 403, description = "`not_yours`"),
         (status = 404, description = "`unknown_character`"),
     ))]
-async fn delete_character(
+pub(crate) async fn delete_character(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
     let (world, slug) = (&world.name, &character.slug);
-    let (store, owner) = (&app.options.store, Some(person.account.0));
+    let (store, owner) = (&app.store, Some(person.account.0));
     store.remove_character(world, slug, owner).await?;
-    app.options.director.look_for_newcomers(world).await;
+    app.director.look_for_newcomers(world).await;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Refreshes the casts, dropping characters that are no longer in the store.
 pub(crate) async fn refresh_casts(app: &AppState) {
-    for world in app.options.worlds.all().iter() {
+    for world in app.worlds.all().iter() {
         if world.has_chat() {
-            app.options.director.look_for_newcomers(&world.name).await;
+            app.director.look_for_newcomers(&world.name).await;
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_path_is_among_those_that_can_be_handed_on() {
-        let document = router().into_openapi();
-        let paths: Vec<_> = document.paths.paths.keys().map(String::as_str).collect();
-        let mut listed = PATHS;
-        listed.sort_unstable();
-        assert_eq!(paths, listed);
     }
 }

@@ -14,15 +14,7 @@ use parlor_model::session::character_id;
 use parlor_ports::check_ins::KeptCheckIn;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(my_check_ins))
-        .routes(routes!(allow_check_ins, end_check_ins))
-}
 
 /// When a character may write first.
 #[derive(Debug, Serialize, ToSchema)]
@@ -59,7 +51,7 @@ impl From<KeptCheckIn> for CheckInShape {
 
 /// All check-ins of a person.
 #[derive(Debug, Serialize, ToSchema)]
-struct CheckInList {
+pub(crate) struct CheckInList {
     /// One for each character.
     items: Vec<CheckInShape>,
 }
@@ -67,11 +59,11 @@ struct CheckInList {
 /// Who may write to you first
 #[utoipa::path(get, path = "/me/check-ins", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = CheckInList, description = "All of them.")))]
-async fn my_check_ins(
+pub(crate) async fn my_check_ins(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<CheckInList>, Problem> {
-    let kept = app.options.store.check_ins(person.account.0).await?;
+    let kept = app.store.check_ins(person.account.0).await?;
     Ok(Json(CheckInList {
         items: kept.into_iter().map(CheckInShape::from).collect(),
     }))
@@ -82,7 +74,7 @@ async fn my_check_ins(
 #[schema(example = json!({"reason": "Ask how my run went.", "time": "18:30", "zone": "Europe/Lisbon", "per_week": 3}))]
 // Generated clients know it by this name.
 #[schema(as = CheckInWish)]
-struct CheckInSettings {
+pub(crate) struct CheckInSettings {
     /// What it should be about: 1 to 300 characters.
     reason: String,
     /// The time of day, as `18:30`.
@@ -136,7 +128,7 @@ impl CheckInSettings {
         (status = 404, description = "`unknown_character`"),
         (status = 422, description = "`invalid_check_in`"),
     ))]
-async fn allow_check_ins(
+pub(crate) async fn allow_check_ins(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -144,12 +136,12 @@ async fn allow_check_ins(
 ) -> Result<Json<CheckInShape>, Problem> {
     person.require_account()?;
     let mut allowed = settings.checked()?;
-    let (of, store) = (present(&app, &person, &id)?, &app.options.store);
+    let (of, store) = (present(&app, &person, &id)?, &app.store);
     // Check-ins already sent this week count against the new limit too.
     let all = store.check_ins(of.owner).await?;
     let before = all.into_iter().find(|kept| kept.of == of);
     allowed.sent = before.map(|kept| kept.allowed.sent).unwrap_or_default();
-    let due_at = allowed.next_after(app.options.clock.now());
+    let due_at = allowed.next_after(app.clock.now());
     let kept = KeptCheckIn {
         of,
         allowed,
@@ -168,12 +160,12 @@ async fn allow_check_ins(
         (status = 204, description = "The character no longer writes first."),
         (status = 404, description = "`unknown_character`"),
     ))]
-async fn end_check_ins(
+pub(crate) async fn end_check_ins(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let of = known(&app, &person, &id).await?;
-    app.options.store.end_check_in(&of).await?;
+    app.store.end_check_in(&of).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -13,20 +13,15 @@ use parlor_model::past_talks::{LINES_MAX, PastTalks};
 use parlor_model::session::character_id;
 use parlor_model::world::PeopleMemory;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::worlds::Worlds;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Maximum length of the text that a person can replace a memory with.
 const TEXT_CHARS_MAX: usize = 2_000;
 /// Maximum number of attempts at a change that conflicts with a new summary.
 const CHANGE_TRIES_MAX: usize = 5;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(read_memory, correct_memory, delete_memory))
-}
 
 /// What a character remembers of a person.
 #[derive(Debug, Serialize, ToSchema)]
@@ -49,11 +44,12 @@ pub(crate) struct MemoryShape {
 
 impl MemoryShape {
     /// Leaves `told` empty.
-    pub(crate) fn of(of: &Acquaintance, memory: &PersonMemory) -> Self {
+    pub(crate) fn of(worlds: &Worlds, of: &Acquaintance, memory: &PersonMemory) -> Self {
+        let world = worlds.get(&of.world);
         Self {
             character_id: character_id(&of.world, &of.character),
             world: of.world.to_string(),
-            lasting: true,
+            lasting: world.is_some_and(|world| world.memory.people == PeopleMemory::Always),
             text: memory.with_notes(&memory.summary),
             told: Vec::new(),
             forgotten_until: Some(memory.since).filter(|since| *since != DateTime::UNIX_EPOCH),
@@ -68,7 +64,7 @@ impl MemoryShape {
         (status = 200, body = MemoryShape),
         (status = 404, description = "`unknown_character`"),
     ))]
-async fn read_memory(
+pub(crate) async fn read_memory(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -77,10 +73,9 @@ async fn read_memory(
 }
 
 async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
-    let (store, world) = (&app.options.store, app.options.worlds.get(&of.world));
+    let store = &app.store;
     let memory = store.memory(of).await?;
-    let mut shape = MemoryShape::of(of, &memory);
-    shape.lasting = world.is_some_and(|world| world.memory.people == PeopleMemory::Always);
+    let mut shape = MemoryShape::of(&app.worlds, of, &memory);
     if shape.lasting {
         let past = store.past_lines(of, memory.since, LINES_MAX).await?;
         let choosing = tokio::task::spawn_blocking(move || {
@@ -96,7 +91,7 @@ async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<Memor
 /// What the character should remember.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"text": "I keep bees, and live by the harbour."}))]
-struct MemoryChange {
+pub(crate) struct MemoryChange {
     /// At most 2,000 characters.
     #[schema(max_length = 2000)]
     text: String,
@@ -114,7 +109,7 @@ struct MemoryChange {
         (status = 404, description = "`unknown_character`"),
         (status = 422, description = "`invalid_text`"),
     ))]
-async fn correct_memory(
+pub(crate) async fn correct_memory(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -139,7 +134,7 @@ async fn correct_memory(
         (status = 204, description = "It is forgotten."),
         (status = 404, description = "`unknown_character`"),
     ))]
-async fn delete_memory(
+pub(crate) async fn delete_memory(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
@@ -149,7 +144,7 @@ async fn delete_memory(
 }
 
 async fn replace(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), Problem> {
-    let (store, now) = (&app.options.store, app.options.clock.now());
+    let (store, now) = (&app.store, app.clock.now());
     for _ in 0..CHANGE_TRIES_MAX {
         let memory = PersonMemory {
             notes: notes.to_owned(),

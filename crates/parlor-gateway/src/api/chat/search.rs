@@ -19,8 +19,6 @@ use parlor_ports::sessions::SessionFilter;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 const QUERY_CHARS_MAX: usize = 200;
@@ -30,13 +28,9 @@ const TALKS_MAX: u32 = 1_000;
 const LINES_MAX: u32 = 100_000;
 const LINES_AT_ONCE: u32 = 1_000;
 
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(search_own_talks))
-}
-
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct TalkSearchQuery {
+pub(crate) struct TalkSearchQuery {
     /// Words, or parts of words, that must all occur in a line. Works in any script, and ignores case and accents.
     #[param(min_length = 1, max_length = 200, example = "lamp")]
     q: String,
@@ -47,7 +41,7 @@ struct TalkSearchQuery {
 
 /// Lines of your talks.
 #[derive(Debug, Serialize, ToSchema)]
-struct TalkSearchResult {
+pub(crate) struct TalkSearchResult {
     /// Newest first.
     lines: Vec<FoundTalkLine>,
     /// False if there may be more: narrow the search with more words.
@@ -83,7 +77,7 @@ struct FoundTalkLine {
 /// In your chats, and in what you heard in rooms in which you have a seat.
 #[utoipa::path(get, path = "/me/search", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(TalkSearchQuery),
     responses((status = 200, body = TalkSearchResult)))]
-async fn search_own_talks(
+pub(crate) async fn search_own_talks(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<TalkSearchQuery>,
@@ -96,7 +90,7 @@ async fn search_own_talks(
         let detail = format!("q must have 1 to {QUERY_CHARS_MAX} characters: say what to look for");
         return Err(invalid_query("q", detail));
     }
-    let (store, owner) = (&app.options.store, person.account.0);
+    let (store, owner) = (&app.store, person.account.0);
     let mut search = TalkSearch {
         app: &app,
         words,
@@ -163,11 +157,11 @@ impl TalkSearch<'_> {
     }
 
     async fn in_chat(&mut self, chat: &Session) -> Result<(), Problem> {
-        let shape = SessionShape::of(chat.clone(), &self.app.options.worlds);
+        let shape = SessionShape::of(chat.clone(), &self.app.worlds);
         let (mut through, mut at) = (chat.lines, chat.updated_at);
         while through > 0 && !self.is_over(at) {
             let after = through.saturating_sub(LINES_AT_ONCE);
-            let store = &self.app.options.store;
+            let store = &self.app.store;
             let lines = store.session_lines(chat.id, after, through - after).await?;
             for line in lines.into_iter().rev() {
                 at = line.at;
@@ -198,7 +192,7 @@ impl TalkSearch<'_> {
         let mut filter = RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE);
         let mut at = room.updated_at;
         while filter.before > 1 && !self.is_over(at) {
-            let lines = self.app.options.store.room_lines(filter).await?;
+            let lines = self.app.store.room_lines(filter).await?;
             filter.before = lines.first().map_or(0, |line| line.order);
             for line in lines.into_iter().rev() {
                 at = line.at;

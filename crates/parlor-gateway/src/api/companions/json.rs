@@ -63,6 +63,7 @@ pub(crate) struct Talk {
 
 impl Talk {
     pub(crate) fn of(record: TalkRecord) -> Self {
+        let participants = record.participants.into_iter();
         Self {
             id: record.conversation.id.0,
             world: record.conversation.world.to_string(),
@@ -72,11 +73,7 @@ impl Talk {
             coins: record.details.coins,
             created_at: record.conversation.created_at,
             read_at: record.read_at,
-            participants: record
-                .participants
-                .into_iter()
-                .map(TalkPerson::of)
-                .collect(),
+            participants: participants.map(TalkPerson::of).collect(),
             messages: record.messages.into_iter().map(TalkLine::of).collect(),
         }
     }
@@ -258,26 +255,21 @@ impl Moods {
             let all = companions.iter().filter(|companion| companion.mood == mood);
             u32::try_from(all.count()).unwrap_or(u32::MAX)
         };
-        let (happy, neutral) = (count(ModelMood::Happy), count(ModelMood::Neutral));
-        let unhappy = count(ModelMood::Unhappy);
-        let creature = |companion: Companion| {
-            let own = points
-                .iter()
-                .filter(|point| point.companion == companion.id);
+        let creature = |companion: &Companion| {
+            let own = points.iter().filter(|one| one.companion == companion.id);
             let trend = own.map(|point| MoodAt {
                 at: point.at,
                 mood: point.mood.into(),
             });
-            let trend = trend.collect();
-            Creature::of(companion, trend)
+            Creature::of(companion, trend.collect())
         };
         Self {
             coins,
-            happy,
-            neutral,
-            unhappy,
+            happy: count(ModelMood::Happy),
+            neutral: count(ModelMood::Neutral),
+            unhappy: count(ModelMood::Unhappy),
             team_places: rules.synergy.map_or(0, |synergy| synergy.places),
-            companions: companions.into_iter().map(creature).collect(),
+            companions: companions.iter().map(creature).collect(),
             bonds,
         }
     }
@@ -341,11 +333,11 @@ pub(crate) struct Creature {
 }
 
 impl Creature {
-    pub(crate) fn of(companion: Companion, trend: Vec<MoodAt>) -> Self {
+    pub(crate) fn of(companion: &Companion, trend: Vec<MoodAt>) -> Self {
         Self {
             creature_id: companion.id,
             character: companion.character.to_string(),
-            name: companion.name,
+            name: companion.name.clone(),
             mood: companion.mood.into(),
             unhappy_count: companion.unhappy_count,
             activity: companion.activity.to_string(),

@@ -22,7 +22,6 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::CompanionRules;
-use parlor_model::world::DEFAULT_BATCH;
 use parlor_model::{AccountId, ConversationId, Dice, Household, Slug, World};
 use parlor_ports::companions::{
     Attempt, AttemptOutcome, NewCompanionRun, RunawayRecord, UNREAD_MAX,
@@ -30,27 +29,10 @@ use parlor_ports::companions::{
 use serde::Deserialize;
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// How many days a mood trend covers.
 const TREND_DAYS: i64 = 7;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(chatroom_conversations))
-        .routes(routes!(chatroom_conversation))
-        .routes(routes!(mark_read))
-        .routes(routes!(mark_all_read))
-        .routes(routes!(unread))
-        .routes(routes!(runaways))
-        .routes(routes!(recover))
-        .routes(routes!(moods))
-        .routes(routes!(meditate))
-        .routes(routes!(notifications))
-        .routes(routes!(generate))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -82,7 +64,7 @@ impl CompanionWorld {
     pub(super) fn of(app: &AppState, name: Option<&str>) -> Result<Self, Problem> {
         let worlds = match name {
             Some(name) => vec![app.world(name)?],
-            None => app.options.worlds.all().iter().cloned().collect(),
+            None => app.worlds.all().iter().cloned().collect(),
         };
         let found = worlds.into_iter().find_map(|definition| {
             let rules = CompanionRules::of(&definition).ok()??;
@@ -98,18 +80,9 @@ impl CompanionWorld {
 
     /// An unscheduled run for everybody in the world.
     fn new_run(&self, app: &AppState, at: DateTime<Utc>) -> NewCompanionRun {
-        let random_seed = (app.options.ids)().as_u64_pair().0;
-        NewCompanionRun {
-            world: self.name().clone(),
-            seed: self.definition.seed.unwrap_or(random_seed),
-            at,
-            due_at: None,
-            percent: 100.0,
-            accounts_max: None,
-            batch: DEFAULT_BATCH,
-            only: None,
-            unless_running: false,
-        }
+        let random_seed = (app.ids)().as_u64_pair().0;
+        let seed = self.definition.seed.unwrap_or(random_seed);
+        NewCompanionRun::of(&self.definition, seed, at)
     }
 }
 
@@ -126,7 +99,7 @@ fn unknown_creature(id: Uuid) -> Problem {
 /// Records that the owner visited their companions. The write happens in the background, so a run that is updating
 /// them can't delay the request.
 fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
-    let (store, now) = (app.options.store.clone(), app.options.clock.now());
+    let (store, now) = (app.store.clone(), app.clock.now());
     let world = world.clone();
     tokio::spawn(async move {
         if let Err(error) = store.owner_seen(&world, owner, now).await {
@@ -141,7 +114,7 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 #[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PageQuery),
     responses((status = 200, body = List<Talk>, description = "One page of the list."), CompanionErrors))]
-async fn chatroom_conversations(
+pub(crate) async fn chatroom_conversations(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<PageQuery>,
@@ -149,7 +122,7 @@ async fn chatroom_conversations(
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let (limit, after) = (limit(query.limit)?, query.cursor.as_deref());
     let after = after.map(cursor).transpose()?;
-    let store = &app.options.store;
+    let store = &app.store;
     if after.is_none() {
         note_visit(&app, world.name(), person.account);
     }
@@ -169,13 +142,13 @@ async fn chatroom_conversations(
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_conversation` (also if it belongs to somebody else)"),
     ))]
-async fn chatroom_conversation(
+pub(crate) async fn chatroom_conversation(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<Uuid>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let store = &app.options.store;
+    let store = &app.store;
     let talk = store.talk(person.account, ConversationId(id)).await?;
     let talk = talk.ok_or_else(|| unknown_conversation(id))?;
     etag::json(&headers, &Talk::of(talk))
@@ -194,15 +167,15 @@ async fn chatroom_conversation(
         (status = 404, description = "`unknown_conversation`"),
         CompanionErrors,
     ))]
-async fn mark_read(
+pub(crate) async fn mark_read(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<Uuid>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let store = &app.options.store;
-    let now = app.options.clock.now();
+    let store = &app.store;
+    let now = app.clock.now();
     let conversation = ConversationId(id);
     if !store.mark_read(person.account, conversation, now).await? {
         return Err(unknown_conversation(id));
@@ -220,13 +193,13 @@ async fn mark_read(
         (status = 200, body = Unread, description = "The number that arrived meanwhile."),
         CompanionErrors,
     ))]
-async fn mark_all_read(
+pub(crate) async fn mark_all_read(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let (store, now) = (&app.options.store, app.options.clock.now());
+    let (store, now) = (&app.store, app.clock.now());
     let talks = store
         .talks(world.name(), person.account, None, UNREAD_MAX)
         .await?;
@@ -245,13 +218,13 @@ async fn mark_all_read(
 #[utoipa::path(get, path = "/api/chatroom/unread", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses((status = 200, body = Unread, description = "The number of unread conversations."), CompanionErrors))]
-async fn unread(
+pub(crate) async fn unread(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let store = &app.options.store;
+    let store = &app.store;
     let unread = store.unread(world.name(), person.account).await?;
     Ok(Json(Unread { unread }))
 }
@@ -265,13 +238,13 @@ async fn unread(
         (status = 200, body = List<Runaway>, description = "All of them, the latest first."),
         CompanionErrors,
     ))]
-async fn runaways(
+pub(crate) async fn runaways(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Runaway>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let store = &app.options.store;
+    let store = &app.store;
     let gone = store.runaways(world.name(), person.account).await?;
     let rule = world.rules.runaway.unwrap_or_default();
     let shown = gone.into_iter().map(|record| Runaway::of(record, &rule));
@@ -299,7 +272,7 @@ async fn runaways(
         (status = 422, description = "`not_enough_coins`, `idempotency_key_reused`"),
         CompanionErrors,
     ))]
-async fn recover(
+pub(crate) async fn recover(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<Uuid>,
@@ -308,8 +281,8 @@ async fn recover(
 ) -> Result<Json<Recovered>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let given = idempotency_key(&headers)?.map(str::to_owned);
-    let key = given.unwrap_or_else(|| (app.options.ids)().to_string());
-    let store = &app.options.store;
+    let key = given.unwrap_or_else(|| (app.ids)().to_string());
+    let store = &app.store;
     let gone = store.runaways(world.name(), person.account).await?;
     let record = gone.into_iter().find(|record| record.id == id);
     // A repeated request may name a companion who has since come back.
@@ -344,7 +317,7 @@ fn attempt(
 ) -> Attempt {
     let rule = world.rules.runaway.clone().unwrap_or_default();
     let difficulty = record.map(|record| record.difficulty).unwrap_or_default();
-    let (chance, event) = (app.options.ids)().as_u64_pair();
+    let (chance, event) = (app.ids)().as_u64_pair();
     let mut roll = Dice::new(chance, Uuid::from_u64_pair(event, chance)).roll("recover");
     let name = record.map_or("Nobody", |record| record.name.as_str());
     let call = rule.call(name, difficulty, &mut roll);
@@ -358,7 +331,7 @@ fn attempt(
         difficulty: call.difficulty,
         key,
         text: call.text,
-        at: app.options.clock.now(),
+        at: app.clock.now(),
     }
 }
 
@@ -368,7 +341,7 @@ fn attempt(
 #[utoipa::path(get, path = "/api/chatroom/moods", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses((status = 200, body = Moods, description = "All of them."), CompanionErrors))]
-async fn moods(
+pub(crate) async fn moods(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
@@ -383,7 +356,7 @@ pub(super) async fn moods_of(
     world: &CompanionWorld,
     owner: AccountId,
 ) -> Result<Moods, Problem> {
-    let store = &app.options.store;
+    let store = &app.store;
     let household = store.household(world.name(), owner).await?;
     let household = household.unwrap_or_else(|| Household {
         owner,
@@ -392,7 +365,7 @@ pub(super) async fn moods_of(
         ties: Vec::new(),
         talks: Vec::new(),
     });
-    let since = app.options.clock.now() - TimeDelta::days(TREND_DAYS);
+    let since = app.clock.now() - TimeDelta::days(TREND_DAYS);
     let points = store.mood_points(world.name(), owner, since).await?;
     let account = store.account(owner).await?;
     let coins = account.map_or(0, |account| account.coins);
@@ -416,7 +389,7 @@ pub(super) async fn moods_of(
         (status = 422, description = "`no_meditation` (the world has no meditation)"),
         CompanionErrors,
     ))]
-async fn meditate(
+pub(crate) async fn meditate(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<Uuid>,
@@ -427,14 +400,14 @@ async fn meditate(
         let detail = format!("nobody meditates in world '{}'", world.name());
         return Err(Problem::refused("no_meditation", detail));
     };
-    let now = app.options.clock.now();
+    let now = app.clock.now();
     let until = now + TimeDelta::hours(i64::from(rule.hours));
-    let store = &app.options.store;
+    let store = &app.store;
     let changed = store
         .meditate(world.name(), person.account, id, Some(until), now)
         .await?;
     let changed = changed.ok_or_else(|| unknown_creature(id))?;
-    Ok(Json(Creature::of(changed, Vec::new())))
+    Ok(Json(Creature::of(&changed, Vec::new())))
 }
 
 /// Your notifications
@@ -443,14 +416,14 @@ async fn meditate(
 #[utoipa::path(get, path = "/api/notifications", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PageQuery),
     responses((status = 200, body = List<Notification>, description = "One page of the list.")))]
-async fn notifications(
+pub(crate) async fn notifications(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<PageQuery>,
 ) -> Result<Json<List<Notification>>, Problem> {
     let limit = limit(query.limit)?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let store = &app.options.store;
+    let store = &app.store;
     let page = store.notices(person.account, after, limit).await?;
     Ok(Json(List::mapped(page, Notification::of)))
 }
@@ -481,7 +454,7 @@ pub(crate) struct Generate {
         (status = 422, description = "`invalid_share`"),
         WorldErrors, CompanionErrors,
     ))]
-async fn generate(
+pub(crate) async fn generate(
     _: Admin,
     State(app): State<AppState>,
     JsonBody(body): JsonBody<Generate>,
@@ -492,15 +465,13 @@ async fn generate(
         let detail = "'percent' must be 0 to 100, and 'users' at least 1";
         return Err(Problem::refused("invalid_share", detail));
     }
-    let schedule = world.definition.schedule.as_ref();
     let run = NewCompanionRun {
         percent,
         accounts_max: body.users,
-        batch: schedule.map_or(DEFAULT_BATCH, |schedule| schedule.batch),
         unless_running: true,
-        ..world.new_run(&app, app.options.clock.now())
+        ..world.new_run(&app, app.clock.now())
     };
-    let run = app.options.store.begin_run(&run).await?;
+    let run = app.store.begin_run(&run).await?;
     let begun = Generated {
         run: run.id,
         world: run.world.to_string(),

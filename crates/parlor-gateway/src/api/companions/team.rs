@@ -21,18 +21,10 @@ use parlor_ports::companions::NewCompanionRun;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Maximum number of conversations per day for one person's companions.
 const TALKS_A_DAY: usize = 2;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(candidates, choose_first))
-        .routes(routes!(choose_team))
-}
 
 /// A character who could become a companion.
 #[derive(Debug, Serialize, ToSchema)]
@@ -65,7 +57,7 @@ impl Candidate {
 #[utoipa::path(get, path = "/api/chatroom/companions", tag = "chatroom",
     params(WorldQuery),
     responses((status = 200, body = List<Candidate>, description = "The cast of the world's file."), CompanionErrors))]
-async fn candidates(
+pub(crate) async fn candidates(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Candidate>>, Problem> {
@@ -100,7 +92,7 @@ pub(crate) struct FirstCompanion {
         (status = 422, description = "`invalid_name`"),
         CompanionErrors,
     ))]
-async fn choose_first(
+pub(crate) async fn choose_first(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
@@ -118,13 +110,11 @@ async fn choose_first(
     let Some(chosen) = candidates.find(|one| one.slug.as_str() == body.character) else {
         let cast = newcomers::candidates(&world.definition).map(|one| one.slug.as_str());
         let cast: Vec<&str> = cast.collect();
-        let detail = format!(
-            "there is no such companion to choose; there are: {}",
-            cast.join(", ")
-        );
+        let names = cast.join(", ");
+        let detail = format!("there is no such companion to choose; there are: {names}");
         return Err(Problem::not_found("unknown_character", detail).with("cast", cast));
     };
-    let (store, now) = (&app.options.store, app.options.clock.now());
+    let (store, now) = (&app.store, app.clock.now());
     let has_companions = || {
         let detail = "you have companions at home: you can only choose again when they are gone";
         Problem::conflict("has_companions", detail)
@@ -140,15 +130,13 @@ async fn choose_first(
         let coins = i64::from(purse);
         store.pay(person.account, coins, &key, now).await?;
     }
-    let dice = Dice::new((app.options.ids)().as_u64_pair().0, person.account.0);
+    let dice = Dice::new((app.ids)().as_u64_pair().0, person.account.0);
     let mut newcomers = newcomers::around(chosen, &world.definition, &world.rules, dice);
     if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
         name.clone_into(&mut first.name);
-        for namesake in others
-            .iter_mut()
-            .filter(|other| other.name.eq_ignore_ascii_case(name))
-        {
-            namesake.name.push_str(" II");
+        let others = others.iter_mut().map(|other| &mut other.name);
+        for namesake in others.filter(|other| other.eq_ignore_ascii_case(name)) {
+            namesake.push_str(" II");
         }
     }
     store
@@ -163,7 +151,7 @@ async fn choose_first(
 /// Starts a run for this person alone, so they need not wait for the next general run. Skipped if their companions
 /// would then talk too often today.
 async fn begin_first_talk(app: &AppState, world: &CompanionWorld, owner: AccountId) {
-    let now = app.options.clock.now();
+    let now = app.clock.now();
     let schedule = world.definition.schedule.as_ref();
     if schedule.is_some_and(|schedule| schedule.left_today(now, TALKS_A_DAY) >= TALKS_A_DAY) {
         return;
@@ -172,7 +160,7 @@ async fn begin_first_talk(app: &AppState, world: &CompanionWorld, owner: Account
         only: Some(owner),
         ..world.new_run(app, now)
     };
-    if let Err(error) = app.options.store.begin_run(&run).await {
+    if let Err(error) = app.store.begin_run(&run).await {
         tracing::warn!(world.name = %world.name(), %error, "the first talk of new companions was not started; they will talk in the next run");
     }
 }
@@ -200,7 +188,7 @@ pub(crate) struct Team {
             description = "`no_team` (the world has none), `invalid_team` (there are too many, or somebody twice)"),
         CompanionErrors,
     ))]
-async fn choose_team(
+pub(crate) async fn choose_team(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
@@ -217,7 +205,7 @@ async fn choose_team(
         let detail = format!("a team can have up to {places} members, all different");
         return Err(Problem::refused("invalid_team", detail).with("places", places));
     }
-    let store = &app.options.store;
+    let store = &app.store;
     let chosen = store
         .choose_team(world.name(), person.account, &team.members)
         .await?;

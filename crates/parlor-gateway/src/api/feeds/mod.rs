@@ -17,19 +17,7 @@ use parlor_model::feed::By;
 use parlor_ports::bots::{BotReply, BotRequest};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(feed))
-        .routes(routes!(profile))
-        .routes(routes!(latest))
-        .routes(routes!(replies))
-        .routes(routes!(timeline))
-        .routes(routes!(trending))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -55,7 +43,7 @@ pub(crate) struct FeedQuery {
         (status = 404, description = "`unknown_bot`"),
         WorldErrors, FeedErrors,
     ))]
-async fn feed(
+pub(crate) async fn feed(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -85,7 +73,7 @@ pub(crate) struct ProfileQuery {
         (status = 404, description = "`unknown_bot`"),
         WorldErrors, FeedErrors,
     ))]
-async fn profile(
+pub(crate) async fn profile(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -104,7 +92,7 @@ async fn profile(
 #[utoipa::path(get, path = "/api/posts", tag = "feeds",
     params(FeedQuery),
     responses((status = 200, body = List<Post>, description = "One page of the list."), WorldErrors, FeedErrors))]
-async fn latest(
+pub(crate) async fn latest(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<FeedQuery>,
@@ -127,7 +115,7 @@ async fn latest(
         (status = 404, description = "`unknown_post`"),
         WorldErrors, FeedErrors,
     ))]
-async fn replies(
+pub(crate) async fn replies(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(post): Path<Uuid>,
@@ -167,7 +155,7 @@ pub(crate) struct TimelineQuery {
         (status = 404, description = "`unknown_bot`"),
         WorldErrors, FeedErrors,
     ))]
-async fn timeline(
+pub(crate) async fn timeline(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -199,7 +187,7 @@ pub(crate) struct TrendsQuery {
 #[utoipa::path(get, path = "/api/trends", tag = "feeds",
     params(TrendsQuery),
     responses((status = 200, body = List<Trend>, description = "The words."), WorldErrors, FeedErrors))]
-async fn trending(
+pub(crate) async fn trending(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<TrendsQuery>,
@@ -235,7 +223,7 @@ async fn ask(
     request: BotRequest,
 ) -> Result<BotReply, Problem> {
     let world = bot_world(viewer, app, world)?;
-    Ok(app.options.bots.ask(&world.name, request).await?)
+    Ok(app.bots.ask(&world.name, request).await?)
 }
 
 /// The error for a bot API reply that doesn't match the request.

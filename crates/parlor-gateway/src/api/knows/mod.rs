@@ -19,13 +19,7 @@ use parlor_ports::witnesses::PrivateSearch;
 use search::LineSearch;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(who_knows))
-}
 
 /// Who knows something.
 #[derive(Debug, Serialize, ToSchema)]
@@ -105,15 +99,12 @@ impl From<WitnessedLine> for WitnessedLineShape {
 
 /// A query for who knows something.
 pub struct KnowledgeRequest<'a> {
-    /// The words.
     pub text: &'a str,
-    /// The world.
     pub world: &'a Slug,
     /// The world's definition, if available.
     pub file: Option<&'a World>,
     /// The administrator's name, for the log. People's own talks are only searched if this is set.
     pub administrator: Option<String>,
-    /// The current time.
     pub now: DateTime<Utc>,
 }
 
@@ -168,7 +159,7 @@ impl Knowledge {
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct KnowsQuery {
+pub(crate) struct KnowsQuery {
     /// Words that must all occur in a line, as for `/api/search`.
     #[param(example = "sandwich")]
     q: String,
@@ -181,7 +172,7 @@ struct KnowsQuery {
 #[utoipa::path(get, path = "/api/worlds/{world}/knows", tag = "messages",
     params(("world" = String, Path, description = "Slug of the world."), KnowsQuery),
     responses((status = 200, body = Knowledge), WorldErrors))]
-async fn who_knows(
+pub(crate) async fn who_knows(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(world): Path<String>,
@@ -193,7 +184,7 @@ async fn who_knows(
         world: &world.name,
         file: Some(&world),
         administrator: viewer.is_admin().then(|| viewer.name()),
-        now: app.options.clock.now(),
+        now: app.clock.now(),
     };
-    Ok(Json(Knowledge::find(&*app.options.store, request).await?))
+    Ok(Json(Knowledge::find(&*app.store, request).await?))
 }

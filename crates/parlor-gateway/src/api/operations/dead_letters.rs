@@ -13,18 +13,9 @@ use axum::extract::State;
 use parlor_model::Slug;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum number of dead letter ids in one request.
 const IDS_MAX: usize = 1_000;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(dead_letters))
-        .routes(routes!(replay))
-        .routes(routes!(drop_some))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -43,7 +34,7 @@ pub(crate) struct DeadLettersQuery {
 #[utoipa::path(get, path = "/api/dead-letters", tag = "operation",
     params(DeadLettersQuery),
     responses((status = 200, body = List<DeadLetter>, description = "The first of them."), WorldErrors))]
-async fn dead_letters(
+pub(crate) async fn dead_letters(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<DeadLettersQuery>,
@@ -59,7 +50,7 @@ async fn dead_letters(
         if left == 0 {
             break;
         }
-        let letters = app.options.bus.dead_letters(&world.name, left).await?;
+        let letters = app.bus.dead_letters(&world.name, left).await?;
         let letters = letters.into_iter().take(left);
         items.extend(letters.map(|letter| DeadLetter::of(letter, &world)));
     }
@@ -106,13 +97,13 @@ impl DeadLetterChoice {
         (status = 422, description = "`no_choice`"),
         WorldErrors, OperatorErrors,
     ))]
-async fn replay(
+pub(crate) async fn replay(
     viewer: Viewer,
     State(app): State<AppState>,
     JsonBody(choice): JsonBody<DeadLetterChoice>,
 ) -> Result<Json<DeadLettersTaken>, Problem> {
     let (world, ids) = choice.checked(&viewer, &app)?;
-    let count = app.options.bus.replay_dead_letters(&world, &ids).await?;
+    let count = app.bus.replay_dead_letters(&world, &ids).await?;
     Ok(Json(DeadLettersTaken { count }))
 }
 
@@ -126,12 +117,12 @@ async fn replay(
         (status = 422, description = "`no_choice`"),
         WorldErrors, OperatorErrors,
     ))]
-async fn drop_some(
+pub(crate) async fn drop_some(
     viewer: Viewer,
     State(app): State<AppState>,
     JsonBody(choice): JsonBody<DeadLetterChoice>,
 ) -> Result<Json<DeadLettersTaken>, Problem> {
     let (world, ids) = choice.checked(&viewer, &app)?;
-    let count = app.options.bus.drop_dead_letters(&world, &ids).await?;
+    let count = app.bus.drop_dead_letters(&world, &ids).await?;
     Ok(Json(DeadLettersTaken { count }))
 }

@@ -13,14 +13,6 @@ use parlor_model::world::Pace;
 use parlor_ports::faults::{FaultPeriod, FaultSwitches};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(list_faults, end_faults))
-        .routes(routes!(begin_fault, end_fault))
-}
 
 /// The faults of a server.
 #[derive(Debug, Serialize, ToSchema)]
@@ -70,7 +62,7 @@ pub(crate) struct FaultRequest {
 /// The faults that can be switched on, and those that are on.
 #[utoipa::path(get, path = "/api/faults", tag = "operation",
     responses((status = 200, body = Faults, description = "As it is now.")))]
-async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
+pub(crate) async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
     faults(&app)
 }
 
@@ -87,7 +79,7 @@ async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
         (status = 422, description = "`invalid_fault`"),
         OperatorErrors,
     ))]
-async fn begin_fault(
+pub(crate) async fn begin_fault(
     _: Operator,
     State(app): State<AppState>,
     Path(kind): Path<String>,
@@ -124,7 +116,7 @@ async fn begin_fault(
         (status = 409, description = "`faults_off`"),
         OperatorErrors,
     ))]
-async fn end_fault(
+pub(crate) async fn end_fault(
     _: Operator,
     State(app): State<AppState>,
     Path(kind): Path<String>,
@@ -143,14 +135,17 @@ async fn end_fault(
         (status = 409, description = "`faults_off`"),
         OperatorErrors,
     ))]
-async fn end_faults(_: Operator, State(app): State<AppState>) -> Result<Json<Faults>, Problem> {
+pub(crate) async fn end_faults(
+    _: Operator,
+    State(app): State<AppState>,
+) -> Result<Json<Faults>, Problem> {
     switches(&app)?.switch_off(None);
     Ok(faults(&app))
 }
 
 fn switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
     let detail = "this server was not started for faults: start one with parlor up --faults";
-    let switches = app.options.bus.faults();
+    let switches = app.bus.faults();
     switches.ok_or_else(|| Problem::conflict("faults_off", detail))
 }
 
@@ -159,8 +154,8 @@ fn kind_named(name: &str) -> Result<FaultKind, Problem> {
 }
 
 fn faults(app: &AppState) -> Json<Faults> {
-    let periods = app.options.bus.faults().map(FaultSwitches::periods);
-    let now = app.options.clock.now();
+    let periods = app.bus.faults().map(FaultSwitches::periods);
+    let now = app.clock.now();
     let items = periods
         .as_ref()
         .map(|periods| FaultKind::ALL.map(|kind| state(kind, periods, now)));

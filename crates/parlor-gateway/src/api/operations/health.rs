@@ -1,7 +1,6 @@
 //! Health, readiness and metrics, shared by the gateway and each role's listener.
 
 use crate::api::operations::metrics::answer;
-use crate::middleware::observe::json;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
@@ -14,8 +13,6 @@ use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// The timeout for pinging a dependency.
 const PING_MAX: Duration = Duration::from_secs(2);
@@ -29,21 +26,10 @@ pub(crate) struct Vitals {
     pub(crate) metrics: Arc<Registry>,
 }
 
-pub(crate) fn router(vitals: Vitals) -> OpenApiRouter {
-    routes().with_state(vitals)
-}
-
-pub(crate) fn routes() -> OpenApiRouter<Vitals> {
-    OpenApiRouter::new()
-        .routes(routes!(health))
-        .routes(routes!(ready))
-        .routes(routes!(metrics))
-}
-
 /// Is the process alive?
 #[utoipa::path(get, path = "/health", tag = "operation",
     responses((status = 200, body = Health, description = "It is.")))]
-async fn health(State(vitals): State<Vitals>) -> Json<Health> {
+pub(crate) async fn health(State(vitals): State<Vitals>) -> Json<Health> {
     Json(Health {
         status: "ok",
         role: vitals.role,
@@ -58,7 +44,7 @@ async fn health(State(vitals): State<Vitals>) -> Json<Health> {
     (status = 200, body = Readiness, description = "Everything answers."),
     (status = 503, body = Readiness, description = "Something does not answer; `why` says what."),
 ))]
-async fn ready(State(vitals): State<Vitals>) -> Response {
+pub(crate) async fn ready(State(vitals): State<Vitals>) -> (StatusCode, Json<Readiness>) {
     let (bus, store) = tokio::join!(
         dependency("bus", vitals.bus.capabilities().name, vitals.bus.ping()),
         dependency("store", vitals.store.name(), vitals.store.ping()),
@@ -75,7 +61,7 @@ async fn ready(State(vitals): State<Vitals>) -> Response {
         role: vitals.role,
         dependencies,
     };
-    json(status, readiness)
+    (status, Json(readiness))
 }
 
 async fn dependency(
@@ -99,7 +85,7 @@ async fn dependency(
 #[utoipa::path(get, path = "/metrics", tag = "operation",
     responses((status = 200, body = String, content_type = "text/plain",
         description = "Prometheus text format; OpenMetrics, with exemplars, where `Accept` asks for it.")))]
-async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) -> Response {
+pub(crate) async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) -> Response {
     answer(&vitals.metrics, &headers)
 }
 

@@ -14,27 +14,20 @@ use axum::Json;
 use axum::extract::State;
 use parlor_model::world::InboxKind;
 use parlor_model::{ConversationKind, ConversationStatus, Slug};
-use parlor_ports::bus::InboxStatus;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::presence::InboxTraffic;
 use parlor_ports::store::ConversationFilter;
 use serde::Deserialize;
 use std::collections::{BTreeSet, HashMap};
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum number of conversations whose inboxes are listed, newest first.
 const CONVERSATIONS_MAX: u32 = 1_000;
 
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(inboxes))
-}
-
 /// The inboxes of active conversations, in worlds with one inbox per conversation.
 async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxAddress>, Problem> {
     let mut inboxes = Vec::new();
-    for world in app.options.worlds.all().iter() {
+    for world in app.worlds.all().iter() {
         if !entered.contains(&world.name) || world.routing.inbox != InboxKind::Conversation {
             continue;
         }
@@ -43,8 +36,7 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             status: Some(ConversationStatus::Active),
             ..ConversationFilter::default()
         };
-        let store = &app.options.store;
-        let open = store.conversations(&filter, None, CONVERSATIONS_MAX);
+        let open = app.store.conversations(&filter, None, CONVERSATIONS_MAX);
         let open = open.await?.items;
         let names = open
             .iter()
@@ -83,7 +75,7 @@ pub(crate) struct InboxesQuery {
 #[utoipa::path(get, path = "/api/bus/inboxes", tag = "operation",
     params(InboxesQuery),
     responses((status = 200, body = List<Inbox>, description = "One page of the list."), WorldErrors))]
-async fn inboxes(
+pub(crate) async fn inboxes(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<InboxesQuery>,
@@ -102,10 +94,24 @@ async fn inboxes(
     }
     let page = part(&all, wanted, from, limit);
     let names: Vec<_> = page.items.iter().map(|inbox| inbox.name.clone()).collect();
-    let statuses = app.options.bus.inboxes(&names).await?;
+    let statuses = app.bus.inboxes(&names).await?;
     let traffic = traffic(&app).await?;
     let items = page.items.iter().zip(statuses);
-    let items = items.map(|(inbox, status)| shape(inbox, &status, traffic.get(&inbox.name)));
+    let idle = InboxTraffic::default();
+    let items = items.map(|(inbox, status)| {
+        let traffic = traffic.get(&inbox.name).unwrap_or(&idle);
+        Inbox {
+            name: inbox.name.clone(),
+            world: inbox.world.to_string(),
+            character: inbox.character.as_ref().map(|who| who.slug.to_string()),
+            kind: inbox.kind,
+            ready: status.ready,
+            unacked: traffic.unacked,
+            consumers: status.consumers,
+            published_per_second: traffic.published,
+            delivered_per_second: traffic.delivered,
+        }
+    });
     Ok(Json(List {
         items: items.collect(),
         next_cursor: page.next.map(|cursor| cursor.to_string()),
@@ -142,20 +148,6 @@ async fn traffic(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Proble
         }
     }
     Ok(sums)
-}
-
-fn shape(inbox: &InboxAddress, status: &InboxStatus, traffic: Option<&InboxTraffic>) -> Inbox {
-    Inbox {
-        name: inbox.name.clone(),
-        world: inbox.world.to_string(),
-        character: inbox.character.as_ref().map(|who| who.slug.to_string()),
-        kind: inbox.kind,
-        ready: status.ready,
-        unacked: traffic.map_or(0, |sum| sum.unacked),
-        consumers: status.consumers,
-        published_per_second: traffic.map_or(0.0, |sum| sum.published),
-        delivered_per_second: traffic.map_or(0.0, |sum| sum.delivered),
-    }
 }
 
 #[cfg(test)]

@@ -15,16 +15,10 @@ use parlor_ports::inspect::{InspectionResult, NEWEST_SEARCHED};
 use serde::Deserialize;
 use std::sync::Arc;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Maximum number of parents followed to reach the root conversation.
 const PARENTS_MAX: usize = 100;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(message))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -45,7 +39,7 @@ pub(crate) struct InspectQuery {
         (status = 404, description = "`unknown_message`"),
         IdErrors,
     ))]
-async fn message(
+pub(crate) async fn message(
     viewer: Viewer,
     State(app): State<AppState>,
     Id(id): Id<MessageId>,
@@ -53,16 +47,25 @@ async fn message(
 ) -> Result<Json<InspectedMessage>, Problem> {
     let unknown = || unknown(id, query.conversation);
     let within = query.conversation.map(ConversationId);
-    let found = app.options.store.inspect(id, within).await?;
+    let found = app.store.inspect(id, within).await?;
     let inspected = found.ok_or_else(unknown)?;
     let conversation = inspected.message.conversation_id;
     let conversation = match app.conversation(&viewer, conversation).await {
         Err(problem) if problem.code() == "unknown_conversation" => return Err(unknown()),
         other => other?,
     };
-    let world = app.world(conversation.world.as_str())?.clone();
+    let world = app.world(conversation.world.as_str())?;
     let trace = trace_id(&app, &inspected.message).await?;
-    Ok(Json(shape(&world, &conversation, inspected, trace)))
+    let deliveries = deliveries(&world, &conversation, &inspected, trace);
+    let first = deliveries.first();
+    Ok(Json(InspectedMessage {
+        trace_id: trace.simple().to_string(),
+        envelope: first.map(|delivery| delivery.envelope.clone()),
+        inbox: first.map(|delivery| delivery.inbox.clone()),
+        hop: Hop::of(&inspected),
+        message: inspected.message,
+        deliveries,
+    }))
 }
 
 fn unknown(id: MessageId, conversation: Option<Uuid>) -> Problem {
@@ -83,28 +86,10 @@ async fn trace_id(app: &AppState, message: &Message) -> Result<Uuid, Problem> {
     for _ in 0..PARENTS_MAX {
         let Some(id) = parent else { break };
         root = id;
-        let conversation = app.options.store.conversation(id).await?;
+        let conversation = app.store.conversation(id).await?;
         parent = conversation.and_then(|conversation| conversation.parent_id);
     }
     Ok(root.0)
-}
-
-fn shape(
-    world: &World,
-    conversation: &Conversation,
-    inspected: InspectionResult,
-    trace: Uuid,
-) -> InspectedMessage {
-    let deliveries = deliveries(world, conversation, &inspected, trace);
-    let first = deliveries.first();
-    InspectedMessage {
-        trace_id: trace.simple().to_string(),
-        envelope: first.map(|delivery| delivery.envelope.clone()),
-        inbox: first.map(|delivery| delivery.inbox.clone()),
-        hop: Hop::of(&inspected),
-        message: inspected.message.into(),
-        deliveries,
-    }
 }
 
 /// The envelopes sent: first to the addressees, then to those who overheard. Only lines are sent.

@@ -1,10 +1,10 @@
 //! JSON types for operators: roles, inboxes, dead letters, statistics, and inspected messages.
 
-use crate::json::Message;
+use crate::json::{Message, same_variants};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::envelope::{TYPE_ARRIVAL, TYPE_OPENING, TYPE_OVERHEARD, TYPE_SAID};
 use parlor_model::world::InboxKind;
-use parlor_model::{Envelope, LatencyBreakdown, World, envelope};
+use parlor_model::{self as model, Envelope, LatencyBreakdown, World, envelope};
 use parlor_ports::bus;
 use parlor_ports::inspect::InspectionResult;
 use parlor_ports::presence::{self, DesiredState, RoleRecord};
@@ -22,6 +22,8 @@ pub(crate) enum RoleStatus {
     Gone,
     Stopped,
 }
+
+same_variants!(presence::RoleStatus => RoleStatus: Up, Late, Gone, Stopped);
 
 /// A process of a role.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
@@ -65,7 +67,7 @@ impl Role {
     pub(crate) fn of(record: RoleRecord, now: DateTime<Utc>, operates: bool) -> Self {
         let (status, supervised) = (record.status(now), record.is_supervised(now));
         let report = record.report;
-        let slugs = |slugs: Vec<parlor_model::Slug>| slugs.into_iter().map(Into::into).collect();
+        let slugs = |slugs: Vec<model::Slug>| slugs.into_iter().map(Into::into).collect();
         Self {
             id: record.id,
             role: report.role,
@@ -75,12 +77,7 @@ impl Role {
             host: if operates { report.host } else { String::new() },
             started_at: report.started_at,
             last_seen: record.seen_at,
-            status: match status {
-                presence::RoleStatus::Up => RoleStatus::Up,
-                presence::RoleStatus::Late => RoleStatus::Late,
-                presence::RoleStatus::Gone => RoleStatus::Gone,
-                presence::RoleStatus::Stopped => RoleStatus::Stopped,
-            },
+            status: status.into(),
             wanted: match record.wanted {
                 DesiredState::Running => "running",
                 DesiredState::Stopped => "stopped",
@@ -217,12 +214,13 @@ pub(crate) struct BusEnvelope {
     /// W3C trace context.
     pub(crate) traceparent: String,
     /// The message, as it was when it was sent.
-    pub(crate) data: Message,
+    #[schema(value_type = Message)]
+    pub(crate) data: model::Message,
 }
 
 impl BusEnvelope {
     /// Converts an envelope that carries `message`.
-    pub(crate) fn of(of: &Envelope, message: &parlor_model::Message) -> Self {
+    pub(crate) fn of(of: &Envelope, message: &model::Message) -> Self {
         Self {
             specversion: envelope::SPEC_VERSION,
             id: of.id.0,
@@ -233,7 +231,7 @@ impl BusEnvelope {
             recipient: of.recipient.to_string(),
             datacontenttype: envelope::CONTENT_TYPE,
             traceparent: of.traceparent.to_string(),
-            data: message.clone().into(),
+            data: message.clone(),
         }
     }
 }
@@ -339,7 +337,8 @@ impl Hop {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct InspectedMessage {
     /// The message.
-    pub(crate) message: Message,
+    #[schema(value_type = Message)]
+    pub(crate) message: model::Message,
     /// The trace that it belongs to, as in `traceparent`: that of the conversation that began it all.
     pub(crate) trace_id: String,
     /// What was sent to the one who was spoken to; null for what is sent to nobody.

@@ -15,16 +15,7 @@ use axum::http::StatusCode;
 use parlor_ports::presence::{DesiredState, RoleRecord};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(roles))
-        .routes(routes!(stop))
-        .routes(routes!(start))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -41,7 +32,7 @@ pub(crate) struct RolesQuery {
 #[utoipa::path(get, path = "/api/roles", tag = "operation",
     params(RolesQuery),
     responses((status = 200, body = List<Role>)))]
-async fn roles(
+pub(crate) async fn roles(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<RolesQuery>,
@@ -50,8 +41,8 @@ async fn roles(
         None => ROLES_MAX,
         wanted => limit(wanted)?,
     };
-    let now = app.options.clock.now();
-    let records = app.options.store.roles(limit).await?;
+    let now = app.clock.now();
+    let records = app.store.roles(limit).await?;
     let operates = viewer.operate().is_ok();
     let items = records.into_iter();
     let items = items.map(|record| Role::of(record, now, operates));
@@ -71,7 +62,7 @@ async fn roles(
         (status = 409, description = "`not_supervised`, `gateway_stays`"),
         OperatorErrors, IdErrors,
     ))]
-async fn stop(
+pub(crate) async fn stop(
     _: Operator,
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
@@ -98,7 +89,7 @@ async fn stop(
         (status = 409, description = "`not_supervised`"),
         OperatorErrors, IdErrors,
     ))]
-async fn start(
+pub(crate) async fn start(
     _: Operator,
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
@@ -109,10 +100,10 @@ async fn start(
 
 /// The role with this id, provided that a supervisor can stop and start it.
 async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
-    let records = app.options.store.roles(ROLES_MAX).await?;
+    let records = app.store.roles(ROLES_MAX).await?;
     let role = records.into_iter().find(|record| record.id == id);
     let role = role.ok_or_else(|| unknown(id))?;
-    if role.is_supervised(app.options.clock.now()) {
+    if role.is_supervised(app.clock.now()) {
         return Ok(role);
     }
     Err(Problem::conflict(
@@ -127,11 +118,11 @@ async fn set_desired_state(
     role: RoleRecord,
     wanted: DesiredState,
 ) -> Result<(StatusCode, Json<Role>), Problem> {
-    if !app.options.store.want(role.id, wanted).await? {
+    if !app.store.want(role.id, wanted).await? {
         return Err(unknown(role.id));
     }
     let role = RoleRecord { wanted, ..role };
-    let shape = Role::of(role, app.options.clock.now(), true);
+    let shape = Role::of(role, app.clock.now(), true);
     Ok((StatusCode::ACCEPTED, Json(shape)))
 }
 

@@ -12,16 +12,10 @@ use parlor_model::Slug;
 use parlor_ports::inspect::COUNTED_MAX;
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Cache keys for all open worlds and for all worlds. No world can have these names.
 const OPEN: &str = "";
 const ALL: &str = "*";
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(stats))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -36,7 +30,7 @@ pub(crate) struct StatsQuery {
 #[utoipa::path(get, path = "/api/stats", tag = "operation",
     params(StatsQuery),
     responses((status = 200, body = Stats), WorldErrors))]
-async fn stats(
+pub(crate) async fn stats(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<StatsQuery>,
@@ -45,16 +39,16 @@ async fn stats(
     let worlds = app.enter_or_all(&viewer, query.world.as_deref())?;
     let of_all = if viewer.is_admin() { ALL } else { OPEN };
     let key = query.world.unwrap_or_else(|| of_all.to_owned());
-    if let Some(stats) = app.figures.fresh(&key) {
+    if let Some(stats) = app.stats.fresh(&key) {
         return Ok(Json(stats));
     }
     let stats = measure(&app, &worlds).await?;
-    app.figures.keep(key, stats.clone());
+    app.stats.keep(key, stats.clone());
     Ok(Json(stats))
 }
 
 async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
-    let store = &app.options.store;
+    let store = &app.store;
     let tally = store.tally(worlds).await?;
     let outbox_depth = store.outbox_depth(worlds).await?;
     let mut rates = [0.0; 3];

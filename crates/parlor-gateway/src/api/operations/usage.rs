@@ -14,18 +14,9 @@ use axum::extract::State;
 use parlor_ports::usage::DAYS_MAX;
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 const DAYS_DEFAULT: u32 = 7;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(model_usage))
-        .routes(routes!(my_usage))
-        .routes(routes!(usage_of_people))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -44,7 +35,7 @@ pub(crate) struct UsageQuery {
 #[utoipa::path(get, path = "/api/usage", tag = "operation",
     params(UsageQuery),
     responses((status = 200, body = UsageReport, description = "The last days, newest first."), WorldErrors))]
-async fn model_usage(
+pub(crate) async fn model_usage(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<UsageQuery>,
@@ -52,7 +43,6 @@ async fn model_usage(
     let days = days(query.days)?;
     let only = query.world.as_deref();
     let only = only.map(|name| app.enter(&viewer, name)).transpose()?;
-    let options = &app.options;
     let entered = app.entered(&viewer);
     let worlds: Vec<_> = entered
         .iter()
@@ -61,9 +51,9 @@ async fn model_usage(
     let wanted = UsageFilter {
         world: only.as_ref().map(|world| &world.name),
         days,
-        today: options.clock.now().date_naive(),
+        today: app.clock.now().date_naive(),
     };
-    let mut report = usage::report(&*options.store, &worlds, wanted).await?;
+    let mut report = usage::report(&*app.store, &worlds, wanted).await?;
     // The store may hold worlds that this server does not show.
     let is_shown = |world: &str| worlds.iter().any(|(name, _)| name.as_str() == world);
     report.items.retain(|item| is_shown(&item.world));
@@ -77,7 +67,7 @@ fn days(wanted: Option<u32>) -> Result<u32, Problem> {
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct DaysQuery {
+pub(crate) struct DaysQuery {
     /// Number of days, including today.
     #[param(minimum = 1, maximum = 366, default = 7)]
     days: Option<u32>,
@@ -87,7 +77,7 @@ struct DaysQuery {
 #[utoipa::path(get, path = "/me/usage", tag = "people", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
     responses((status = 200, body = PersonUsageReport, description = "The last days, newest first.")))]
-async fn my_usage(
+pub(crate) async fn my_usage(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<DaysQuery>,
@@ -101,7 +91,7 @@ async fn my_usage(
 #[utoipa::path(get, path = "/api/usage/people", tag = "operation", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
     responses((status = 200, body = PersonUsageReport, description = "The last days, newest first."), AdminErrors))]
-async fn usage_of_people(
+pub(crate) async fn usage_of_people(
     _: Admin,
     State(app): State<AppState>,
     Query(query): Query<DaysQuery>,
@@ -114,8 +104,7 @@ async fn of_people(
     account: Option<Uuid>,
     query: &DaysQuery,
 ) -> Result<Json<PersonUsageReport>, Problem> {
-    let options = &app.options;
-    let from = usage::first_day(options.clock.now().date_naive(), days(query.days)?);
-    let report = person_usage::report(&*options.store, account, from, options.limits.person);
+    let from = usage::first_day(app.clock.now().date_naive(), days(query.days)?);
+    let report = person_usage::report(&*app.store, account, from, app.limits.person);
     Ok(Json(report.await?))
 }

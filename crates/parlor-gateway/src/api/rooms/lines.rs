@@ -12,16 +12,6 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_model::{ConversationId, LineEdit};
 use parlor_ports::rooms::{RoomCommand, RoomLineCommand, RoomLineResult};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(super) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(change_room_line, delete_room_line))
-        .routes(routes!(regenerate_room_line))
-        .routes(routes!(branch_room))
-        .routes(routes!(stop_room))
-}
 
 async fn command(
     app: &AppState,
@@ -48,13 +38,13 @@ async fn command(
         (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
         IdErrors, RoomErrors,
     ))]
-async fn change_room_line(
+pub(crate) async fn change_room_line(
     person: Person,
     State(app): State<AppState>,
     path: LinePath,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Json<RoomLineShape>, Problem> {
-    let edit = change.edit(app.options.limits.text_bytes_max)?;
+    let edit = change.edit(app.limits.text_bytes_max)?;
     match command(&app, &person, path, RoomLineCommand::Edit(edit)).await? {
         RoomLineResult::Changed(line) => Ok(Json((*line).into())),
         _ => Err(Problem::internal()),
@@ -72,7 +62,7 @@ async fn change_room_line(
         (status = 404, description = "`unknown_line`"),
         IdErrors, RoomErrors,
     ))]
-async fn delete_room_line(
+pub(crate) async fn delete_room_line(
     person: Person,
     State(app): State<AppState>,
     path: LinePath,
@@ -93,7 +83,7 @@ async fn delete_room_line(
         (status = 422, description = "`impossible`"),
         IdErrors, RoomErrors,
     ))]
-async fn regenerate_room_line(
+pub(crate) async fn regenerate_room_line(
     person: Person,
     State(app): State<AppState>,
     path: LinePath,
@@ -115,7 +105,7 @@ async fn regenerate_room_line(
         (status = 409, description = "`too_many_rooms`"),
         IdErrors, RoomErrors,
     ))]
-async fn branch_room(
+pub(crate) async fn branch_room(
     person: Person,
     State(app): State<AppState>,
     path: LinePath,
@@ -133,7 +123,7 @@ async fn branch_room(
 #[utoipa::path(post, path = "/me/rooms/{id}/stop", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses((status = 204, description = "They have stopped."), IdErrors, RoomErrors))]
-async fn stop_room(
+pub(crate) async fn stop_room(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,

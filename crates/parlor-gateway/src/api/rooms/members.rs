@@ -15,21 +15,11 @@ use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::{RoomCommand, RoomError};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(super) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(accept_room_invitation))
-        .routes(routes!(renew_room_invitation, revoke_room_invitation))
-        .routes(routes!(bring_character))
-        .routes(routes!(set_member_present, remove_member))
-}
 
 /// An invitation to a room.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"invite": "/invite/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}))]
-struct RoomInvitation {
+pub(crate) struct RoomInvitation {
     /// Its code, or the whole link.
     invite: String,
 }
@@ -46,7 +36,7 @@ struct RoomInvitation {
         (status = 409, description = "`room_full`, `too_many_rooms`"),
         (status = 429, description = "`too_fast`"),
     ))]
-async fn accept_room_invitation(
+pub(crate) async fn accept_room_invitation(
     person: Person,
     State(app): State<AppState>,
     JsonBody(invitation): JsonBody<RoomInvitation>,
@@ -67,7 +57,7 @@ async fn accept_room_invitation(
         (status = 404, description = "`unknown_room`, `no_rooms_here`"),
         IdErrors,
     ))]
-async fn renew_room_invitation(
+pub(crate) async fn renew_room_invitation(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -87,7 +77,7 @@ async fn renew_room_invitation(
         (status = 403, description = "`not_owner`"),
         IdErrors, RoomErrors,
     ))]
-async fn revoke_room_invitation(
+pub(crate) async fn revoke_room_invitation(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -101,7 +91,7 @@ async fn revoke_room_invitation(
 /// A character to add to a room.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"character": "wren-delacroix"}))]
-struct RoomNewcomer {
+pub(crate) struct RoomNewcomer {
     /// Slug, id or name of a character of the room's world.
     character: String,
 }
@@ -118,7 +108,7 @@ struct RoomNewcomer {
         (status = 409, description = "`room_full`"),
         IdErrors, RoomErrors,
     ))]
-async fn bring_character(
+pub(crate) async fn bring_character(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -142,7 +132,7 @@ async fn bring_character(
 /// Whether somebody is at the table.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"present": false}))]
-struct RoomPresence {
+pub(crate) struct RoomPresence {
     /// False: they hear nothing until they are back.
     present: bool,
 }
@@ -156,7 +146,7 @@ struct RoomPresence {
         (status = 422, description = "`impossible` (the seat is another person's)"),
         IdErrors, RoomErrors,
     ))]
-async fn set_member_present(
+pub(crate) async fn set_member_present(
     person: Person,
     State(app): State<AppState>,
     Path((id, seat)): Path<(String, String)>,
@@ -180,7 +170,7 @@ async fn set_member_present(
         (status = 422, description = "`impossible` (the seat is the owner's)"),
         IdErrors, RoomErrors,
     ))]
-async fn remove_member(
+pub(crate) async fn remove_member(
     person: Person,
     State(app): State<AppState>,
     Path((id, seat)): Path<(String, String)>,

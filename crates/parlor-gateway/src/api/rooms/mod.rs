@@ -3,8 +3,8 @@
 
 pub(crate) mod connection;
 pub(crate) mod json;
-mod lines;
-mod members;
+pub(crate) mod lines;
+pub(crate) mod members;
 mod planner;
 
 use super::limit;
@@ -26,21 +26,9 @@ use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use planner::{RoomPlanner, RoomRequest};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// How many of the latest rooms are listed with their last line.
 const WITH_LAST_WORDS: usize = 50;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(list_rooms, make_room))
-        .routes(routes!(read_room, delete_room))
-        .routes(routes!(room_lines))
-        .routes(routes!(room_gossip))
-        .merge(members::router())
-        .merge(lines::router())
-}
 
 /// Make a room, or join in
 ///
@@ -56,7 +44,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         (status = 422, description = "`invalid_room`, `invalid_title`"),
         (status = 429, description = "`too_fast`"),
     ))]
-async fn make_room(
+pub(crate) async fn make_room(
     person: Person,
     State(app): State<AppState>,
     JsonBody(request): JsonBody<RoomRequest>,
@@ -76,11 +64,11 @@ async fn make_room(
 /// Your rooms
 #[utoipa::path(get, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = RoomList, description = "All in which you have a seat.")))]
-async fn list_rooms(
+pub(crate) async fn list_rooms(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<RoomList>, Problem> {
-    let (store, account) = (&app.options.store, person.account.0);
+    let (store, account) = (&app.store, person.account.0);
     let rooms = store.rooms_of(account, ROOMS_LISTED_MAX).await?;
     let mut items = Vec::new();
     for room in &rooms {
@@ -108,7 +96,7 @@ async fn list_rooms(
         (status = 404, description = "`unknown_room`"),
         IdErrors,
     ))]
-async fn read_room(
+pub(crate) async fn read_room(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -128,7 +116,7 @@ async fn read_room(
         (status = 404, description = "`unknown_room`, `no_rooms_here`"),
         IdErrors,
     ))]
-async fn delete_room(
+pub(crate) async fn delete_room(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -139,7 +127,7 @@ async fn delete_room(
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct RoomLinesQuery {
+pub(crate) struct RoomLinesQuery {
     /// The earliest with a greater order than this.
     after: Option<u32>,
     /// The latest with a smaller order than this.
@@ -168,7 +156,7 @@ impl RoomLinesQuery {
         (status = 404, description = "`unknown_room`"),
         IdErrors,
     ))]
-async fn room_lines(
+pub(crate) async fn room_lines(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -188,7 +176,7 @@ async fn room_lines(
         (status = 404, description = "`unknown_room`"),
         IdErrors,
     ))]
-async fn room_gossip(
+pub(crate) async fn room_gossip(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -203,7 +191,7 @@ async fn room_gossip(
         for _ in 0..GOSSIP_LINES_MAX {
             let Some(line) = cause else { break };
             gossip.origin = Some(line.0);
-            let line = app.options.store.room_line(id, line).await?;
+            let line = app.store.room_line(id, line).await?;
             cause = line.and_then(|line| line.passes_on);
         }
     }
@@ -215,7 +203,7 @@ async fn lines(
     room: &Room,
     filter: RoomLineFilter,
 ) -> Result<Json<RoomLineList>, Problem> {
-    let lines = app.options.store.room_lines(filter).await?.into_iter();
+    let lines = app.store.room_lines(filter).await?.into_iter();
     Ok(Json(RoomLineList {
         items: lines.map(|line| room.named(line).into()).collect(),
     }))

@@ -31,7 +31,7 @@ type NamedCharacter = (RoomCharacter, Name);
 /// Who the room is with: `characters`, or those in a `conversation` or at a `place`.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"characters": ["ines-okafor", "bruno-tallow"], "title": "Kitchen table"}))]
-pub(super) struct RoomRequest {
+pub(crate) struct RoomRequest {
     /// Slugs, ids or names; in a world of companions your own come first.
     characters: Option<Vec<String>>,
     /// Join those who talk in this conversation.
@@ -78,12 +78,9 @@ impl RoomPlanner<'_> {
             rooms_of(&world)?;
             return Ok(vec![world]);
         }
-        let all = self.app.options.worlds.all();
-        let worlds: Vec<_> = all
-            .iter()
-            .filter(|world| rooms_of(world).is_ok())
-            .cloned()
-            .collect();
+        let all = self.app.worlds.all();
+        let mut worlds = all.to_vec();
+        worlds.retain(|world| rooms_of(world).is_ok());
         match all.first() {
             Some(first) if worlds.is_empty() => Err(RoomError::NoRooms(first.name.clone()).into()),
             _ => Ok(worlds),
@@ -122,17 +119,13 @@ impl RoomPlanner<'_> {
     ) -> Result<Vec<NamedCharacter>, Problem> {
         if let Some(companions) = self.companions(world).await? {
             let find = |text: &String| {
-                let by_id = companions.iter().find(|one| text.parse() == Ok(one.id));
-                let by_name = || {
-                    companions
-                        .iter()
-                        .find(|one| one.name.to_lowercase() == text.to_lowercase())
-                };
+                let (all, name) = (|| companions.iter(), text.to_lowercase());
+                let by_id = all().find(|one| text.parse() == Ok(one.id));
                 by_id
-                    .or_else(by_name)
-                    .or_else(|| companions.iter().find(|one| one.character.as_str() == text))
+                    .or_else(|| all().find(|one| one.name.to_lowercase() == name))
+                    .or_else(|| all().find(|one| one.character.as_str() == text))
             };
-            let in_cast = |text: &String| self.viewer.find_named(world, text).map(|me| of_cast(me));
+            let in_cast = |text: &String| self.viewer.find_named(world, text).map(of_cast);
             let either = |text| find(text).map(of_companion).or_else(|| in_cast(text));
             return Ok(wanted.iter().map_while(either).collect());
         }
@@ -140,7 +133,7 @@ impl RoomPlanner<'_> {
             let found = wanted
                 .iter()
                 .map_while(|text| self.viewer.find_named(world, text));
-            found.map(|me| of_cast(me)).collect::<Vec<_>>()
+            found.map(of_cast).collect::<Vec<_>>()
         };
         let found = find(world);
         let options = &self.app.options;
@@ -158,14 +151,14 @@ impl RoomPlanner<'_> {
         if matches!(CompanionRules::of(world), Ok(None)) {
             return Ok(None);
         }
-        let store = &self.app.options.store;
+        let store = &self.app.store;
         let household = store.household(&world.name, self.account).await?;
         let companions = household.map(|household| household.companions);
         Ok(Some(companions.unwrap_or_default()))
     }
 
     async fn at_conversation(&self, id: ConversationId) -> Result<NewRoom, Problem> {
-        let store = &self.app.options.store;
+        let store = &self.app.store;
         let conversation = self.app.conversation(&self.viewer, id).await?;
         let world = self.app.world(conversation.world.as_str())?;
         let rooms = rooms_of(&world)?;
@@ -198,9 +191,9 @@ impl RoomPlanner<'_> {
             let names = conversation.participants.iter();
             let cast = names.filter_map(|name| world.named(name));
             let visible = cast.filter(|me| self.viewer.may_see(me));
-            return Ok((visible.map(|me| of_cast(me)).collect(), Vec::new()));
+            return Ok((visible.map(of_cast).collect(), Vec::new()));
         };
-        let store = &self.app.options.store;
+        let store = &self.app.store;
         let talk = store.talk(self.account, conversation.id).await?;
         let took_part = |one: &&Companion| {
             talk.iter()
@@ -217,7 +210,7 @@ impl RoomPlanner<'_> {
     async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> Result<NewRoom, Problem> {
         let (world, place) = find_place(worlds, slug)?;
         self.app.enter(&self.viewer, world.name.as_str())?;
-        let store = &self.app.options.store;
+        let store = &self.app.store;
         let crowds = store.crowds(&world.name, CROWD_MAX).await?;
         let people = crowds
             .iter()
@@ -232,7 +225,7 @@ impl RoomPlanner<'_> {
         let characters = here
             .chain(at_home)
             .take(rooms_of(world)?.characters_max)
-            .map(|me| of_cast(me))
+            .map(of_cast)
             .collect();
         let talk = JoinedTalk {
             place: Some(place.name.to_string()),
@@ -283,13 +276,11 @@ fn title(title: Option<&str>) -> Result<Option<String>, Problem> {
 }
 
 fn rooms_of(world: &World) -> Result<Rooms, RoomError> {
-    Rooms::of(world)
-        .ok()
-        .flatten()
-        .ok_or_else(|| RoomError::NoRooms(world.name.clone()))
+    let rooms = Rooms::of(world).ok().flatten();
+    rooms.ok_or_else(|| RoomError::NoRooms(world.name.clone()))
 }
 
-fn of_cast(me: &Character) -> NamedCharacter {
+fn of_cast(me: &Arc<Character>) -> NamedCharacter {
     let (slug, companion) = (me.slug.clone(), None);
     (RoomCharacter { slug, companion }, me.name.clone())
 }

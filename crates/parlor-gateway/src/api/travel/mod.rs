@@ -16,28 +16,16 @@ use axum::http::StatusCode;
 use parlor_model::{Character, MoveState, Slug, World};
 use parlor_ports::director::MoveWish;
 use parlor_ports::presence::RoleReport;
-use parlor_ports::travel::{Occupancy, PastRequest, RunFilter, Whereabouts};
+use parlor_ports::travel::{PastRequest, RunFilter, Whereabouts};
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum number of characters named per place in a response.
 const NAMED_MAX: u32 = 1_000;
 /// Most characters that can be sent by hand in one message.
 const BY_HAND_MAX: usize = 20;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(states))
-        .routes(routes!(places))
-        .routes(routes!(journey))
-        .routes(routes!(latest_moves, send))
-        .routes(routes!(begin))
-        .routes(routes!(reset))
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -53,7 +41,7 @@ pub(crate) struct TravelWorldQuery {
 #[utoipa::path(get, path = "/states", tag = "journeys",
     params(TravelWorldQuery),
     responses((status = 200, body = States), WorldErrors))]
-async fn states(
+pub(crate) async fn states(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<TravelWorldQuery>,
@@ -68,7 +56,7 @@ async fn states(
 #[utoipa::path(get, path = "/api/worlds/{world}/places", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = List<PlaceState>, description = "All of them."), WorldErrors))]
-async fn places(
+pub(crate) async fn places(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -115,7 +103,7 @@ fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
         (status = 404, description = "`unknown_character`"),
         WorldErrors,
     ))]
-async fn journey(
+pub(crate) async fn journey(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -125,7 +113,7 @@ async fn journey(
     let character = viewer.find_named(&world, &name).cloned();
     let character = character.ok_or_else(|| unknown_character(&world, &name))?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
-    let store = &app.options.store;
+    let store = &app.store;
     let found = store.where_is(&world.name, &character.slug).await?;
     let (runs, limit) = (runs(query.runs.as_deref())?, limit(query.limit)?);
     let page = store
@@ -156,7 +144,7 @@ pub(crate) struct MoveRequest {
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct MovesQuery {
+pub(crate) struct MovesQuery {
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
@@ -168,7 +156,7 @@ struct MovesQuery {
 #[utoipa::path(get, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), MovesQuery),
     responses((status = 200, body = List<Move>, description = "There is no next page."), WorldErrors))]
-async fn latest_moves(
+pub(crate) async fn latest_moves(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -178,17 +166,14 @@ async fn latest_moves(
     let Some(place) = world.places.first() else {
         return Ok(Json(List::whole(Vec::new())));
     };
+    let people = world.public_cast().take(200);
     let request = PastRequest {
         world: world.name.clone(),
         place: place.slug.clone(),
-        people: world
-            .public_cast()
-            .take(200)
-            .map(|one| one.slug.clone())
-            .collect(),
+        people: people.map(|one| one.slug.clone()).collect(),
         limit: (limit / 4).max(limit.min(8)),
     };
-    let moves = app.options.store.lately(&request).await?.into_iter().rev();
+    let moves = app.store.lately(&request).await?.into_iter().rev();
     let scenes = moves.filter(|made| !made.incident.text.is_empty());
     Ok(Json(scenes.take(limit as usize).map(Into::into).collect()))
 }
@@ -206,7 +191,7 @@ async fn latest_moves(
         (status = 422, description = "`unknown_character`, `unknown_place`, `refused`"),
         WorldErrors,
     ))]
-async fn send(
+pub(crate) async fn send(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
@@ -220,7 +205,7 @@ async fn send(
     let request = MoveWish {
         who: body.characters,
         to: body.to,
-        key: (app.options.ids)(),
+        key: (app.ids)(),
     };
     let made = app
         .options
@@ -241,14 +226,14 @@ async fn send(
         (status = 422, description = "`refused` (nobody travels in this world)"),
         WorldErrors,
     ))]
-async fn begin(
+pub(crate) async fn begin(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
 ) -> Result<(StatusCode, Json<RunBegun>), Problem> {
     let world = app.enter(&viewer, &name)?;
-    let key = (app.options.ids)();
-    let run = app.options.director.begin_run(&world.name, key).await?;
+    let key = (app.ids)();
+    let run = app.director.begin_run(&world.name, key).await?;
     Ok((StatusCode::ACCEPTED, Json(RunBegun::of(&world, run))))
 }
 
@@ -262,15 +247,15 @@ async fn begin(
         (status = 422, description = "`refused` (nobody travels in this world)"),
         WorldErrors, OperatorErrors,
     ))]
-async fn reset(
+pub(crate) async fn reset(
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
     let world = travel_world(&viewer, &app, query.world.as_deref())?;
     viewer.operate()?;
-    let key = (app.options.ids)();
-    app.options.director.send_home(&world.name, key).await?;
+    let key = (app.ids)();
+    app.director.send_home(&world.name, key).await?;
     states_of(&app, &world).await.map(Json)
 }
 
@@ -291,28 +276,20 @@ fn travel_world(
 
 /// Every place of a world, with who is there.
 async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
-    let store = &app.options.store;
+    let store = &app.store;
     let crowds = store.crowds(&world.name, NAMED_MAX).await?;
-    let crowds: HashMap<&Slug, &Occupancy> =
-        crowds.iter().map(|crowd| (&crowd.place, crowd)).collect();
-    let inboxes: Vec<_> = world
-        .places
-        .iter()
-        .map(|p| world.inbox_of_place(p))
-        .collect();
+    let crowds: HashMap<_, _> = crowds.iter().map(|crowd| (&crowd.place, crowd)).collect();
+    let inboxes = world.places.iter().map(|place| world.inbox_of_place(place));
+    let inboxes: Vec<_> = inboxes.collect();
     // If the bus is unavailable, queue depths are unknown but locations can still be reported.
-    let statuses = app.options.bus.inboxes(&inboxes).await.unwrap_or_default();
+    let statuses = app.bus.inboxes(&inboxes).await.unwrap_or_default();
     let living = app.living().await?;
     let mut places = Vec::with_capacity(world.places.len());
     for (n, place) in world.places.iter().enumerate() {
         let crowd = crowds.get(&place.slug);
         let here = crowd.map_or(&[][..], |crowd| &crowd.people);
-        let names = |state: Option<MoveState>| {
-            let found = here
-                .iter()
-                .filter(|found| state.is_none_or(|s| s == found.state));
-            found.map(|found| character_name(world, found)).collect()
-        };
+        let coming = here.iter().filter(|found| found.state == MoveState::Sent);
+        let name = |found: &Whereabouts| character_name(world, found);
         let serves = |role: &RoleReport| role.serves(&world.name, &place.slug);
         places.push(PlaceState {
             place: place.name.clone(),
@@ -323,8 +300,8 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
             up: living.iter().any(serves),
             waiting: statuses.get(n).map(|status| status.ready),
             count: crowd.map_or(0, |crowd| crowd.here + crowd.coming),
-            characters: names(None),
-            travelling: names(Some(MoveState::Sent)),
+            characters: here.iter().map(name).collect(),
+            travelling: coming.map(name).collect(),
         });
     }
     let world = world.name.to_string();

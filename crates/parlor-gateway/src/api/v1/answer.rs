@@ -15,14 +15,11 @@ use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use parlor_model::AccountId;
-use parlor_ports::completion::CompletionRequest;
+use parlor_ports::completion::{CharacterAnswer, CompletionListener, CompletionRequest};
 use parlor_ports::usage::count_crisis_help;
 use tokio::time::Instant;
 
 /// Answers a talk in the format that `format` provides.
-///
-/// # Errors
-/// Fails if there is no such character, or it can't produce an answer.
 pub(super) async fn answer<F: AnswerFormat>(
     state: &OpenAiState,
     viewer: &Viewer,
@@ -42,7 +39,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         }
     }
     let help = Help::of(&world, &mut talk.lines);
-    if help.paragraph().is_some() {
+    if help.paragraph.is_some() {
         let day = options.clock.now().date_naive();
         if let Err(error) = count_crisis_help(&*options.store, &world.name, day).await {
             tracing::warn!(%error, world.name = %world.name, "shown help was not counted");
@@ -66,7 +63,10 @@ pub(super) async fn answer<F: AnswerFormat>(
     };
     let format = format(header);
     if !talk.stream {
-        return whole(state, request, format, filter, &help).await;
+        let (id, listener) = (request.id, CompletionListener::default());
+        let answer = options.completion.answer(request, listener).await;
+        let answer = answer.or_else(|error| help.answer_for(&error, id).ok_or(error));
+        return Ok(whole(&answer.map_err(failed)?, &format, filter, &help));
     }
     let completion = options.completion.clone();
     let stream = AnswerStream::begin(completion, request, format, filter, help, deadline).await?;
@@ -75,25 +75,20 @@ pub(super) async fn answer<F: AnswerFormat>(
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
 }
 
-async fn whole<F: AnswerFormat>(
-    state: &OpenAiState,
-    request: CompletionRequest,
-    format: F,
+fn whole(
+    answer: &CharacterAnswer,
+    format: &impl AnswerFormat,
     mut filter: StopFilter,
     help: &Help,
-) -> Result<Response, Problem> {
-    let (completion, id) = (&state.app.options.completion, request.id);
-    let answer = completion.answer(request, None).await;
-    let answer = answer.or_else(|error| help.answer_for(&error, id).ok_or(error));
-    let answer = answer.map_err(failed)?;
+) -> Response {
     filter.take(&answer.text);
     filter.finish();
-    let shown = format!("{}{}", filter.shown(), help.paragraph().unwrap_or_default());
+    let shown = filter.shown().to_owned() + help.paragraph.as_deref().unwrap_or_default();
     let end = FinalAnswer {
         text: &shown,
         finish: filter.ended().unwrap_or(FinishReason::Stop),
         tokens_in: answer.tokens_in,
         fallback: answer.fallback,
     };
-    Ok(Json(format.whole(&end)).into_response())
+    Json(format.whole(&end)).into_response()
 }

@@ -20,7 +20,7 @@ impl FinishReason {
 }
 
 /// Passes a line through piece by piece until it ends. Text that could be the start of a stop sequence is held back.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct StopFilter {
     stops: Vec<String>,
     tokens_max: Option<usize>,
@@ -34,9 +34,7 @@ impl StopFilter {
         Self {
             stops,
             tokens_max,
-            shown: String::new(),
-            held: String::new(),
-            ended: None,
+            ..Self::default()
         }
     }
 

@@ -7,7 +7,6 @@ use parlor_model::card::lore::tokens;
 use serde_json::Value;
 use uuid::Uuid;
 
-/// How an API formats an answer.
 pub(super) trait AnswerFormat: Send + 'static {
     fn whole(&self, end: &FinalAnswer<'_>) -> Value;
 

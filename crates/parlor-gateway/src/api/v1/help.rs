@@ -13,8 +13,8 @@ const SEPARATOR: &str = "\n\n";
 #[derive(Debug, Clone, Default)]
 pub(super) struct Help {
     crisis: Crisis,
-    /// The paragraph; `None` if it isn't needed or was shown recently.
-    paragraph: Option<String>,
+    /// What is appended to the character's words; `None` if it isn't needed or was shown recently.
+    pub(super) paragraph: Option<String>,
 }
 
 impl Help {
@@ -41,11 +41,6 @@ impl Help {
             _ => None,
         };
         Self { crisis, paragraph }
-    }
-
-    /// The paragraph to append to the character's words.
-    pub(super) fn paragraph(&self) -> Option<&str> {
-        self.paragraph.as_deref()
     }
 
     /// A fallback answer for when no dialect can speak, so that somebody who needs help never gets just an error.

@@ -12,7 +12,6 @@ mod failure;
 mod format;
 mod help;
 mod models;
-mod reply;
 mod request;
 mod responses;
 mod stream;
@@ -30,14 +29,13 @@ use axum::routing::{get, post};
 use serde_json::json;
 use std::time::Duration;
 
-/// The path prefix of these routes.
 const PATH_PREFIX: &str = "/v1/";
 /// The deadline for answering a chat or finishing its stream. A language model may be called more than once.
 const CHAT_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// The routes, which have their own deadlines.
 pub(crate) fn router(app: AppState) -> Router {
-    let started_at = app.options.clock.now().timestamp();
+    let started_at = app.clock.now().timestamp();
     Router::new()
         .route("/v1/models", get(models::list))
         .route("/v1/models/{*id}", get(models::one))

@@ -11,7 +11,6 @@ use parlor_model::{Character, World};
 use serde::Serialize;
 use std::sync::Arc;
 
-/// Maximum number of models listed.
 const LISTED_MAX: usize = 10_000;
 
 #[derive(Serialize)]
@@ -44,7 +43,7 @@ pub(super) async fn list(
     State(state): State<OpenAiState>,
     Caller(viewer): Caller,
 ) -> Json<ModelList> {
-    let worlds = state.app.options.worlds.all();
+    let worlds = state.app.worlds.all();
     let entered = worlds.iter().filter(|world| viewer.may_talk_in(world));
     let models = entered.flat_map(|world| {
         let cast = viewer.cast(world);

@@ -51,9 +51,9 @@ struct StreamOptions {
 /// A message as the client sends it.
 #[derive(Deserialize)]
 pub(super) struct SentMessage {
-    pub(super) role: String,
-    pub(super) content: Option<Value>,
-    pub(super) name: Option<String>,
+    role: String,
+    content: Option<Value>,
+    name: Option<String>,
 }
 
 /// A request to continue a talk.
@@ -74,9 +74,6 @@ pub(super) struct TalkRequest {
 
 impl TalkRequest {
     /// Parses the body of a chat completion request.
-    ///
-    /// # Errors
-    /// Fails if the body is not JSON, lacks a required field, or asks for something unsupported.
     pub(super) fn of_chat(body: &[u8]) -> Result<Self, Problem> {
         let sent: ChatBody = read(body)?;
         let model = model(sent.model)?;
@@ -117,10 +114,8 @@ pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
 /// Validates the temperature, which is accepted but has no effect.
 pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem> {
     if temperature.is_some_and(|t| !(0.0..=2.0).contains(&t)) {
-        return Err(invalid(
-            "temperature",
-            "'temperature' must be between 0 and 2",
-        ));
+        let detail = "'temperature' must be between 0 and 2";
+        return Err(invalid("temperature", detail));
     }
     Ok(())
 }
@@ -137,10 +132,7 @@ pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 }
 
 /// Splits messages into the lines said and the system messages' note about the scene. Only the latest
-/// [`MESSAGES_MAX`] lines are used; earlier ones are not even validated.
-///
-/// # Errors
-/// Fails if a message has an unsupported role or content. `list` names the request field that holds the messages.
+/// [`MESSAGES_MAX`] lines are used; earlier ones are not even validated. Errors name the request field `list`.
 pub(super) fn talk(
     messages: Vec<SentMessage>,
     list: &str,
@@ -266,10 +258,8 @@ fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
         Some(Value::String(one)) => vec![Value::String(one)],
         Some(Value::Array(several)) => several,
         Some(_) => {
-            return Err(invalid(
-                "stop",
-                "'stop' must be a string or a list of strings",
-            ));
+            let detail = "'stop' must be a string or a list of strings";
+            return Err(invalid("stop", detail));
         }
     };
     if all.len() > STOPS_MAX {

@@ -22,7 +22,6 @@ use tokio::time::{Instant, timeout_at};
 /// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
 const PIECES_MAX: usize = 64;
 
-/// An answer that is being generated.
 type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
 
 enum AnswerEvent {
@@ -30,7 +29,6 @@ enum AnswerEvent {
     Answer(CharacterAnswer),
 }
 
-/// The state of an answer that is being streamed.
 pub(super) struct AnswerStream<F> {
     format: F,
     filter: StopFilter,
@@ -62,9 +60,9 @@ impl<F: AnswerFormat> AnswerStream<F> {
             pieces: Some(sender),
             tokens_in: Some(tokens),
         };
-        let (id, after) = (request.id, help.paragraph().unwrap_or_default().to_owned());
+        let (id, after) = (request.id, help.paragraph.clone().unwrap_or_default());
         let pending = async move {
-            let answer = completion.answer_to(request, listener).await;
+            let answer = completion.answer(request, listener).await;
             answer.or_else(|error| help.answer_for(&error, id).ok_or(error))
         };
         let mut answer = Self {

@@ -91,7 +91,7 @@ fn examples_are_parted_and_know_who_speaks() {
     let examples = card(&json).examples(&filling(1));
     let lines: Vec<Vec<(bool, &str)>> = examples
         .iter()
-        .map(|e| e.lines.iter().map(|l| (l.by_me, l.text.as_str())).collect())
+        .map(|e| e.iter().map(|l| (l.by_me, l.text.as_str())).collect())
         .collect();
     assert_eq!(
         lines,

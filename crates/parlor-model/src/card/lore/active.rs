@@ -244,14 +244,13 @@ impl<'b> LoreSearch<'_, 'b> {
     }
 
     fn has_secondary(entry: &LoreEntry, has: impl Fn(&KeyId) -> bool) -> bool {
-        let secondary = &entry.secondary;
-        let any = || secondary.keys.iter().any(&has);
-        let all = || !secondary.lacks_some && secondary.keys.iter().all(&has);
-        if !entry.selective || (secondary.keys.is_empty() && !secondary.lacks_some) {
+        let any = || entry.secondary.iter().any(&has);
+        let all = || !entry.lacks_secondary && entry.secondary.iter().all(&has);
+        if !entry.selective || (entry.secondary.is_empty() && !entry.lacks_secondary) {
             return true;
         }
         match entry.logic {
-            Logic::AndAny => secondary.keys.is_empty() || any(),
+            Logic::AndAny => entry.secondary.is_empty() || any(),
             Logic::NotAll => !all(),
             Logic::NotAny => !any(),
             Logic::AndAll => all(),

@@ -59,7 +59,8 @@ impl Decorators {
         if !parser.decorators.any {
             return (Self::default(), content.to_owned());
         }
-        (parser.done(), rest.join("\n").trim().to_owned())
+        parser.decorators.place = parser.position.or(parser.depth.map(LorePlace::Depth));
+        (parser.decorators, rest.join("\n").trim().to_owned())
     }
 }
 
@@ -101,13 +102,6 @@ impl DecoratorParser {
         }
         true
     }
-
-    fn done(self) -> Decorators {
-        Decorators {
-            place: self.position.or(self.depth.map(LorePlace::Depth)),
-            ..self.decorators
-        }
-    }
 }
 
 /// Keeps the first value; returns true if `value` is `Some`.
@@ -120,16 +114,19 @@ fn first<T>(kept: &mut Option<T>, value: Option<T>) -> bool {
 }
 
 fn first_keys(kept: &mut Vec<String>, value: &str) -> bool {
-    let keys = || {
-        value
-            .split(',')
-            .map(str::trim)
-            .filter(|key| !key.is_empty())
-    };
+    let keys = comma_separated(value, usize::MAX);
+    let is_good = !keys.is_empty();
     if kept.is_empty() {
-        kept.extend(keys().map(str::to_owned));
+        *kept = keys;
     }
-    keys().next().is_some()
+    is_good
+}
+
+/// The first `max` entries that are not blank, trimmed.
+pub(super) fn comma_separated(text: &str, max: usize) -> Vec<String> {
+    let entries = text.split(',').map(str::trim);
+    let entries = entries.filter(|entry| !entry.is_empty());
+    entries.take(max).map(str::to_owned).collect()
 }
 
 /// A negative depth is treated as zero: after the latest line.

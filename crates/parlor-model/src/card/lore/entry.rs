@@ -1,11 +1,11 @@
 //! Lorebook entries: when each is included in a prompt, and which of its settings are unsupported.
 
-use super::decorators::Decorators;
+use super::decorators::{Decorators, comma_separated};
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
 use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns};
-use super::{Book, LorePlace, LoreRole, count, named_entries};
+use super::{Book, LorePlace, LoreRole, named_entries};
 use crate::card::limits::LORE_ENTRIES_MAX;
-use crate::card::members::{Members, number, truth};
+use crate::card::members::{Members, count, number, truth};
 use std::collections::BTreeMap;
 
 /// SillyTavern's default depth for an entry that specifies none.
@@ -86,17 +86,11 @@ pub struct LoreEntry {
     /// Included however small the budget is.
     pub ignores_budget: bool,
     pub(super) keys: Vec<KeyId>,
-    pub(super) secondary: Secondary,
+    pub(super) secondary: Vec<KeyId>,
+    /// True if some secondary keys were unusable and can therefore never match.
+    pub(super) lacks_secondary: bool,
     pub(super) additional: Vec<KeyId>,
     pub(super) excluded: Vec<KeyId>,
-}
-
-/// The usable secondary keys.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Secondary {
-    pub(super) keys: Vec<KeyId>,
-    /// True if some keys were unusable and can therefore never match.
-    pub(super) lacks_some: bool,
 }
 
 /// An entry's settings: its own fields, and those that SillyTavern keeps in its extensions.
@@ -139,7 +133,7 @@ impl EntrySettings<'_> {
     }
 
     fn count(&self, key: &str) -> Option<u32> {
-        self.number(key).and_then(count)
+        count(&self.text(key))
     }
 
     /// From 0 to 1. Files store it as a percentage.
@@ -218,14 +212,12 @@ impl LoreEntry {
             key_style.patterns = Patterns::None;
         }
         let excluded = keys.add(&name, &decorators.exclude_keys, key_style);
+        let written = wanted.iter().filter(|key| !key.trim().is_empty());
         let flag = |key: &str| settings.flag(key).unwrap_or(false);
         let entry = Self {
             keys: primary,
-            secondary: Secondary {
-                lacks_some: secondary.len()
-                    < wanted.iter().filter(|key| !key.trim().is_empty()).count(),
-                keys: secondary,
-            },
+            lacks_secondary: secondary.len() < written.count(),
+            secondary,
             additional,
             excluded,
             content,
@@ -241,7 +233,7 @@ impl LoreEntry {
             priority: object.number("priority"),
             place: settings.place(),
             role: LoreRole::read(&settings.text("role")).unwrap_or_default(),
-            groups: groups(&settings.text("group")),
+            groups: comma_separated(&settings.text("group"), GROUPS_MAX),
             weight: settings.weight(),
             scan_depth: settings.count("scan_depth"),
             sticky: settings.count("sticky").unwrap_or(0),
@@ -349,13 +341,4 @@ fn texts(object: &Members, key: &str) -> Vec<String> {
     } else {
         one.split(',').map(str::to_owned).collect()
     }
-}
-
-fn groups(text: &str) -> Vec<String> {
-    let names = text.split(',').map(str::trim);
-    names
-        .filter(|name| !name.is_empty())
-        .take(GROUPS_MAX)
-        .map(str::to_owned)
-        .collect()
 }

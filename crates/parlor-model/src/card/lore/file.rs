@@ -64,10 +64,7 @@ impl Card {
         self.data.object("character_book").map(Lorebook::new)
     }
 
-    /// Returns a copy of the card with this lorebook added.
-    ///
-    /// # Errors
-    /// [`CardError::TooLarge`] if the combined card is too large.
+    /// Returns a copy of the card with this lorebook added, unless that makes it too large.
     pub fn with_lorebook(&self, book: &Lorebook) -> Result<Self, CardError> {
         let mut card = self.clone();
         let joined = book.joined(card.data.object("character_book"));

@@ -7,7 +7,7 @@ use crate::card::limits::{
     LORE_KEY_BYTES_MAX, LORE_KEYS_BYTES_MAX, LORE_KEYS_MAX, LORE_NAMED_KEYS_MAX,
     LORE_PATTERN_BYTES_MAX, LORE_PATTERNS_MAX, PATTERN_SCAN_BYTES_MAX,
 };
-use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
+use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use indexmap::{IndexMap, IndexSet};
 use regex::{Regex, RegexBuilder};
 
@@ -224,20 +224,15 @@ impl KeysBuilder {
         if let KeyForm::Pattern { exact } = form
             && let Err(reason) = compile(&key.1, exact)
         {
-            self.report(name, &key.1, &reason);
+            let short = |text: &str| text.chars().take(60).collect::<String>();
+            let (name, pattern) = (short(name), short(&key.1));
+            self.unusable.push(format!(
+                "the lore entry '{name}' has a pattern '{pattern}' that can't be used: {reason}"
+            ));
             return None;
         }
         self.bytes += bytes;
         Some(self.keys.insert_full(key).0)
-    }
-
-    fn report(&mut self, name: &str, pattern: &str, reason: &str) {
-        let short = |text: &str| text.chars().take(60).collect::<String>();
-        self.unusable.push(format!(
-            "the lore entry '{}' has a pattern '{}' that can't be used: {reason}",
-            short(name),
-            short(pattern),
-        ));
     }
 
     /// Compiles the keys for searching.
@@ -276,8 +271,11 @@ impl KeysBuilder {
                 }
             }
         }
+        let mut builder = AhoCorasick::builder();
+        builder.kind(Some(AhoCorasickKind::ContiguousNFA));
         let plain = plain.into_iter().filter_map(|(how, (ids, texts))| {
-            let automaton = automaton(&texts)?;
+            // This fails only if there are too many keys.
+            let automaton = builder.build(texts).ok()?;
             Some(PlainKeys {
                 how,
                 automaton,
@@ -291,15 +289,6 @@ impl KeysBuilder {
             count: self.keys.len(),
         }
     }
-}
-
-/// Builds one automaton for all `texts`; `None` if there are too many.
-fn automaton(texts: &[&String]) -> Option<AhoCorasick> {
-    AhoCorasick::builder()
-        .kind(Some(AhoCorasickKind::ContiguousNFA))
-        .match_kind(MatchKind::Standard)
-        .build(texts)
-        .ok()
 }
 
 /// Pattern and flags of `/storm|gale/i`.

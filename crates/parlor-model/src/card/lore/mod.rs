@@ -107,15 +107,12 @@ impl Book {
             .map(|object| LoreEntry::read(object, whole_words, &mut keys, &mut unused))
             .collect();
         let keys = keys.build(warnings);
+        // Programs write 0 for "no limit".
+        let budget = book.count("token_budget").filter(|tokens| *tokens > 0);
         let book = Self {
             name: book.text("name"),
-            scan_depth: book.number("scan_depth").and_then(count),
-            tokens_max: book
-                .number("token_budget")
-                .and_then(count)
-                .map(|n| n as usize)
-                // Programs write 0 for "no limit".
-                .filter(|n| *n > 0),
+            scan_depth: book.count("scan_depth"),
+            tokens_max: budget.map(|tokens| tokens as usize),
             recursive: book.flag("recursive_scanning").unwrap_or(false),
             entries,
             keys,
@@ -127,12 +124,6 @@ impl Book {
     pub fn has_decorators(&self) -> bool {
         self.entries.iter().any(|entry| entry.decorators.any)
     }
-}
-
-/// Converts a number to a count; `None` if it is negative or too large.
-pub(super) fn count(number: f64) -> Option<u32> {
-    let fits = (0.0..=f64::from(u32::MAX)).contains(&number);
-    fits.then_some(number as u32)
 }
 
 impl ActiveEntry<'_> {

@@ -23,43 +23,29 @@ impl Default for CardReaders {
     }
 }
 
-/// Reads cards, up to the total size allowed for a world.
-pub(super) struct Cards<'a> {
-    context: &'a CheckContext<'a>,
-    bytes_left: usize,
-}
-
-impl<'a> Cards<'a> {
-    pub(super) fn new(context: &'a CheckContext<'a>) -> Self {
-        Self {
-            context,
-            bytes_left: CARDS_BYTES_MAX,
-        }
-    }
-
-    /// Reads the file at `path` with `parse`; a failure is reported at `at`.
-    pub(super) fn read<T>(
-        &mut self,
+impl CheckContext<'_> {
+    /// Reads the card or lorebook at `path` with `parse`; a failure is reported at `at`.
+    pub(super) fn card_file<T>(
+        &self,
         at: &str,
         path: &str,
         parse: fn(&[u8]) -> Result<T, CardError>,
     ) -> Option<T> {
-        let context = self.context;
-        if !context.check_inside(path, at) || context.is_full() {
+        if !self.check_inside(path, at) || self.is_full() {
             return None;
         }
-        (context.read)(path)
-            .and_then(|bytes| self.within_limit(bytes))
-            .and_then(|bytes| parse(&bytes).map_err(|error| error.to_string()))
-            .map_err(|why| context.report(at, format!("'{}' can't be read: {why}", shorten(path))))
-            .ok()
-    }
-
-    fn within_limit(&mut self, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
-        self.bytes_left = self.bytes_left.checked_sub(bytes.len()).ok_or_else(|| {
-            let mib = CARDS_BYTES_MAX >> 20;
-            format!("the cards of a world may take at most {mib} MiB together")
-        })?;
-        Ok(bytes)
+        let parsed = (self.read)(path).and_then(|bytes| {
+            let total = self.card_bytes.get() + bytes.len();
+            if total > CARDS_BYTES_MAX {
+                let mib = CARDS_BYTES_MAX >> 20;
+                return Err(format!(
+                    "the cards of a world may take at most {mib} MiB together"
+                ));
+            }
+            self.card_bytes.set(total);
+            parse(&bytes).map_err(|error| error.to_string())
+        });
+        let report = |why| self.report(at, format!("'{}' can't be read: {why}", shorten(path)));
+        parsed.map_err(report).ok()
     }
 }

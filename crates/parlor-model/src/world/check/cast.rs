@@ -1,12 +1,11 @@
 //! Checks the characters: names, slugs, dialects.
 
-use super::cards::Cards;
 use super::context::CheckContext;
 use super::findings::Diagnosis;
 use super::slugs;
 use crate::card::Card;
 use crate::name::{NAME_CHARS_MAX, Slug};
-use crate::spelling::{list, shorten, suggest};
+use crate::spelling::{list, shorten};
 use crate::world::file::{CharacterTable, DEFAULT_DIALECT};
 use crate::world::{Character, Style};
 use std::collections::{HashMap, HashSet};
@@ -39,7 +38,6 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
         complete: !tables.is_empty(),
         slugs: HashMap::with_capacity(tables.len()),
     };
-    let mut cards = Cards::new(context);
     let named = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
@@ -70,8 +68,7 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
         cast.slugs.insert(slug.clone(), index);
         let dialect = one.dialect();
         context.model(table.model.as_deref(), &at("model"));
-        let card = one.with_greeting(one.card(&mut cards));
-        let card = one.with_lorebooks(card, &mut cards);
+        let card = one.with_lorebooks(one.with_greeting(one.card()));
         cast.characters.push(one.character(slug, dialect, card));
     }
     cast
@@ -148,29 +145,30 @@ impl CastEntry<'_> {
         format!("/characters/{}/{key}", self.index)
     }
 
-    fn card(&self, cards: &mut Cards<'_>) -> Option<Arc<Card>> {
+    fn card(&self) -> Option<Arc<Card>> {
         let path = self.table.card.as_deref()?;
         let parse = self.context.vocabulary.cards.card;
-        cards.read(&self.at("card"), path, parse).map(Arc::new)
+        let card = self.context.card_file(&self.at("card"), path, parse)?;
+        Some(Arc::new(card))
     }
 
     /// The card with the character's lorebooks added; without a card, one is built from the file.
-    fn with_lorebooks(&self, card: Option<Arc<Card>>, cards: &mut Cards<'_>) -> Option<Arc<Card>> {
+    fn with_lorebooks(&self, card: Option<Arc<Card>>) -> Option<Arc<Card>> {
         let parse = self.context.vocabulary.cards.lorebook;
         let mut books = Vec::new();
         for (nth, path) in self.table.lorebooks.iter().enumerate() {
-            books.extend(cards.read(&self.at(&format!("lorebooks/{nth}")), path, parse));
+            let at = self.at(&format!("lorebooks/{nth}"));
+            books.extend(self.context.card_file(&at, path, parse));
         }
         if books.is_empty() {
             return card;
         }
+        let at = self.at("lorebooks");
         let mut joined = card.unwrap_or_else(|| self.bare_card());
         for book in books {
             match joined.with_lorebook(&book) {
                 Ok(card) => joined = Arc::new(card),
-                Err(error) => self
-                    .context
-                    .report(&self.at("lorebooks"), error.to_string()),
+                Err(error) => self.context.report(&at, error.to_string()),
             }
         }
         Some(joined)
@@ -185,16 +183,10 @@ impl CastEntry<'_> {
     /// The dialect that the character names, or the world's only one.
     fn dialect(&self) -> String {
         let dialects = &self.context.dialects;
-        let names = || dialects.iter().map(String::as_str);
         match (&self.table.dialect, dialects.as_slice()) {
-            (Some(name), _) if dialects.binary_search(name).is_ok() => name.clone(),
             (Some(name), _) => {
-                self.context.report_lazily(&self.at("dialect"), || {
-                    let help = suggest(name, "the dialects", names()).unwrap_or_else(|| {
-                        format!("add [dialects.{}], or leave 'dialect' out", shorten(name))
-                    });
-                    (format!("there is no dialect '{}'", shorten(name)), help)
-                });
+                self.context
+                    .has_dialect(name, &self.at("dialect"), "'dialect'");
                 name.clone()
             }
             (None, []) => DEFAULT_DIALECT.to_owned(),
@@ -204,7 +196,7 @@ impl CastEntry<'_> {
                 let message = format!(
                     "'{}' needs a dialect, as the world has several: {}",
                     shorten(&self.table.name),
-                    list(names())
+                    list(dialects.iter().map(String::as_str))
                 );
                 self.context
                     .report_with_help(at, message, "add the line dialect = \"..\"");

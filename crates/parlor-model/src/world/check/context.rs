@@ -4,9 +4,9 @@
 use super::Vocabulary;
 use super::document::Document;
 use super::findings::{Diagnosis, Findings};
-use crate::spelling::shorten;
+use crate::spelling::{shorten, suggest};
 use crate::world::{DialectKind, DialectSpec};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 pub(super) struct CheckContext<'a> {
     pub(super) document: &'a Document<'a>,
@@ -14,6 +14,8 @@ pub(super) struct CheckContext<'a> {
     pub(super) read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// Names under `[dialects]`, including those of invalid dialects.
     pub(super) dialects: Vec<String>,
+    /// The total size of the cards and lorebooks read so far.
+    pub(super) card_bytes: Cell<usize>,
     pub(super) findings: RefCell<Findings>,
 }
 
@@ -35,6 +37,21 @@ impl CheckContext<'_> {
     /// True if further problems would only be counted.
     pub(super) fn is_full(&self) -> bool {
         self.findings.borrow().is_full()
+    }
+
+    /// True if the world has this dialect. Otherwise reports it, with the advice to leave `what` out.
+    pub(super) fn has_dialect(&self, name: &str, at: &str, what: &str) -> bool {
+        let names = self.dialects.iter().map(String::as_str);
+        let found = self.dialects.binary_search_by_key(&name, String::as_str);
+        if found.is_err() {
+            self.report_lazily(at, || {
+                let short = shorten(name);
+                let help = suggest(name, "the dialects", names)
+                    .unwrap_or_else(|| format!("add [dialects.{short}], or leave {what} out"));
+                (format!("there is no dialect '{short}'"), help)
+            });
+        }
+        found.is_ok()
     }
 
     /// Validates a model name, using the check of the `llm` dialect kind.

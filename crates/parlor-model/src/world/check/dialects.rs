@@ -113,10 +113,8 @@ impl DialectCheck<'_> {
     fn fallback(&self) {
         let Some(fallback) = &self.table.fallback else {
             if self.table.kind == Some(DialectKind::Llm) {
-                let message = format!(
-                    "dialect '{}' of kind 'llm' needs a fallback",
-                    shorten(self.name)
-                );
+                let name = shorten(self.name);
+                let message = format!("dialect '{name}' of kind 'llm' needs a fallback");
                 let help = "add fallback = \"..\" with the name of a dialect that can't fail";
                 self.context
                     .report_with_help(&self.at("kind"), message, help);

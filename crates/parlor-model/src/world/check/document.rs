@@ -34,11 +34,8 @@ impl<'s> Document<'s> {
         if source.len() > SOURCE_BYTES_MAX {
             let (bytes, mib) = (source.len(), SOURCE_BYTES_MAX >> 20);
             let message = format!("the file has {bytes} bytes, but at most {mib} MiB are allowed");
-            findings.add_with_help(
-                0,
-                message,
-                "move long texts into separate files and refer to them",
-            );
+            let help = "move long texts into separate files and refer to them";
+            findings.add_with_help(0, message, help);
             return None;
         }
         if !is_sane(source, findings) {
@@ -47,9 +44,7 @@ impl<'s> Document<'s> {
         let (table, errors) = DeTable::parse_recoverable(source);
         for error in errors {
             let span = error.span().unwrap_or(0..0);
-            findings.add(span.start, || {
-                syntax(error.message(), source.get(span.clone()))
-            });
+            findings.add(span.start, || syntax(error.message(), source.get(span)));
         }
         Some(Self {
             root: Spanned::new(0..0, DeValue::Table(table.into_inner())),
@@ -192,9 +187,7 @@ fn is_sane(source: &str, findings: &mut Findings) -> bool {
         let span = error
             .unexpected()
             .map_or(0..0, |span| span.start()..span.end());
-        findings.add(span.start, || {
-            syntax(error.description(), source.get(span.clone()))
-        });
+        findings.add(span.start, || syntax(error.description(), source.get(span)));
     }
     false
 }

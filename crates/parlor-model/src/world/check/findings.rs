@@ -86,65 +86,33 @@ impl Findings {
     /// The problems in the order of the file, each once.
     pub(super) fn into_problems(mut self, source: &str, file: &str) -> Vec<FileProblem> {
         self.list.sort_by_key(|(at, _)| *at);
-        let mut walk = Walk::new(source);
-        let mut problems: Vec<FileProblem> = Vec::with_capacity(self.list.len());
+        if self.unlisted > 0 {
+            let last = self.list.last().map_or(0, |(at, _)| *at);
+            let message = format!("{} more problems are not listed", self.unlisted);
+            let rest = Diagnosis::new(message, "fix these first".to_owned());
+            self.list.push((last, rest));
+        }
+        // One pass over the source for all problems, also when the file is one long line.
+        let (mut offset, mut line, mut column) = (0, 1, 1);
+        let mut problems = Vec::with_capacity(self.list.len());
         for (at, Diagnosis { message, help }) in self.list {
-            let (line, column) = walk.to(at);
-            let problem = FileProblem {
+            let end = source.floor_char_boundary(at);
+            for c in source[offset..end].chars() {
+                (line, column) = match c {
+                    '\n' => (line + 1, 1),
+                    _ => (line, column + 1),
+                };
+            }
+            offset = end;
+            problems.push(FileProblem {
                 file: file.to_owned(),
                 line,
                 column,
                 message,
                 help,
-            };
-            if problems.last() != Some(&problem) {
-                problems.push(problem);
-            }
-        }
-        if self.unlisted > 0 {
-            let (line, column) = (walk.line, walk.column);
-            problems.push(FileProblem {
-                file: file.to_owned(),
-                line,
-                column,
-                message: format!("{} more problems are not listed", self.unlisted),
-                help: Some("fix these first".to_owned()),
             });
         }
+        problems.dedup();
         problems
-    }
-}
-
-/// Counts lines and columns (in characters, from 1) along the source, forwards only: one pass for
-/// all problems, also when the file is one long line.
-struct Walk<'s> {
-    source: &'s str,
-    offset: usize,
-    line: usize,
-    column: usize,
-}
-
-impl<'s> Walk<'s> {
-    fn new(source: &'s str) -> Self {
-        Self {
-            source,
-            offset: 0,
-            line: 1,
-            column: 1,
-        }
-    }
-
-    fn to(&mut self, at: usize) -> (usize, usize) {
-        let end = self.source.floor_char_boundary(at);
-        for c in self.source[self.offset.min(end)..end].chars() {
-            if c == '\n' {
-                self.line += 1;
-                self.column = 1;
-            } else {
-                self.column += 1;
-            }
-        }
-        self.offset = self.offset.max(end);
-        (self.line, self.column)
     }
 }

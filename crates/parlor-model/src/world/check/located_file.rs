@@ -5,8 +5,7 @@ use super::document::Document;
 use super::findings::{Diagnosis, Findings};
 use super::shape::{self, Extent};
 use super::{FileProblem, FileProblems, schema};
-use schemars::JsonSchema;
-use schemars::generate::SchemaSettings;
+use schemars::{JsonSchema, schema_for};
 use serde_json::Value;
 
 /// A parsed file that records each value's source position.
@@ -74,8 +73,7 @@ impl<'s> LocatedFile<'s> {
 
 /// The JSON Schema (draft 2020-12) of a file that is read as a `T`, tidied for editors.
 pub fn schema_of<T: JsonSchema>() -> Value {
-    let generator = SchemaSettings::draft2020_12().into_generator();
-    let mut schema = generator.into_root_schema_for::<T>().to_value();
+    let mut schema = schema_for!(T).to_value();
     schema::tidy(&mut schema);
     schema
 }

@@ -8,10 +8,10 @@ use crate::injected_fault::{FaultTable, InjectedFault};
 use crate::json_schema::escape;
 use crate::name::Slug;
 use crate::spelling::{shorten, suggest};
-use crate::world::file::{LlmTable, ScheduleTable, WorldFile};
+use crate::world::file::{ScheduleTable, WorldFile};
 use crate::world::{
-    Access, DialectSpec, InvalidPace, Llm, Pace, Schedule, Topic, Trigger, TriggerStart, Visiting,
-    World, WorldParts,
+    Access, CastIndex, DialectSpec, InvalidPace, Pace, Schedule, Topic, TriggerStart, Visiting,
+    World,
 };
 use chrono::NaiveDate;
 use serde_json::Value;
@@ -48,7 +48,7 @@ impl CheckContext<'_> {
         let faces = file.world.faces.as_deref();
         let faces = faces::find(self, faces, &mut cast.characters);
         let name = name?;
-        Some(World::new(WorldParts {
+        let world = World {
             title: file.world.title.unwrap_or_else(|| name.to_string()),
             name,
             about: file.world.about,
@@ -57,27 +57,25 @@ impl CheckContext<'_> {
             visiting: Visiting {
                 stage: file.world.stage,
                 guests: file.world.guests,
-                when_watched: file.trigger.when_watched,
                 faces: Arc::new(faces),
             },
             pace,
-            trigger: Trigger {
-                start: file.trigger.start,
-                aliases: file.trigger.aliases,
-                port: file.trigger.port,
-            },
+            trigger: file.trigger,
             schedule,
             faults,
             routing: routing?,
             memory: file.memory,
             mechanics: file.mechanics,
             dialects,
-            llm: llm(file.llm),
+            llm: file.llm,
             crisis,
-            cast: cast.characters,
-            places: places.list,
+            cast: cast.characters.into_iter().map(Arc::new).collect(),
+            places: places.list.into_iter().map(Arc::new).collect(),
             topics,
-        }))
+            index: CastIndex::default(),
+            setting: Arc::default(),
+        };
+        Some(world.indexed())
     }
 
     fn name(&self, name: &str) -> Option<Slug> {
@@ -194,21 +192,6 @@ impl CheckContext<'_> {
             }
             other => other.ok(),
         }
-    }
-}
-
-fn llm(table: LlmTable) -> Llm {
-    Llm {
-        model: table.model,
-        on_failure: table.on_failure,
-        calls_per_day_max: table.calls_per_day_max,
-        tokens_per_day_max: table.tokens_per_day_max,
-        context_tokens_max: table
-            .context_tokens_max
-            .unwrap_or(Llm::default().context_tokens_max),
-        context_by_provider: table.context_tokens_max.is_none(),
-        reply_tokens_max: table.reply_tokens_max,
-        line_chars_max: table.line_chars_max,
     }
 }
 

@@ -105,11 +105,8 @@ fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via
     while let Some(passed) = before {
         if *passed == own {
             let message = format!("the way to '{own}' passes through '{own}' itself");
-            context.report_with_help(
-                at,
-                message,
-                "remove one 'via': a route must begin somewhere",
-            );
+            let help = "remove one 'via': a route must begin somewhere";
+            context.report_with_help(at, message, help);
             return;
         }
         let passed = places.by_word.get(passed.as_str());
@@ -129,13 +126,7 @@ pub(super) fn dialect(
     needs: Needs,
     at: &str,
 ) {
-    if !context.dialects.iter().any(|known| known == name) {
-        let names = || context.dialects.iter().map(String::as_str);
-        context.report_lazily(at, || {
-            let help = suggest(name, "the dialects", names())
-                .unwrap_or_else(|| format!("add [dialects.{}], or leave it out", shorten(name)));
-            (format!("there is no dialect '{}'", shorten(name)), help)
-        });
+    if !context.has_dialect(name, at, "it") {
         return;
     }
     let is_model = kinds.get(name).map(|spec| spec.kind == DialectKind::Llm);
@@ -191,7 +182,11 @@ pub(super) fn assign(
     let by_name: HashMap<Name, usize> = names.zip(0..).collect();
     for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
         let home = home(context, index, table, places, needed);
-        let haunts = haunts(context, index, table, places);
+        let haunts = table.haunts.iter().enumerate().filter_map(|(n, word)| {
+            let at = &format!("/characters/{index}/haunts/{n}");
+            place(context, word, places, at)
+        });
+        let haunts = haunts.collect();
         if let Some(n) = by_name.get(table.name.as_str()) {
             let character = &mut cast.characters[*n];
             character.place = home;
@@ -253,20 +248,6 @@ fn home(
         }
         (None, _) => None,
     }
-}
-
-fn haunts(
-    context: &CheckContext<'_>,
-    index: usize,
-    table: &CharacterTable,
-    places: &Places,
-) -> Vec<Slug> {
-    let haunts = table.haunts.iter().enumerate();
-    let found = haunts.filter_map(|(n, word)| {
-        let at = &format!("/characters/{index}/haunts/{n}");
-        place(context, word, places, at)
-    });
-    found.collect()
 }
 
 fn place(context: &CheckContext<'_>, word: &str, places: &Places, at: &str) -> Option<Slug> {

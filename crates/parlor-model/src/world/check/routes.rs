@@ -202,11 +202,8 @@ fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &C
             context.report_with_help("/routing/queue", message, help);
         }
         if let Some(other) = owners.insert(inbox, &character.name) {
-            let message = format!(
-                "'{}' has the same queue as {}",
-                shorten(&character.name),
-                shorten(other)
-            );
+            let (name, other) = (shorten(&character.name), shorten(other));
+            let message = format!("'{name}' has the same queue as {other}");
             let help = "put a separator like '.' between the parts of the template";
             context.report_with_help("/routing/queue", message, help);
         }
@@ -278,12 +275,9 @@ fn wrong_alias(alias: &str) -> Option<String> {
     if alias.len() > ALIAS_BYTES_MAX {
         return Some(format!("has more than {ALIAS_BYTES_MAX} characters"));
     }
-    RESERVED_PATHS
+    let first = path.split('/').next();
+    let reserved = RESERVED_PATHS
         .iter()
-        .find(|reserved| {
-            alias
-                .strip_prefix(**reserved)
-                .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-        })
-        .map(|reserved| format!("collides with {reserved}, a path of the server"))
+        .find(|reserved| reserved.strip_prefix('/') == first)?;
+    Some(format!("collides with {reserved}, a path of the server"))
 }

@@ -3,7 +3,7 @@
 
 use super::{MechanicEntry, Vocabulary};
 use crate::world::file::WorldFile;
-use schemars::generate::SchemaSettings;
+use schemars::schema_for;
 use serde_json::{Map, Value, json};
 
 /// The schema for checking this file: the cast is optional if one of its mechanics brings its own.
@@ -54,10 +54,7 @@ fn relax(schema: &mut Value) -> Value {
 }
 
 fn strict(vocabulary: &Vocabulary) -> Value {
-    let mut schema = SchemaSettings::draft2020_12()
-        .into_generator()
-        .into_root_schema_for::<WorldFile>()
-        .to_value();
+    let mut schema = schema_for!(WorldFile).to_value();
     let mut definitions = Map::new();
     let settings: Map<String, Value> = vocabulary
         .mechanics
@@ -98,22 +95,15 @@ fn adopt(entry: &MechanicEntry, definitions: &mut Map<String, Value>) -> Value {
 }
 
 fn point_to_root(schema: &mut Value, mechanic: &str) {
+    if let Some(Value::String(target)) = schema.get_mut("$ref")
+        && let Some(name) = target.strip_prefix("#/$defs/")
+    {
+        *target = format!("#/$defs/{mechanic}.{name}");
+    }
+    let point = |value: &mut Value| point_to_root(value, mechanic);
     match schema {
-        Value::Object(object) => {
-            for (key, value) in object.iter_mut() {
-                match value {
-                    Value::String(target) if key == "$ref" => {
-                        if let Some(name) = target.strip_prefix("#/$defs/") {
-                            *target = format!("#/$defs/{mechanic}.{name}");
-                        }
-                    }
-                    _ => point_to_root(value, mechanic),
-                }
-            }
-        }
-        Value::Array(list) => list
-            .iter_mut()
-            .for_each(|value| point_to_root(value, mechanic)),
+        Value::Object(object) => object.values_mut().for_each(point),
+        Value::Array(list) => list.iter_mut().for_each(point),
         _ => {}
     }
 }

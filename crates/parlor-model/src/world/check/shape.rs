@@ -2,7 +2,7 @@
 
 use super::document::{Document, unescape};
 use super::findings::{Diagnosis, Findings};
-use super::words::{entries_of, is_or_are, label, no_choice, plain, table, wrong_type};
+use super::words::{entries_of, label, no_choice, plain, table, wrong_type};
 use crate::json_schema::{Validator, Violation, ViolationDetail, escape, items};
 use crate::spelling::{shorten, suggest};
 use serde_json::Value;
@@ -206,9 +206,9 @@ impl Difference<'_> {
     fn odd_size(&self) -> Option<Diagnosis> {
         let label = label(self.pointer());
         let (value, limit) = (self.violation.value, self.given());
-        let entries = || {
-            let count = items(value).len();
-            format!("there {} {}", is_or_are(count), entries_of(self.pointer()))
+        let entries = || match items(value).len() {
+            1 => format!("there is only 1 {}", entries_of(self.pointer())),
+            count => format!("there are {count} {}", entries_of(self.pointer())),
         };
         let said = match self.violation.keyword {
             "minLength" => format!("{label} is empty"),

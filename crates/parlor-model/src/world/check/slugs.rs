@@ -41,17 +41,9 @@ pub(super) fn of<'a>(
     if !claims.values().any(|claim| claim.is_contested) {
         return derived;
     }
-    let mut taken: HashSet<Slug> = named
-        .clone()
-        .filter_map(|(_, written)| Slug::new(written?).ok())
-        .chain(
-            derived
-                .iter()
-                .flatten()
-                .filter(|s| !is_contested(s))
-                .cloned(),
-        )
-        .collect();
+    let written = named.clone().filter_map(|(_, slug)| Slug::new(slug?).ok());
+    let uncontested = derived.iter().flatten().filter(|slug| !is_contested(slug));
+    let mut taken: HashSet<Slug> = written.chain(uncontested.cloned()).collect();
     let named = named.map(|(name, _)| name);
     let distinct = named.zip(derived).map(|(name, derived)| {
         let derived = derived?;

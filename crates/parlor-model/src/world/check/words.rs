@@ -15,11 +15,7 @@ pub(super) fn plain(number: &Value) -> String {
 
 pub(super) fn no_choice(label: &str, value: &Value, choices: Vec<&str>) -> Diagnosis {
     let Some(written) = value.as_str() else {
-        let message = format!(
-            "{label} must be {}, but is {}",
-            word("string"),
-            kind_of(value)
-        );
+        let message = must_be(label, word("string"), value);
         return Diagnosis::new(message, format!("one of {}", list(choices)));
     };
     let message = format!("{label} can't be '{}'", shorten(written));
@@ -34,11 +30,7 @@ pub(super) fn no_choice(label: &str, value: &Value, choices: Vec<&str>) -> Diagn
 pub(super) fn wrong_type(label: &str, pointer: &str, kinds: &Value, value: &Value) -> Diagnosis {
     let wanted: Vec<&str> = types(kinds).filter(|kind| *kind != "null").collect();
     let words: Vec<_> = wanted.iter().map(|kind| word(kind)).collect();
-    let message = format!(
-        "{label} must be {}, but is {}",
-        words.join(" or "),
-        kind_of(value)
-    );
+    let message = must_be(label, &words.join(" or "), value);
     let first = wanted.first().copied().unwrap_or_default();
     Diagnosis::new(message, rewrite(pointer, first, value))
 }
@@ -83,8 +75,9 @@ fn word(kind: &str) -> &'static str {
     }
 }
 
-fn kind_of(value: &Value) -> &'static str {
-    match value {
+/// Says that a value is not of the `wanted` type.
+fn must_be(label: &str, wanted: &str, value: &Value) -> String {
+    let found = match value {
         Value::Null => "nothing",
         Value::Bool(_) => "true or false",
         Value::Number(number) if number.is_f64() => "a number with a fraction",
@@ -92,15 +85,8 @@ fn kind_of(value: &Value) -> &'static str {
         Value::String(_) => "a text",
         Value::Array(_) => "a list",
         Value::Object(_) => "a table",
-    }
-}
-
-pub(super) fn is_or_are(count: usize) -> String {
-    if count == 1 {
-        "is only 1".to_owned()
-    } else {
-        format!("are {count}")
-    }
+    };
+    format!("{label} must be {wanted}, but is {found}")
 }
 
 /// What a list holds, in the plural.

@@ -6,7 +6,7 @@ use parlor_model::{Slug, World};
 use parlor_ports::bots::{BotApi, BotError, BotReply};
 use parlor_ports::bus::{Delivery, ForeignMessage, SubscribeOptions, Verdict};
 use parlor_ports::{PortError, PortResult};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -18,19 +18,12 @@ const REQUEST_BYTES_MAX: usize = 128 << 10;
 /// Serves the bot API on the bus. Requests arrive in the world's directory inbox, and each reply goes to the
 /// request's `reply-to` address, with its `correlation-id`.
 pub struct BotApiRole {
-    world: Slug,
-    api: Arc<BotService>,
+    pub world: Slug,
+    pub api: Arc<BotService>,
 }
 
 impl BotApiRole {
-    pub fn new(world: Slug, api: Arc<BotService>) -> Self {
-        Self { world, api }
-    }
-
-    /// Runs until cancelled.
-    ///
-    /// # Errors
-    /// Fails if the bus permanently refuses the subscription.
+    /// Runs until cancelled, or until the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> PortResult<()> {
         let found = self.api.world(&self.world);
         let (world, _) =
@@ -87,22 +80,13 @@ impl BotApiRole {
         if !world.is_ok_and(|(world, _)| is_reply_address(to, &world)) {
             return Verdict::DeadLetter(format!("replies don't go to '{to}'"));
         }
-        let body = Bytes::from(in_json(&outcome).to_string());
+        let reply = outcome.map_or_else(|error| json!(error), |reply| json!(reply));
+        let body = Bytes::from(reply.to_string());
         let correlation = header(request, "correlation-id");
         if let Err(error) = self.api.bus.note(to, correlation, body).await {
             tracing::debug!(%error, "a reply could not be delivered");
         }
         Verdict::Ack
-    }
-}
-
-/// A reply or an error, as JSON.
-pub fn in_json(outcome: &Result<BotReply, BotError>) -> Value {
-    match outcome {
-        Ok(reply) => serde_json::to_value(reply).unwrap_or_default(),
-        Err(error) => json!({
-            "type": "error", "code": error.code, "detail": error.detail, "retryable": error.retryable,
-        }),
     }
 }
 

@@ -3,16 +3,15 @@
 mod bus;
 mod posts;
 
-pub use self::bus::{BotApiRole, in_json};
-use self::posts::PostListing;
+pub use self::bus::BotApiRole;
+use crate::bots::feeds::FeedService;
 use crate::bots::{directory, lease, try_later};
-use crate::director::opening_event;
 use crate::relay::RelayHandle;
 use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_model::{
-    Character, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
+    Character, Conversation, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::bots::{
@@ -22,6 +21,7 @@ use parlor_ports::bots::{
 use parlor_ports::bus::Bus;
 use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::directory::{BotRecord, NewBot};
+use parlor_ports::feeds::PostFilter;
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -33,33 +33,17 @@ const TEXT_BYTES_MAX: usize = 10_000;
 /// How many random names are tried for a bot that didn't ask for one.
 const DRAWS_MAX: usize = 20;
 
-/// Carries out the requests of bots.
+/// Carries out the requests of bots, for the worlds on `runner`.
 pub struct BotService {
-    runner: Arc<StepRunner>,
-    bus: Arc<dyn Bus>,
-    relay: RelayHandle,
-    director: Arc<dyn Director>,
-    ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    pub runner: Arc<StepRunner>,
+    pub bus: Arc<dyn Bus>,
+    pub relay: RelayHandle,
+    pub director: Arc<dyn Director>,
+    /// Must be random, because keys are built from them.
+    pub ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
 }
 
 impl BotService {
-    /// A service for the worlds on `runner`. `ids` must be random, because keys are built from them.
-    pub fn new(
-        runner: Arc<StepRunner>,
-        bus: Arc<dyn Bus>,
-        relay: RelayHandle,
-        director: Arc<dyn Director>,
-        ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
-    ) -> Self {
-        Self {
-            runner,
-            bus,
-            relay,
-            director,
-            ids,
-        }
-    }
-
     fn world(&self, name: &Slug) -> Result<(Arc<World>, Bots), BotError> {
         let runtime = self.runner.runtime(name);
         let found = runtime.and_then(|runtime| {
@@ -117,12 +101,9 @@ impl BotService {
 
     /// Finds the bot that a key belongs to, and renews its lease.
     async fn bot_of(&self, key: &str) -> Result<(Arc<World>, Bots, BotRecord), BotError> {
-        let unknown = || {
-            BotError::refused(
-                "unknown_key",
-                "this key belongs to no bot: the bot left or was silent for too long; register again",
-            )
-        };
+        let detail =
+            "this key belongs to no bot: the bot left or was silent for too long; register again";
+        let unknown = || BotError::refused("unknown_key", detail);
         let mut parts = key.splitn(3, '.');
         let mut slug = || Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown());
         let (world, name) = (slug()?, slug()?);
@@ -154,9 +135,8 @@ impl BotService {
         let mut bots = store
             .bots(&world.name, now, after.as_ref(), limit + 1)
             .await?;
-        let shown = usize::try_from(limit).unwrap_or(usize::MAX);
-        let more = bots.len() > shown;
-        bots.truncate(shown);
+        let more = bots.len() > limit as usize;
+        bots.truncate(limit as usize);
         let next = bots.last().filter(|_| more).map(|bot| bot.name.to_string());
         Ok((world, bots, next))
     }
@@ -179,15 +159,14 @@ impl BotService {
             from: Some(bot.name.to_string()),
             to: Some(to),
             topic,
-            message: None,
-            scripted: false,
             key: (self.ids)(),
+            ..StartRequest::default()
         };
         let started = self.director.start(&world.name, request).await;
         let started = started.map_err(refusal)?;
         let id = started.conversation.id;
         if let Some(text) = text {
-            let event = opening_event(&started.conversation, &bot.name);
+            let event = Envelope::opening(&started.conversation, &bot.name, None);
             self.step(event, text, false).await?;
         }
         Ok(BotReply::Opened {
@@ -228,23 +207,17 @@ impl BotService {
         let unknown =
             || BotError::refused("unknown_conversation", "there is no such line to answer");
         let conversation = store.conversation(ConversationId(conversation)).await?;
-        let conversation = conversation
-            .filter(|c| {
-                c.world == world.name && c.participants.iter().any(|p| *p == *bot.name.as_str())
-            })
-            .ok_or_else(unknown)?;
+        let is_in = |one: &Conversation| {
+            one.world == world.name && one.participants.iter().any(|p| *p == *bot.name.as_str())
+        };
+        let conversation = conversation.filter(is_in).ok_or_else(unknown)?;
         let event = match message.map(MessageId) {
-            None => opening_event(&conversation, &bot.name),
+            None => Envelope::opening(&conversation, &bot.name, None),
             Some(id) => {
                 let found = store.inspect(id, Some(conversation.id)).await?;
-                let message = found.map(|found| found.message).ok_or_else(unknown)?;
+                let message = Arc::new(found.ok_or_else(unknown)?.message);
                 // The event that delivered this line to the bot, as the step made it.
-                Envelope::said(
-                    &world.name,
-                    &Arc::new(message),
-                    &bot.name,
-                    conversation.id.0,
-                )
+                Envelope::said(&world.name, &message, &bot.name, conversation.id.0)
             }
         };
         self.step(event, text, last).await?;
@@ -297,11 +270,8 @@ impl BotApi for BotService {
             BotRequest::List { after, limit } => {
                 let (world, bots, next) = self.list(world, after, limit).await?;
                 let busy = self.runner.store().busy(&world.name).await?;
-                let listed = bots.into_iter().map(|bot| listed(&world, bot, &busy));
-                Ok(BotReply::Bots {
-                    items: listed.collect(),
-                    next,
-                })
+                let items = bots.iter().map(|bot| listed(&world, bot, &busy)).collect();
+                Ok(BotReply::Bots { items, next })
             }
             BotRequest::Inboxes { after, limit } => {
                 let (world, bots, next) = self.list(world, after, limit).await?;
@@ -315,16 +285,12 @@ impl BotApi for BotService {
                     ready: status.ready,
                     consumers: status.consumers,
                 });
-                Ok(BotReply::Inboxes {
-                    items: items.collect(),
-                    next,
-                })
+                let items = items.collect();
+                Ok(BotReply::Inboxes { items, next })
             }
             BotRequest::Renew { key } => {
-                let (_, bots, _) = self.bot_of(&key).await?;
-                Ok(BotReply::Renewed {
-                    lease_seconds: bots.lease_seconds,
-                })
+                let (_, Bots { lease_seconds, .. }, _) = self.bot_of(&key).await?;
+                Ok(BotReply::Renewed { lease_seconds })
             }
             BotRequest::Leave { key } => self.leave(&key).await,
             BotRequest::Open {
@@ -352,16 +318,21 @@ impl BotApi for BotService {
             BotRequest::Follow { key, name } => self.follow(&key, name, true).await,
             BotRequest::Unfollow { key, name } => self.follow(&key, name, false).await,
             BotRequest::Feed { name, after, limit } => {
-                let listing = PostListing::Feed(name);
-                self.posts(world, listing, after, limit).await
+                let (feeds, after, limit) = self.reader(world, after, limit)?;
+                Ok(feeds.feed(&slug(&name)?, after, limit).await?.into())
             }
             BotRequest::Posts { after, limit } => {
-                self.posts(world, PostListing::All, after, limit).await
+                let (feeds, after, limit) = self.reader(world, after, limit)?;
+                Ok(feeds.posts(PostFilter::All, after, limit).await?.into())
             }
-            BotRequest::Profile { name } => self.profile(world, &name).await,
+            BotRequest::Profile { name } => {
+                let feeds = FeedService::of(&self.runner, world)?;
+                Ok(BotReply::Profile(feeds.profile(&slug(&name)?).await?))
+            }
             BotRequest::Replies { post, after, limit } => {
-                let listing = PostListing::Replies(post);
-                self.posts(world, listing, after, limit).await
+                let (feeds, after, limit) = self.reader(world, after, limit)?;
+                let replies = PostFilter::RepliesTo(feeds.find(post).await?.original());
+                Ok(feeds.posts(replies, after, limit).await?.into())
             }
             BotRequest::Timeline {
                 name,
@@ -369,8 +340,9 @@ impl BotApi for BotService {
                 after,
                 limit,
             } => {
-                let listing = PostListing::Timeline(name, by);
-                self.posts(world, listing, after, limit).await
+                let (feeds, after, limit) = self.reader(world, after, limit)?;
+                let (name, by) = (slug(&name)?, by.unwrap_or(feeds.rules.by));
+                Ok(feeds.timeline(&name, by, after, limit).await?.into())
             }
             BotRequest::Trends { limit } => self.trends(world, limit).await,
         }
@@ -422,8 +394,8 @@ fn refusal(error: DirectorError) -> BotError {
     }
 }
 
-fn listed(world: &World, bot: BotRecord, busy: &foldhash::HashMap<Name, u32>) -> ListedBot {
-    let character = character_of(world, &bot);
+fn listed(world: &World, bot: &BotRecord, busy: &foldhash::HashMap<Name, u32>) -> ListedBot {
+    let character = character_of(world, bot);
     ListedBot {
         inbox: world.inbox_of(&character),
         busy: busy.get(bot.name.as_str()).copied().unwrap_or(0),

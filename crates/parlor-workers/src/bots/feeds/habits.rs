@@ -95,19 +95,9 @@ impl Habits {
 /// How many of a crowd act within `span`, if each acts `per_hour` times an hour: the mean, rounded up or down by the
 /// dice. Rolling for each bot would cost more than the actions themselves.
 fn how_many(crowd: usize, per_hour: f64, span: Duration, roll: &mut Roll) -> usize {
-    #[expect(
-        clippy::cast_precision_loss,
-        reason = "a crowd has fewer than 2^52 heads"
-    )]
     let mean = crowd as f64 * per_hour * span.as_secs_f64() / 3_600.0;
     let extra = usize::from(roll.chance(mean.fract()));
-    #[expect(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "rates are not negative, and more than there are places for is as good as all"
-    )]
-    let whole = mean as usize;
-    whole.saturating_add(extra)
+    (mean as usize).saturating_add(extra)
 }
 
 impl FeedService {

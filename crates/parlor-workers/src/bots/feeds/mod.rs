@@ -12,14 +12,15 @@ use crate::step::{StepRunner, WorldRuntime};
 use chrono::TimeDelta;
 use foldhash::{HashSet, HashSetExt};
 use parlor_engine::feeds::tastes::ReaderTastes;
-use parlor_engine::feeds::trends::{AuthoredText, Trend, trends};
+use parlor_engine::feeds::trends::{Trend, trends};
 use parlor_engine::settings::feed::{By, CandidatePost, Feed};
 use parlor_model::feed::{NewPost, Post, feed_of};
 use parlor_model::{Character, MessageId, Slug};
 use parlor_ports::bots::{BotError, BotProfile, TIES_MAX};
-use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult, Words};
+use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult};
 use parlor_ports::metric;
 use parlor_ports::page::{Cursor, Page};
+use parlor_ports::stored_enum::StoredEnum;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -39,10 +40,7 @@ pub(crate) struct FeedService {
 }
 
 impl FeedService {
-    /// The feeds of a world on `runner`.
-    ///
-    /// # Errors
-    /// Fails with `no_feeds` if the world has none.
+    /// The feeds of a world on `runner`; `no_feeds` if it has none.
     pub(crate) fn of(runner: &Arc<StepRunner>, world: &Slug) -> Result<Self, BotError> {
         let none = || {
             let detail =
@@ -87,7 +85,7 @@ impl FeedService {
     }
 
     async fn put(&self, post: NewPost) -> Result<Uuid, BotError> {
-        let (id, kind) = (post.message.id.0, post.kind.as_str());
+        let (id, kind) = (post.message.id.0, post.kind.word());
         match self.runner.store().put_post(post).await? {
             PostResult::Now => metrics::counter!(metric::POSTS, "kind" => kind).increment(1),
             PostResult::Before => {}
@@ -122,12 +120,10 @@ impl FeedService {
         }
         let now = self.runner.clock().now();
         let changed = store.set_follows(world, who, whom, follows, now).await?;
-        if follows && !changed {
-            let whom = std::slice::from_ref(whom);
-            if store.follows(world, who, whom).await?.is_empty() {
-                let detail = format!("nobody follows more than {FOLLOWING_MAX}: unfollow somebody");
-                return Err(BotError::refused("refused", detail));
-            }
+        let whom = std::slice::from_ref(whom);
+        if follows && !changed && store.follows(world, who, whom).await?.is_empty() {
+            let detail = format!("nobody follows more than {FOLLOWING_MAX}: unfollow somebody");
+            return Err(BotError::refused("refused", detail));
         }
         Ok(())
     }
@@ -147,9 +143,8 @@ impl FeedService {
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
-        let page = self
-            .posts(PostFilter::Of(name.clone()), after, limit)
-            .await?;
+        let own = PostFilter::Of(name.clone());
+        let page = self.posts(own, after, limit).await?;
         if page.items.is_empty() && after.is_none() {
             self.check_known(name).await?;
         }
@@ -253,7 +248,7 @@ impl FeedService {
         let usual = store
             .posted_words(world, before, since, COUNTED_MAX)
             .await?;
-        Ok(trends(texts(&new), texts(&usual), limit))
+        Ok(trends(&new, &usual, limit))
     }
 
     /// Fails if the world is paused, since nothing is posted then.
@@ -278,11 +273,4 @@ impl FeedService {
         let detail = format!("nobody in '{}' is called '{name}'", world.name);
         Err(BotError::refused("unknown_bot", detail))
     }
-}
-
-fn texts(words: &[Words]) -> impl Iterator<Item = AuthoredText<'_>> {
-    words.iter().map(|(author, text)| AuthoredText {
-        from: author.as_str(),
-        text,
-    })
 }

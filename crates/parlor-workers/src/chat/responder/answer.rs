@@ -2,7 +2,7 @@
 
 use super::history::{SessionHistory, known_lines, person_of};
 use super::memory::MemoryService;
-use super::writing::{AnswerStreamer, Interruption};
+use super::writing::{Interruption, stream_answer};
 use super::{ResponseOutcome, commit_step};
 use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
 use crate::chat::parts::ChatParts;
@@ -16,7 +16,6 @@ use parlor_model::{
 };
 use parlor_ports::PortError;
 use parlor_ports::bus::{Delivery, Verdict};
-use parlor_ports::chat::SessionNotice;
 use parlor_ports::completion::{CompletionError, CompletionRequest};
 use parlor_ports::dialect::Utterance;
 use std::sync::Arc;
@@ -46,7 +45,7 @@ impl Responder {
             let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
             return ResponseOutcome::Over(Verdict::DeadLetter(reason));
         };
-        let runner = &self.parts.runner;
+        let (runner, session) = (&self.parts.runner, said.session_id);
         let inbox = || delivery.inbox.clone();
         let mut spans = StepSpans::begin(delivered, inbox, runner.clock().now());
         let world = match self.world_with(&event).await {
@@ -64,11 +63,14 @@ impl Responder {
             Ok(Some(answer)) => answer,
             Ok(None) => return commit_step(runner.done_with(delivered)),
             Err(error) => {
-                let state = state_of(&error);
+                let state = match &error {
+                    CompletionError::NoWords { cause, .. } => cause.state(),
+                    _ => AnswerState::Unavailable,
+                };
                 if !history.is_rewritten
                     && let Some(wait) = self.retry_step(delivery, delivered, &error)
                 {
-                    self.notify_status(said, state, false).await;
+                    self.parts.notify_status(session, state, false).await;
                     return commit_step(wait.tracked(spans));
                 }
                 tracing::warn!(character = %event.recipient, %error, "no words found");
@@ -81,17 +83,15 @@ impl Responder {
         };
         // A line is better left as it is than rewritten by a fallback.
         let is_void = answer.fallback && history.is_rewritten;
-        if let Some(state) = answer
-            .trouble
-            .or(is_void.then_some(AnswerState::Unavailable))
-        {
-            self.notify_status(said, state, is_void).await;
+        let unavailable = is_void.then_some(AnswerState::Unavailable);
+        if let Some(state) = answer.trouble.or(unavailable) {
+            self.parts.notify_status(session, state, is_void).await;
         }
         if is_void {
             return commit_step(runner.done_with(delivered));
         }
-        let (activity, took) = (runner.activity(), asked.elapsed());
-        activity.answer_found(said.session_id, &event.recipient, answer.fallback, took);
+        let (activity, took) = (&runner.activity, asked.elapsed());
+        activity.answer_found(session, &event.recipient, answer.fallback, took);
         let row = self.answer_row(&world, &event, said, (history.answer, answer));
         if let Some(spans) = spans {
             spans.answered(&row);
@@ -116,12 +116,12 @@ impl Responder {
             .memory
             .add_to_prompt(world, session, history, &mut prepared);
         let unsummarized = recalling.await?;
-        let writing = AnswerStreamer::new(&self.parts, said, history);
-        let answer = match writing.write(&prepared).await {
+        let answer = match stream_answer(&self.parts, said, history, &prepared).await {
             Ok(answer) => answer?,
             Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
             Err(Interruption::Stopped(None)) => {
-                self.notify_status(said, AnswerState::Stopped, true).await;
+                let stopped = AnswerState::Stopped;
+                self.parts.notify_status(session.id, stopped, true).await;
                 return Ok(None);
             }
             Err(Interruption::Unwanted) => return Ok(None),
@@ -178,11 +178,6 @@ impl Responder {
             let me = runtime.engine.world().character(&event.recipient);
             me.is_some_and(|me| chat_model(&runtime, me).is_some())
         })
-    }
-
-    async fn notify_status(&self, said: &SessionEvent, state: AnswerState, is_over: bool) {
-        let status = SessionNotice::Status { state, is_over };
-        self.parts.notify(said.session_id, status).await;
     }
 
     /// True if the session has been deleted, in which case none of its text may be stored anywhere.
@@ -277,13 +272,5 @@ impl Responder {
             due_at: now,
             parked: false,
         }
-    }
-}
-
-/// The state shown to the person for a failure.
-fn state_of(error: &CompletionError) -> AnswerState {
-    match error {
-        CompletionError::NoWords { cause, .. } => cause.state(),
-        _ => AnswerState::Unavailable,
     }
 }

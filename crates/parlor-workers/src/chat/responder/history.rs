@@ -3,12 +3,11 @@
 use crate::chat::parts::ChatParts;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{
-    AnswerState, AnswerTask, Character, ConversationId, MessageId, Session, SessionEvent,
-    SessionLine, SpeakerRole, World,
+    AnswerState, AnswerTask, Character, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
+    World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
-use parlor_ports::chat::SessionNotice;
 use parlor_ports::completion::{HistoryLine, HistorySpeaker};
 use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
@@ -46,19 +45,21 @@ impl SessionHistory {
         said: &SessionEvent,
         has_model: bool,
     ) -> Option<Self> {
+        let window = (!has_model).then_some(world.memory.window);
+        let reader = HistoryReader {
+            parts,
+            said,
+            window,
+        };
         let runner = &parts.runner;
         if !has_model && said.task.is_none() {
-            return runner
-                .retry_forever("history", || Self::latest(parts, world, said))
-                .await;
+            let latest = || reader.latest(world.memory.window.max(1));
+            return runner.retry_forever("history", latest).await;
         }
         if said.task.is_none() && said.content.chars().count() <= SHORT_CHARS_MAX {
             tokio::time::sleep(NEXT_LINE_WITHIN).await;
         }
-        let window = (!has_model).then_some(world.memory.window);
-        runner
-            .retry_forever("history", || Self::current(parts, said, window))
-            .await
+        runner.retry_forever("history", || reader.current()).await
     }
 
     fn new(mut lines: Vec<SessionLine>, answer: MessageId, seen: u32) -> Self {
@@ -73,90 +74,79 @@ impl SessionHistory {
             session: None,
         }
     }
+}
 
+/// Reads the history for one event.
+struct HistoryReader<'a> {
+    parts: &'a ChatParts,
+    said: &'a SessionEvent,
+    /// How many lines a scripted dialect gets; `None` for a model.
+    window: Option<u32>,
+}
+
+/// `None` if the event needs no answer.
+type HistoryResult = PortResult<Option<SessionHistory>>;
+
+impl HistoryReader<'_> {
     /// The memory window up to a line that was just said. A scripted dialect answers every line, and under load
     /// reads only the cache.
-    async fn latest(
-        parts: &ChatParts,
-        world: &World,
-        said: &SessionEvent,
-    ) -> PortResult<Option<Self>> {
-        let window = world.memory.window.max(1);
-        let (session, order) = (said.session_id, said.order);
-        let answer = SessionLine::answer_id(said.message_id);
-        let ends_with_it =
-            |lines: &Vec<SessionLine>| lines.last().is_some_and(|line| line.id == said.message_id);
-        let cached = parts.cache.lines(session, order, window).await;
-        if let Ok(Some(lines)) = cached
+    async fn latest(&self, window: u32) -> HistoryResult {
+        let (session, order, id) = (self.said.session_id, self.said.order, self.said.message_id);
+        let answer = SessionLine::answer_id(id);
+        let ends_with_it = |lines: &[SessionLine]| lines.last().is_some_and(|line| line.id == id);
+        if let Ok(Some(lines)) = self.parts.cache.lines(session, order, window).await
             && ends_with_it(&lines)
         {
-            return Ok(Some(Self::new(lines, answer, order)));
+            return Ok(Some(SessionHistory::new(lines, answer, order)));
         }
-        let store = parts.runner.store();
+        let store = self.parts.runner.store();
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
-        let lines = read_stored(parts, session, order.saturating_sub(window), order).await?;
-        Ok(ends_with_it(&lines).then(|| Self::new(lines, answer, order)))
+        let after = order.saturating_sub(window);
+        let lines = self.read_stored(after, order).await?;
+        Ok(ends_with_it(&lines).then(|| SessionHistory::new(lines, answer, order)))
     }
 
     /// The session's current history: its latest `window` lines, or the blocks that a model gets.
-    async fn current(
-        parts: &ChatParts,
-        said: &SessionEvent,
-        window: Option<u32>,
-    ) -> PortResult<Option<Self>> {
-        let (store, id) = (parts.runner.store(), said.session_id);
+    async fn current(&self) -> HistoryResult {
+        let (parts, id) = (self.parts, self.said.session_id);
+        let store = parts.runner.store();
         let (Some(session), Some(state)) =
             (store.session(id).await?, store.session_state(id).await?)
         else {
             return Ok(None);
         };
-        let history = match said.task.as_ref().and_then(AnswerTask::rewrites) {
-            Some(revision) => Self::for_rewrite(parts, said, state, revision, window).await?,
-            None => Self::for_answer(parts, said, state, window).await?,
+        let history = match self.said.task.as_ref().and_then(AnswerTask::rewrites) {
+            Some(revision) => self.for_rewrite(state, revision).await?,
+            None => self.for_answer(state).await?,
         };
-        if history.is_some() && state.has_stopped(said) {
-            let (state, is_over) = (AnswerState::Stopped, true);
-            parts
-                .notify(id, SessionNotice::Status { state, is_over })
-                .await;
+        if history.is_some() && state.has_stopped(self.said) {
+            parts.notify_status(id, AnswerState::Stopped, true).await;
             return Ok(None);
         }
         let session = Some(session);
-        Ok(history.map(|history| Self { session, ..history }))
+        Ok(history.map(|history| SessionHistory { session, ..history }))
     }
 
     /// The history for regenerating or continuing one of the character's lines.
-    async fn for_rewrite(
-        parts: &ChatParts,
-        said: &SessionEvent,
-        state: SessionState,
-        revision: u32,
-        window: Option<u32>,
-    ) -> PortResult<Option<Self>> {
-        let store = parts.runner.store();
+    async fn for_rewrite(&self, state: SessionState, revision: u32) -> HistoryResult {
+        let (store, said) = (self.parts.runner.store(), self.said);
         let line = store.session_line(said.session_id, said.message_id).await?;
         let Some(line) = line.filter(|line| line.changes.revision == revision) else {
             return Ok(None);
         };
         let continues = matches!(said.task, Some(AnswerTask::Continue { .. }));
-        let through = line.order - u32::from(!continues);
-        let lines = read(parts, said.session_id, state, through, window).await?;
-        Ok(Some(Self {
+        let lines = self.read(state, line.order - u32::from(!continues)).await?;
+        Ok(Some(SessionHistory {
             is_rewritten: true,
-            ..Self::new(lines, line.id, state.lines)
+            ..SessionHistory::new(lines, line.id, state.lines)
         }))
     }
 
     /// The history for adding a new line.
-    async fn for_answer(
-        parts: &ChatParts,
-        said: &SessionEvent,
-        state: SessionState,
-        window: Option<u32>,
-    ) -> PortResult<Option<Self>> {
-        let lines = read(parts, said.session_id, state, state.lines, window).await?;
+    async fn for_answer(&self, state: SessionState) -> HistoryResult {
+        let (lines, said) = (self.read(state, state.lines).await?, self.said);
         let is_retry = matches!(said.task, Some(AnswerTask::Retry { .. }));
         let mut answer = SessionLine::answer_id(said.message_id);
         while let Some(there) = lines.iter().find(|line| line.id == answer) {
@@ -165,15 +155,13 @@ impl SessionHistory {
             }
             answer = SessionLine::answer_id(answer);
         }
-        let mut history = Self::new(lines, answer, state.lines);
+        let mut history = SessionHistory::new(lines, answer, state.lines);
         if matches!(said.task, Some(AnswerTask::CheckIn { .. })) {
             return Ok(Some(history));
         }
         // If the person has written again since, the answer to that line covers both.
-        let last = history
-            .lines
-            .iter()
-            .rposition(|line| line.role == SpeakerRole::User);
+        let is_theirs = |line: &SessionLine| line.role == SpeakerRole::User;
+        let last = history.lines.iter().rposition(is_theirs);
         let Some(last) = last.filter(|last| history.lines[*last].id == said.message_id) else {
             return Ok(None);
         };
@@ -181,45 +169,34 @@ impl SessionHistory {
         history.lines[last..].rotate_left(1);
         Ok(Some(history))
     }
-}
 
-/// Reads the lines up to `through`, from the cache if none was ever edited.
-async fn read(
-    parts: &ChatParts,
-    session: ConversationId,
-    state: SessionState,
-    through: u32,
-    window: Option<u32>,
-) -> PortResult<Vec<SessionLine>> {
-    let blocks = (through / BLOCK_LINES).saturating_sub(2);
-    let after = window.map_or(blocks * BLOCK_LINES, |window| {
-        through.saturating_sub(window.max(2))
-    });
-    let count = through - after;
-    if state.changes == 0
-        && (1..=LINES_MAX).contains(&count)
-        && let Ok(Some(lines)) = parts.cache.lines(session, through, count).await
-    {
-        return Ok(lines);
+    /// Reads the lines up to `through`, from the cache if none was ever edited.
+    async fn read(&self, state: SessionState, through: u32) -> PortResult<Vec<SessionLine>> {
+        let after = match self.window {
+            Some(window) => through.saturating_sub(window.max(2)),
+            None => (through / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES,
+        };
+        let (session, count) = (self.said.session_id, through - after);
+        if state.changes == 0
+            && (1..=LINES_MAX).contains(&count)
+            && let Ok(Some(lines)) = self.parts.cache.lines(session, through, count).await
+        {
+            return Ok(lines);
+        }
+        self.read_stored(after, through).await
     }
-    read_stored(parts, session, after, through).await
-}
 
-async fn read_stored(
-    parts: &ChatParts,
-    session: ConversationId,
-    after: u32,
-    through: u32,
-) -> PortResult<Vec<SessionLine>> {
-    let store = parts.runner.store();
-    let lines = store.session_lines(session, after, through - after).await?;
-    // Cache them for the next line. An unavailable cache logs its own error.
-    let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
-    if !latest.is_empty() {
-        let latest = BTreeMap::from([(session, latest)]);
-        let _ = parts.cache.add_lines(&latest).await;
+    async fn read_stored(&self, after: u32, through: u32) -> PortResult<Vec<SessionLine>> {
+        let (store, session) = (self.parts.runner.store(), self.said.session_id);
+        let lines = store.session_lines(session, after, through - after).await?;
+        // Cache them for the next line. An unavailable cache logs its own error.
+        let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
+        if !latest.is_empty() {
+            let latest = BTreeMap::from([(session, latest)]);
+            let _ = self.parts.cache.add_lines(&latest).await;
+        }
+        Ok(lines)
     }
-    Ok(lines)
 }
 
 /// The name of the person who wrote a line, if they gave one.

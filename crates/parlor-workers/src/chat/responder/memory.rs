@@ -69,10 +69,8 @@ impl MemoryService {
         let stretch = format!("{}/{first}", session.id);
         // Store the memory before reading lines, so that retracting a line from now on voids a new summary.
         if memory.revision == 0 || (is_pinned && memory.pinned_for != stretch) {
-            (memory.pinned, memory.pinned_for) = (
-                memory.summary.clone(),
-                if is_pinned { stretch } else { String::new() },
-            );
+            memory.pinned.clone_from(&memory.summary);
+            memory.pinned_for = if is_pinned { stretch } else { String::new() };
             if self.store.keep_memory(&of, &memory, false).await? {
                 memory.revision += 1;
             }
@@ -124,10 +122,8 @@ impl MemoryService {
             through: last.at,
             ..due.memory.clone()
         };
-        self.store
-            .keep_memory(&due.of, &memory, false)
-            .await
-            .map(drop)
+        self.store.keep_memory(&due.of, &memory, false).await?;
+        Ok(())
     }
 }
 
@@ -177,15 +173,10 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
         return Ok(());
     }
     let (speakers, crisis) = (SpeakerPair::of(prompt), world.crisis.clone());
-    let unanswered = prompt
-        .memory
-        .iter()
-        .rev()
-        .take_while(|line| line.from != speakers.character);
-    let said = unanswered
-        .map(|line| line.text.as_str())
-        .collect::<Vec<_>>()
-        .join(" ");
+    let latest = prompt.memory.iter().rev();
+    let unanswered = latest.take_while(|line| line.from != speakers.character);
+    let said: Vec<_> = unanswered.map(|line| line.text.as_str()).collect();
+    let said = said.join(" ");
     let choosing =
         tokio::task::spawn_blocking(move || choose(&past, &said, &speakers, crisis.as_deref()));
     let chosen = choosing.await;
@@ -206,17 +197,15 @@ fn choose(
     crisis: Option<&CrisisHelp>,
 ) -> (Vec<Recollection>, Vec<Recollection>) {
     let talks = PastTalks::new(past);
+    let is_harmless =
+        |line: &&SessionLine| crisis.is_none_or(|help| help.recognise(&line.text).is_none());
+    let recollection = |line: &SessionLine| Recollection {
+        line: speakers.line(line),
+        at: line.at,
+    };
     let remembered = |lines: Vec<&SessionLine>| {
-        let is_harmless =
-            |line: &&SessionLine| crisis.is_none_or(|help| help.recognise(&line.text).is_none());
-        let lines = lines
-            .into_iter()
-            .filter(is_harmless)
-            .map(|line| Recollection {
-                line: speakers.line(line),
-                at: line.at,
-            });
-        lines.collect()
+        let harmless = lines.into_iter().filter(is_harmless);
+        harmless.map(recollection).collect()
     };
     let recalled = talks.recall(said, &[&speakers.character, &speakers.person]);
     (remembered(recalled), remembered(talks.disclosures()))

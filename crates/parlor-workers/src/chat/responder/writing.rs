@@ -25,41 +25,36 @@ pub(super) enum Interruption {
     Unwanted,
 }
 
+/// Has the model write a line, and shows it as it comes. An interruption cancels the call.
+pub(super) async fn stream_answer(
+    parts: &ChatParts,
+    said: &SessionEvent,
+    history: &SessionHistory,
+    prepared: &PreparedAnswer,
+) -> Result<Result<Utterance, CompletionError>, Interruption> {
+    let streamer = AnswerStreamer {
+        parts,
+        said,
+        history,
+        shown: Mutex::default(),
+    };
+    let (pieces, found) = mpsc::channel(PIECES_MAX);
+    let writing = async { tokio::join!(prepared.speak(Some(pieces)), streamer.show(found)).0 };
+    tokio::select! {
+        answer = writing => Ok(answer),
+        interruption = streamer.interruption() => Err(interruption),
+    }
+}
+
 /// One line that is being written.
-pub(super) struct AnswerStreamer<'a> {
+struct AnswerStreamer<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
     history: &'a SessionHistory,
     shown: Mutex<String>,
 }
 
-impl<'a> AnswerStreamer<'a> {
-    pub(super) fn new(
-        parts: &'a ChatParts,
-        said: &'a SessionEvent,
-        history: &'a SessionHistory,
-    ) -> Self {
-        Self {
-            parts,
-            said,
-            history,
-            shown: Mutex::default(),
-        }
-    }
-
-    /// Has the model write the line. An interruption cancels the call.
-    pub(super) async fn write(
-        &self,
-        prepared: &PreparedAnswer,
-    ) -> Result<Result<Utterance, CompletionError>, Interruption> {
-        let (pieces, found) = mpsc::channel(PIECES_MAX);
-        let writing = async { tokio::join!(prepared.speak(Some(pieces)), self.show(found)).0 };
-        tokio::select! {
-            answer = writing => Ok(answer),
-            interruption = self.interruption() => Err(interruption),
-        }
-    }
-
+impl AnswerStreamer<'_> {
     async fn show(&self, mut pieces: mpsc::Receiver<String>) {
         let (session, line) = (self.said.session_id, self.said.message_id);
         let mut holders: Option<Vec<SessionHolder>> = None;
@@ -120,9 +115,7 @@ impl<'a> AnswerStreamer<'a> {
         }
         let store = self.parts.runner.store();
         let new = store.session_lines(session, seen, lines - seen).await;
-        new.iter()
-            .flatten()
-            .any(|line| line.role == SpeakerRole::User)
-            && is_unseen()
+        let mut new = new.iter().flatten();
+        new.any(|line| line.role == SpeakerRole::User) && is_unseen()
     }
 }

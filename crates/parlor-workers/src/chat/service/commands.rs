@@ -53,7 +53,8 @@ impl ChatService {
             SessionCommand::Edit(line, edit) => self.edit(&session, line, &edit).await,
             SessionCommand::Stop => {
                 self.store().stop_session(session.id).await?;
-                self.notify_status(session.id, AnswerState::Stopped).await;
+                let stopped = AnswerState::Stopped;
+                self.parts.notify_status(session.id, stopped, false).await;
                 Ok(CommandResult::Stopped)
             }
             SessionCommand::Branch(line) => self.branch(session, visitor, id, line).await,
@@ -64,12 +65,6 @@ impl ChatService {
         let line = self.store().session_line(session, id).await?;
         line.filter(|line| !line.changes.deleted)
             .ok_or(ChatError::UnknownLine(id))
-    }
-
-    async fn notify_status(&self, session: ConversationId, state: AnswerState) {
-        let is_over = false;
-        let status = SessionNotice::Status { state, is_over };
-        self.parts.notify(session, status).await;
     }
 
     /// The character's line to regenerate: this one, or the next after it. If there is none, the person's last line.
@@ -111,16 +106,15 @@ impl ChatService {
         continues: bool,
     ) -> Result<CommandResult, ChatError> {
         let world = self.parts.runner.worlds().get(&session.world);
-        let request = world
-            .as_ref()
-            .and_then(|world| answer_request(world, session, visitor));
-        let request = request.ok_or(ChatError::CharacterLeft)?;
+        let world = world.ok_or(ChatError::CharacterLeft)?;
+        let request = answer_request(&world, session, visitor).ok_or(ChatError::CharacterLeft)?;
         let state = self.store().session_state(session.id).await?;
         let stops = state.ok_or(ChatError::UnknownSession(session.id))?.stops;
         let revision = line.changes.revision;
         // Notify the session first: a scripted answer would otherwise arrive before the notice.
         if line.role == SpeakerRole::User {
-            self.notify_status(session.id, AnswerState::Writing).await;
+            let writing = AnswerState::Writing;
+            self.parts.notify_status(session.id, writing, false).await;
             let task = AnswerTask::Retry { stops };
             self.parts.ask(&request, EventId(id), line.id, task).await?;
             return Ok(CommandResult::Answering(line));
@@ -173,10 +167,8 @@ impl ChatService {
     ) -> Result<CommandResult, ChatError> {
         let last = self.line(from.id, line).await?;
         let after = last.order.saturating_sub(BRANCHED_MAX);
-        let lines = self
-            .store()
-            .session_lines(from.id, after, last.order - after)
-            .await?;
+        let (store, count) = (self.store(), last.order - after);
+        let lines = store.session_lines(from.id, after, count).await?;
         let now = self.parts.runner.clock().now();
         let mut session = Session {
             id: ConversationId(id),
@@ -187,7 +179,7 @@ impl ChatService {
             ended_at: Some(now),
             ..from
         };
-        if !self.store().begin_session(&session, now).await? {
+        if !store.begin_session(&session, now).await? {
             return Err(ChatError::NoAccount);
         }
         let copy = |line: SessionLine| NewLine {
@@ -201,7 +193,7 @@ impl ChatService {
             event: None,
         };
         let lines = lines.into_iter().filter(|line| !line.changes.deleted);
-        let copied = self.store().append_lines(lines.map(copy).collect()).await?;
+        let copied = store.append_lines(lines.map(copy).collect()).await?;
         session.lines = u32::try_from(copied.len()).unwrap_or(u32::MAX);
         if last.role == SpeakerRole::User {
             let event = EventId::derive(id, "branched").0;

@@ -3,7 +3,6 @@
 use super::{ScratchFile, postgres};
 use crate::config::Settings;
 use crate::data_dir;
-use anyhow::Context;
 use parlor_model::SystemClock;
 use parlor_ports::store::Upkeep;
 use parlor_store_postgres::{PostgresOptions, PostgresStore, schema_version};
@@ -20,12 +19,7 @@ pub(super) async fn into_postgres(
     let options = PostgresOptions::default();
     let store = PostgresStore::connect(&settings.store, options, Arc::new(SystemClock)).await?;
     let dir = &settings.data_dir;
-    data_dir::make(dir).with_context(|| {
-        format!(
-            "the data directory '{}' can't be made: set --data-dir",
-            dir.display()
-        )
-    })?;
+    data_dir::make(dir)?;
     // Work on a copy: an earlier release's backup is migrated first, and the original must not change.
     let copy = ScratchFile::copy_of(file, dir.join("restoring.db"))?;
     let rows = tokio::task::block_in_place(|| PostgresRows::open(&copy.0))?;

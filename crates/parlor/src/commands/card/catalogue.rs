@@ -1,7 +1,7 @@
 //! `parlor card import|list|remove`: the characters in a world's catalogue. Works alongside running servers, which
 //! add them to the cast or remove them within a second or two.
 
-use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_lorebook};
+use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_with};
 use crate::commands::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
@@ -11,6 +11,7 @@ use crate::server::catalogue::close_conversations_of;
 use crate::{ExitStatus, known_world, worlds};
 use anyhow::{anyhow, bail};
 use chrono::{DateTime, Utc};
+use parlor_import::card::read_lorebook;
 use parlor_model::card::{Card, Lorebook};
 use parlor_model::session::character_id;
 use parlor_model::spelling::suggest;
@@ -28,7 +29,8 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         bail!("--as names one character: give one file");
     }
     let world = worlds::load(&args.world)?;
-    let books = args.lorebooks.iter().map(|path| read_lorebook(path));
+    let books = args.lorebooks.iter();
+    let books = books.map(|path| read_with(path, read_lorebook));
     let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;
     let store = open_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
@@ -94,7 +96,7 @@ async fn import_one(
     if imported.was_owned {
         eprintln!("  {}", for_everybody(&imported.name));
     }
-    for note in card.left_out(world.llm.context_tokens_max) {
+    for note in card.left_out(world.llm.context_tokens()) {
         eprintln!("  note: {}", printable_note(&note));
     }
     Ok(())

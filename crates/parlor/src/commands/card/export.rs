@@ -1,6 +1,6 @@
 //! `parlor card export`: a character as a card for other programs.
 
-use super::{CardExportArgs, catalogue, read_card, read_file};
+use super::{CardExportArgs, catalogue, read_file, read_with};
 use crate::commands::open_store;
 use crate::config::Config;
 use crate::output::{say, unreadable, unwritable};
@@ -21,10 +21,8 @@ pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Resul
             write(out, &png)?;
             eprintln!("{} is in {}", card.name(), out.display());
         }
-        None => match &args.out {
-            Some(out) => write(out, card.to_v3_json().as_bytes())?,
-            None => say(&card.to_v3_json())?,
-        },
+        None if let Some(out) = &args.out => write(out, card.to_v3_json().as_bytes())?,
+        None => say(&card.to_v3_json())?,
     }
     Ok(ExitStatus::Well)
 }
@@ -33,7 +31,7 @@ pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Resul
 async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Card>> {
     let path = Path::new(who);
     if path.extension().is_some() && path.is_file() {
-        return read_card(path).map(Arc::new);
+        return read_with(path, parlor_import::card::read_card).map(Arc::new);
     }
     let world = worlds::load(world)?;
     if let Some(character) = world.find(who) {

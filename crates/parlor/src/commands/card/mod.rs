@@ -13,7 +13,7 @@ use crate::worlds::read_at_most;
 use anyhow::Context;
 use clap::{Args, Subcommand};
 use parlor_model::Slug;
-use parlor_model::card::{Card, CardError, Lorebook, limits};
+use parlor_model::card::{Card, CardError, limits};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -126,31 +126,20 @@ pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result
     }
 }
 
-fn read_card(path: &Path) -> anyhow::Result<Card> {
-    let bytes = read_file(path)?;
-    parlor_import::card::read_card(&bytes).with_context(|| format!("'{}'", path.display()))
+/// Reads a file with one of the readers of `parlor_import`; an error names the file.
+fn read_with<T>(path: &Path, reader: fn(&[u8]) -> Result<T, CardError>) -> anyhow::Result<T> {
+    reader(&read_file(path)?).with_context(|| format!("'{}'", path.display()))
 }
 
 /// The cards in a file (a single card or a list), each with its label for messages.
 fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError>)>> {
-    let bytes = read_file(path)?;
-    let shown = path.display();
-    let cards = parlor_import::card::read_cards(&bytes).with_context(|| format!("'{shown}'"))?;
-    let one = cards.len() == 1;
-    let named = (1..).zip(cards).map(|(nth, card)| {
-        let name = if one {
-            format!("'{shown}'")
-        } else {
-            format!("'{shown}', number {nth}")
-        };
-        (name, card)
+    let cards = read_with(path, parlor_import::card::read_cards)?;
+    let (shown, count) = (path.display(), cards.len());
+    let labels = (1..).map(|nth| match count {
+        1 => format!("'{shown}'"),
+        _ => format!("'{shown}', number {nth}"),
     });
-    Ok(named.collect())
-}
-
-fn read_lorebook(path: &Path) -> anyhow::Result<Lorebook> {
-    let bytes = read_file(path)?;
-    parlor_import::card::read_lorebook(&bytes).with_context(|| format!("'{}'", path.display()))
+    Ok(labels.zip(cards).collect())
 }
 
 /// Reads a file, refusing one that is larger than a card may be.

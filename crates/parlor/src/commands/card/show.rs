@@ -1,9 +1,11 @@
 //! `parlor card show`: what card files hold.
 
-use super::{read_cards, read_lorebook};
+use super::{read_cards, read_with};
 use crate::ExitStatus;
 use crate::output::say;
-use parlor_model::card::{Card, Greetings, Lorebook};
+use crate::render::steers;
+use parlor_import::card::read_lorebook;
+use parlor_model::card::{Card, Lorebook};
 use parlor_model::world::Llm;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -20,7 +22,7 @@ pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus
         let cards = match read_cards(file) {
             Ok(cards) => cards,
             Err(error) => {
-                if let Ok(book) = read_lorebook(file) {
+                if let Ok(book) = read_with(file, read_lorebook) {
                     say(&book_text(file, &book, as_json))?;
                 } else {
                     eprintln!("parlor: {error:#}");
@@ -63,7 +65,7 @@ fn book_text(file: &Path, book: &Lorebook, as_json: bool) -> String {
 
 /// Notes on the parts of a card that go unused in a world with the default limits.
 fn notes(card: &Card) -> Vec<String> {
-    card.left_out(Llm::default().context_tokens_max)
+    card.left_out(Llm::default().context_tokens())
 }
 
 fn summary(file: &Path, card: &Card) -> Value {
@@ -73,13 +75,13 @@ fn summary(file: &Path, card: &Card) -> Value {
         "file": file.display().to_string(),
         "name": card.name(),
         "slug": card.slug(),
-        "version": card.version().number(),
+        "version": card.version() as u8,
         "creator": fields.creator,
         "characterVersion": fields.character_version,
         "tags": fields.tags,
         "description": fields.description,
         "creatorNotes": fields.creator_notes,
-        "greetings": Greetings::new(card, false).all().count(),
+        "greetings": card.greetings(false).count(),
         "groupGreetings": fields.group_only_greetings.len(),
         "loreEntries": book.map_or(0, |book| book.entries.len()),
         "assets": fields.assets.len(),
@@ -97,7 +99,7 @@ fn text(file: &Path, card: &Card) -> String {
     });
     let lore = fields.book.as_ref().map_or(0, |book| book.entries.len());
     let form = card.foreign().map_or_else(
-        || format!("a card of version {}", card.version().number()),
+        || format!("a card of version {}", card.version() as u8),
         str::to_owned,
     );
     let mut lines = vec![
@@ -109,7 +111,7 @@ fn text(file: &Path, card: &Card) -> String {
         ),
         format!(
             "  greetings {} and {} for groups, lore entries {lore}, assets {}, picture {picture}",
-            Greetings::new(card, false).all().count(),
+            card.greetings(false).count(),
             fields.group_only_greetings.len(),
             fields.assets.len(),
         ),
@@ -140,17 +142,8 @@ pub(crate) fn printable_note(text: &str) -> String {
 
 fn shortened(text: &str, chars_max: usize) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    let shown: String = line
-        .chars()
-        .map(|c| {
-            if crate::render::steers(c) {
-                '\u{fffd}'
-            } else {
-                c
-            }
-        })
-        .take(chars_max)
-        .collect();
+    let safe = |c| if steers(c) { '\u{fffd}' } else { c };
+    let shown: String = line.chars().map(safe).take(chars_max).collect();
     if shown.len() < line.len() {
         format!("{shown} ..")
     } else {

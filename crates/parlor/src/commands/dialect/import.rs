@@ -1,19 +1,19 @@
 //! `parlor dialect import`: what is in chat exports, and dialects made of them.
 
 use super::output::{size, usage};
-use super::train::{self, explain};
-use super::{DialectImportArgs, FormatArg, ImportKind};
+use super::{DialectImportArgs, FormatArg, ImportKind, train};
 use crate::ExitStatus;
 use crate::output::{create_private, say, unreadable, unwritable};
 use crate::render::plural;
 use anyhow::{Context, bail};
 use parlor_dialect::markov::{Trainer, pack};
 use parlor_import::chat::{
-    ChatFormat, Collection, Messages, Pseudonyms, ReadOptions, slack_users, written_name,
+    Collection, Messages, Pseudonyms, ReadOptions, Skips, slack_users, written_name,
 };
 use parlor_model::text::grouped;
 use parlor_model::world::file::DIALECT_BYTES_MAX;
-use serde_json::json;
+use serde::Serialize;
+use serde_json::{Value, json};
 use std::collections::HashMap;
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
@@ -34,25 +34,17 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     }
     let who = args.learning.who.as_deref();
     let who = who.map(|who| find(&collection, who)).transpose()?;
-    let pseudonyms = args.pseudonyms.then(|| {
-        let people = collection.people().iter();
-        let names = people.map(|person| person.name.as_str());
-        Pseudonyms::new(names, &args.me)
-    });
+    let names = collection.people().map(|(name, _)| name);
+    let pseudonyms = args.pseudonyms.then(|| Pseudonyms::new(names, &args.me));
     let shown = |name: &str| match &pseudonyms {
         Some(pseudonyms) => pseudonyms.name(name),
         None => name.to_owned(),
     };
-    let report = ImportReport {
-        args,
-        files: &files,
-        collection: &collection,
-        shown: &shown,
-    };
     if args.json {
-        say(&serde_json::to_string_pretty(&report.json())?)?;
+        let report = report(&files, &collection, &shown, args.out.as_deref());
+        say(&serde_json::to_string_pretty(&report)?)?;
     } else {
-        report.print()?;
+        print(&files, &collection, &shown)?;
     }
     let Some((kind, out)) = args.kind.zip(args.out.as_ref()) else {
         return Ok(ExitStatus::Well);
@@ -68,11 +60,15 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     Ok(ExitStatus::Well)
 }
 
+#[derive(Serialize)]
 struct ReadFile {
-    path: PathBuf,
-    format: ChatFormat,
+    file: String,
+    format: String,
     notes: Vec<String>,
 }
+
+/// Maps a person's name to the one used in the dialect.
+type ShownName<'a> = dyn Fn(&str) -> String + 'a;
 
 fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)> {
     let mut collection = Collection::default();
@@ -86,14 +82,15 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
     };
     for path in chats {
         let file = File::open(path).with_context(|| unreadable(path))?;
-        let mut messages = Messages::open(file, &options).map_err(|error| explain(path, error))?;
+        let name = || path.display().to_string();
+        let mut messages = Messages::open(file, &options).with_context(name)?;
         for message in &mut messages {
-            collection.add(&message.map_err(|error| explain(path, error))?)?;
+            collection.add(&message.with_context(name)?)?;
         }
         collection.end_file(messages.format(), &messages.skips());
         files.push(ReadFile {
-            path: path.clone(),
-            format: messages.format(),
+            file: name(),
+            format: messages.format().to_string(),
             notes: messages.notes(),
         });
     }
@@ -115,15 +112,12 @@ fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
 /// Finds a name case-insensitively, and returns it as the export spells it.
 fn find(collection: &Collection, who: &str) -> anyhow::Result<String> {
     let lower = who.to_lowercase();
-    let mut people = collection.people().iter();
-    match people.find(|person| person.name.to_lowercase() == lower) {
-        Some(person) => Ok(person.name.clone()),
-        None => {
-            let names = collection.people().iter().take(PEOPLE_LISTED);
-            let names: Vec<&str> = names.map(|person| person.name.as_str()).collect();
-            bail!("nobody is called '{who}' (there are {})", names.join(", "))
-        }
-    }
+    let names = || collection.people().map(|(name, _)| name);
+    let found = names().find(|name| name.to_lowercase() == lower);
+    found.map(str::to_owned).with_context(|| {
+        let names: Vec<&str> = names().take(PEOPLE_LISTED).collect();
+        format!("nobody is called '{who}' (there are {})", names.join(", "))
+    })
 }
 
 fn replay(
@@ -182,105 +176,85 @@ fn markov(
     train::write(out, &bytes, &learnt, args.learning.force)
 }
 
-struct ImportReport<'a> {
-    args: &'a DialectImportArgs,
-    files: &'a [ReadFile],
-    collection: &'a Collection,
-    /// Maps a person's name to the one used in the dialect.
-    shown: &'a dyn Fn(&str) -> String,
+fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> anyhow::Result<()> {
+    for read in files {
+        say(&format!("{}: {}", read.file, read.format))?;
+        for note in &read.notes {
+            eprintln!("note: {}: {note}", read.file);
+        }
+    }
+    let mut people: Vec<_> = collection.people().collect();
+    let dates = match collection.dates() {
+        Some((first, last)) => format!(", {} to {}", first.date(), last.date()),
+        None => String::new(),
+    };
+    say(&format!(
+        "{} messages of {} people{dates}, {} conversation{}",
+        grouped(collection.len()),
+        grouped(people.len()),
+        grouped(collection.threads()),
+        plural(collection.threads() as usize)
+    ))?;
+    people.sort_by_key(|(_, messages)| std::cmp::Reverse(*messages));
+    for &(name, messages) in people.iter().take(PEOPLE_LISTED) {
+        let shown = shown(name);
+        let mut line = format!("  {:>10}  {name}", grouped(messages));
+        if shown != name {
+            line += &format!("  (as {shown})");
+        }
+        say(&line)?;
+    }
+    let more = people.len().saturating_sub(PEOPLE_LISTED);
+    if more > 0 {
+        say(&format!("              and {} more", grouped(more)))?;
+    }
+    print_skips(collection.skips())
 }
 
-impl ImportReport<'_> {
-    fn print(&self) -> anyhow::Result<()> {
-        for file in self.files {
-            say(&format!("{}: {}", file.path.display(), file.format))?;
-            for note in &file.notes {
-                eprintln!("note: {}: {note}", file.path.display());
-            }
-        }
-        let people = self.collection.people();
-        let dates = match self.collection.dates() {
-            Some((first, last)) => format!(", {} to {}", first.date(), last.date()),
-            None => String::new(),
-        };
-        say(&format!(
-            "{} messages of {} people{dates}, {} conversation{}",
-            grouped(self.collection.len()),
-            grouped(people.len()),
-            grouped(self.collection.threads()),
-            plural(self.collection.threads() as usize)
-        ))?;
-        let mut order: Vec<_> = people.iter().collect();
-        order.sort_by_key(|person| std::cmp::Reverse(person.messages));
-        for person in order.iter().take(PEOPLE_LISTED) {
-            let shown = (self.shown)(&person.name);
-            let mut line = format!("  {:>10}  {}", grouped(person.messages), person.name);
-            if shown != person.name {
-                line += &format!("  (as {shown})");
-            }
-            say(&line)?;
-        }
-        let more = people.len().saturating_sub(PEOPLE_LISTED);
-        if more > 0 {
-            say(&format!("              and {} more", grouped(more)))?;
-        }
-        self.print_skips()
+fn print_skips(skips: Skips) -> anyhow::Result<()> {
+    let first = skips
+        .malformed_line
+        .map_or_else(String::new, |line| format!(" (the first in line {line})"));
+    let parts = [
+        (skips.system, "notices and drafts"),
+        (skips.media, "without words"),
+        (skips.malformed, &format!("not understood{first}")),
+        (skips.cut, "cut, as too long"),
+    ];
+    let parts: Vec<String> = parts
+        .into_iter()
+        .filter(|(count, _)| *count > 0)
+        .map(|(count, what)| format!("{} {what}", grouped(count)))
+        .collect();
+    if parts.is_empty() {
+        return Ok(());
     }
+    say(&format!("passed over: {}", parts.join(", ")))
+}
 
-    fn print_skips(&self) -> anyhow::Result<()> {
-        let skips = self.collection.skips();
-        let first = skips
-            .malformed_line
-            .map_or_else(String::new, |line| format!(" (the first in line {line})"));
-        let parts = [
-            (skips.system, "notices and drafts".to_owned()),
-            (skips.media, "without words".to_owned()),
-            (skips.malformed, format!("not understood{first}")),
-            (skips.cut, "cut, as too long".to_owned()),
-        ];
-        let parts: Vec<String> = parts
-            .into_iter()
-            .filter(|(count, _)| *count > 0)
-            .map(|(count, what)| format!("{} {what}", grouped(count)))
-            .collect();
-        if parts.is_empty() {
-            return Ok(());
-        }
-        say(&format!("passed over: {}", parts.join(", ")))
-    }
-
-    fn json(&self) -> serde_json::Value {
-        let people = self.collection.people().iter().map(|person| {
-            json!({
-                "name": person.name,
-                "shown": (self.shown)(&person.name),
-                "messages": person.messages,
-            })
-        });
-        let files = self.files.iter().map(|file| {
-            json!({
-                "file": file.path.display().to_string(),
-                "format": file.format.to_string(),
-                "notes": file.notes,
-            })
-        });
-        let dates = self.collection.dates();
-        let skips = self.collection.skips();
-        json!({
-            "files": files.collect::<Vec<_>>(),
-            "messages": self.collection.len(),
-            "conversations": self.collection.threads(),
-            "first": dates.map(|(first, _)| first.to_string()),
-            "last": dates.map(|(_, last)| last.to_string()),
-            "people": people.collect::<Vec<_>>(),
-            "passedOver": {
-                "system": skips.system,
-                "withoutWords": skips.media,
-                "malformed": skips.malformed,
-                "malformedLine": skips.malformed_line,
-                "cut": skips.cut,
-            },
-            "out": self.args.out.as_ref().map(|out| out.display().to_string()),
-        })
-    }
+fn report(
+    files: &[ReadFile],
+    collection: &Collection,
+    shown: &ShownName<'_>,
+    out: Option<&Path>,
+) -> Value {
+    let person =
+        |(name, messages)| json!({ "name": name, "shown": shown(name), "messages": messages });
+    let (dates, skips) = (collection.dates(), collection.skips());
+    json!({
+        "files": files,
+        "messages": collection.len(),
+        "conversations": collection.threads(),
+        "first": dates.map(|(first, _)| first.to_string()),
+        "last": dates.map(|(_, last)| last.to_string()),
+        "people": collection.people().map(person).collect::<Vec<_>>(),
+        "passedOver": {
+            "system": skips.system,
+            "withoutWords": skips.media,
+            "malformed": skips.malformed,
+            "malformedLine": skips.malformed_line,
+            "cut": skips.cut,
+        },
+        "out": out.map(|out| out.display().to_string()),
+    })
 }

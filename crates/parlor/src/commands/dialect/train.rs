@@ -71,10 +71,9 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     if head.is_empty() {
         bail!("it is empty: give a file with text");
     }
-    let detected = parlor_import::chat::detect(head);
     let is_text = match args.format {
         FormatArg::Text => true,
-        FormatArg::Auto => match detected {
+        FormatArg::Auto => match parlor_import::chat::detect(head) {
             Ok(_) => false,
             Err(ImportError::Unknown(_)) if !head.starts_with(ZIP) => true,
             Err(error) => bail!("{error}"),
@@ -114,9 +113,4 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
         ),
         _ => Ok(()),
     }
-}
-
-/// Adds the file's path to an import error.
-pub(super) fn explain(path: &Path, error: ImportError) -> anyhow::Error {
-    anyhow::Error::new(error).context(path.display().to_string())
 }

@@ -5,8 +5,9 @@ use crate::ids::random_id;
 use crate::output::say;
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
+use clap::ValueEnum;
 use futures::executor::block_on;
-use parlor_dialect::registry::{self, BuildOptions};
+use parlor_dialect::registry;
 use parlor_dialect::{markov, template};
 use parlor_model::dice::Dice;
 use parlor_model::world::check;
@@ -28,7 +29,7 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
         None => kind_of(&bytes).with_context(|| args.file.display().to_string())?,
     };
     let world = world(args, kind, bytes)?;
-    let dialects = registry::build(&world, &BuildOptions::default())?;
+    let dialects = registry::build(&world, None)?;
     let dialect = dialects.get(NAME).context("the dialect was built")?;
     let seed = seed.unwrap_or_else(|| random_id().as_u64_pair().0);
     let mut memory: Vec<PromptLine> = Vec::new();
@@ -88,12 +89,8 @@ fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
 
 /// A world with two characters who speak the dialect.
 fn world(args: &TryArgs, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World> {
-    let kind = match kind {
-        TryKind::Markov => "markov",
-        TryKind::Grammar => "grammar",
-        TryKind::Template => "template",
-        TryKind::Replay => "replay",
-    };
+    let value = kind.to_possible_value().context("every kind has a name")?;
+    let kind = value.get_name();
     let who = args.who.as_ref().map_or_else(String::new, |who| {
         format!("who = {}\n", toml::Value::String(who.clone()))
     });

@@ -7,7 +7,6 @@ use crate::server::models;
 use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{Model, ModelFault};
 use parlor_dialect::llm::{ModelSpec, Models, Provider};
-use parlor_model::world::DialectKind;
 use parlor_model::{SystemClock, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -58,8 +57,7 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
     if !default.is_none() {
         specs.insert(default.to_string(), (default.clone(), worlds.first()));
     }
-    let asks = |world: &World| world.dialects.values().any(|d| d.kind == DialectKind::Llm);
-    for world in worlds.iter().filter(|world| asks(world)) {
+    for world in worlds.iter().filter(|world| models::uses_model(world)) {
         for text in world.named_models() {
             match models.named(text) {
                 Ok(spec) if spec.is_none() => {}
@@ -89,7 +87,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World) -> Finding {
         }
         Err(error) => return Finding::bad(CHECK, &error, remedy(error.kind, spec)),
     };
-    let refused = model.refused_settings();
+    let refused = model.habits().refused_settings;
     if !refused.is_empty() {
         let refused = refused.join(", ");
         detail.push_str(&format!("; requests leave out {refused}, which it refuses"));

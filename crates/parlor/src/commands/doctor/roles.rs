@@ -21,10 +21,6 @@ pub(super) struct RunningRoles {
 }
 
 impl RunningRoles {
-    /// Reads the roles from the store.
-    ///
-    /// # Errors
-    /// Returns the finding to report.
     pub(super) async fn read(store: &dyn Store, now: DateTime<Utc>) -> Result<Self, Finding> {
         match Presence::roles(store, ROLES_MAX).await {
             Ok(records) => Ok(Self { records, now }),

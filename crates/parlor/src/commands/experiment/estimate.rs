@@ -41,7 +41,7 @@ impl StudyRespondents for StandIn {
             let kept = self.journal.get(&key);
             let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
             let mut forecast = self.forecast.lock();
-            match (forecast.seen.insert(key), kept, question.seat) {
+            match (forecast.seen.insert(key), kept, question.participant) {
                 (false, ..) => {}
                 (true, Some(_), _) => forecast.kept += 1,
                 (true, None, Some(_)) => forecast.for_people += 1,
@@ -96,25 +96,24 @@ pub(super) async fn print(
         journal,
         forecast: Mutex::default(),
     });
-    if study.any(|plan| plan.asks_model() || plan.participants.is_some()) {
+    if study
+        .plans()
+        .any(|plan| plan.asks_model() || plan.participants.is_some())
+    {
         runs::all(study, stand_in.clone(), options, &mut |_| Ok(())).await?;
     }
     let (choice, forecast) = (&stand_in.choice, stand_in.forecast.lock());
-    let CallForecast {
-        likely,
-        most,
-        kept,
-        for_people,
-        ..
-    } = *forecast;
+    let (likely, most) = (forecast.likely, forecast.most);
+    let (kept, for_people) = (forecast.kept, forecast.for_people);
     let is_priced = choice.is_priced() || likely.calls == 0;
     let mut whole = choice.spent(&stand_in.journal);
     whole += likely;
     let cap = choice.caps.exceeded_by(whole);
+    let (name, runs) = (&study.name, runs::count(study));
     if as_json {
         let estimate = serde_json::json!({
-            "experiment": study.name,
-            "runs": runs::count(study),
+            "experiment": name,
+            "runs": runs,
             "models": choice.names(),
             "calls": likely.calls,
             "tokens_in": likely.tokens_in,
@@ -128,41 +127,36 @@ pub(super) async fn print(
         });
         return say(&estimate.to_string());
     }
-    let money = if is_priced {
-        format!(
-            "{:.4}, at most {:.4} with the longest replies",
+    say(&format!(
+        "{name}: an estimate for {runs} runs; nothing was asked"
+    ))?;
+    let [calls, read, written] = [likely.calls, likely.tokens_in, likely.tokens_out].map(grouped);
+    let read_each = likely.tokens_in / likely.calls.max(1);
+    let written_max = grouped(most.tokens_out);
+    say(&format!("calls       {calls}"))?;
+    say(&format!("tokens in   {read} ({read_each} a call)"))?;
+    say(&format!("tokens out  {written}, at most {written_max}"))?;
+    if is_priced {
+        say(&format!(
+            "money       {:.4}, at most {:.4} with the longest replies",
             likely.cost, most.cost
-        )
+        ))?;
     } else {
-        "unknown: write price = { in = 0.1, out = 0.4 } (for a million tokens) under [thinking]"
-            .to_owned()
-    };
-    let lines = [
-        Some(format!(
-            "{}: an estimate for {} runs; nothing was asked",
-            study.name,
-            runs::count(study)
-        )),
-        Some(format!("calls       {}", grouped(likely.calls))),
-        Some(format!(
-            "tokens in   {} ({} a call)",
-            grouped(likely.tokens_in),
-            likely.tokens_in / likely.calls.max(1)
-        )),
-        Some(format!(
-            "tokens out  {}, at most {}",
-            grouped(likely.tokens_out),
-            grouped(most.tokens_out)
-        )),
-        Some(format!("money       {money}")),
-        (kept > 0).then(|| {
-            format!(
-                "besides, {} replies are already stored and cost nothing",
-                grouped(kept)
-            )
-        }),
-        (for_people > 0).then(|| format!("participants are asked {} times", grouped(for_people))),
-        cap.map(|cap| format!("it would stop early: {cap}")),
-    ];
-    lines.iter().flatten().try_for_each(|line| say(line))
+        say(
+            "money       unknown: write price = { in = 0.1, out = 0.4 } (for a million tokens) under [thinking]",
+        )?;
+    }
+    if kept > 0 {
+        say(&format!(
+            "besides, {} replies are already stored and cost nothing",
+            grouped(kept)
+        ))?;
+    }
+    if for_people > 0 {
+        say(&format!(
+            "participants are asked {} times",
+            grouped(for_people)
+        ))?;
+    }
+    cap.map_or(Ok(()), |cap| say(&format!("it would stop early: {cap}")))
 }

@@ -45,9 +45,9 @@ pub(super) struct FileDigest {
 
 impl FileDigest {
     /// The digest of a file that was read.
-    pub(super) fn of(file: &str, bytes: &[u8]) -> Self {
+    pub(super) fn of((file, bytes): &(String, Vec<u8>)) -> Self {
         Self {
-            file: file.to_owned(),
+            file: file.clone(),
             sha256: hex(&Sha256::digest(bytes)),
             rows: None,
         }
@@ -86,7 +86,7 @@ impl Export {
     ) -> anyhow::Result<Self> {
         clear(dir)?;
         let mut tables = Vec::new();
-        for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
+        for table in Table::all_of(study) {
             let columns = table.columns(study);
             for format in formats {
                 let ending = match format {
@@ -109,26 +109,22 @@ impl Export {
                 });
             }
         }
-        let has = |format| formats.contains(&format);
+        let has_graphs = formats.contains(&ResultFormat::Graphml);
+        let has_report = formats.contains(&ResultFormat::Html);
         Ok(Self {
             dir: dir.to_path_buf(),
             tables,
-            graphs: if has(ResultFormat::Graphml) {
-                graphs
-            } else {
-                0
-            },
-            report: has(ResultFormat::Html).then(StudyReport::default),
+            graphs: if has_graphs { graphs } else { 0 },
+            report: has_report.then(StudyReport::default),
             written: Vec::new(),
         })
     }
 
     pub(super) fn add(&mut self, run: &FinishedRun<'_>) -> anyhow::Result<()> {
         for open in &mut self.tables {
-            let (writer, rows) = (&mut open.writer, &mut open.rows);
             open.table.rows(run, &mut |cells| {
-                *rows += 1;
-                writer.row(cells)
+                open.rows += 1;
+                open.writer.row(cells)
             })?;
         }
         if let Some(report) = &mut self.report {
@@ -140,7 +136,7 @@ impl Export {
         let file = format!("follows-{}.graphml", run.number);
         graphml::follows(&self.dir.join(&file), run)?;
         self.written.push(file);
-        let posts = run.condition().experiment.posts.iter().enumerate();
+        let posts = run.plan.posts.iter().enumerate();
         for (place, post) in posts.filter(|(place, _)| run.outcome.posts[*place].author.is_some()) {
             let file = format!("cascade-{}-{}.graphml", run.number, post.name);
             graphml::cascade(&self.dir.join(&file), run, place)?;

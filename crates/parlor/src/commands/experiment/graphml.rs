@@ -29,17 +29,11 @@ fn begin(path: &Path, id: impl Display, keys: &[(&str, &str)]) -> anyhow::Result
 
 /// Writes who follows whom at the start of a run, with edges from follower to followed.
 pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> {
-    let plan = &run.condition().experiment;
     let mut out = begin(path, "follows", &[("group", "string")])?;
-    let id = |account| escape(plan.name_of(account)).into_owned();
-    let ids: Vec<String> = (0..plan.accounts).map(id).collect();
-    let groups: Vec<_> = plan
-        .groups
-        .iter()
-        .map(|group| escape(group.name.as_str()))
-        .collect();
+    let id = |account| escape(run.plan.name_of(account)).into_owned();
+    let ids: Vec<String> = (0..run.plan.accounts).map(id).collect();
     for (id, group) in ids.iter().zip(&run.outcome.groups) {
-        let group = &groups[usize::from(*group)];
+        let group = escape(&run.plan.groups[usize::from(*group)].name);
         writeln!(
             out,
             r#"<node id="{id}"><data key="group">{group}</data></node>"#
@@ -59,11 +53,10 @@ pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> 
 
 /// Writes how a post spread, with edges from each sharer to those who passed it on from them.
 pub(super) fn cascade(path: &Path, run: &FinishedRun<'_>, post: usize) -> anyhow::Result<()> {
-    let plan = &run.condition().experiment;
     let sharers = run.outcome.posts[post].cascade.sharers();
     let keys = [("depth", "int"), ("seconds", "double")];
-    let mut out = begin(path, &plan.posts[post].name, &keys)?;
-    let id = |account| escape(plan.name_of(account)).into_owned();
+    let mut out = begin(path, &run.plan.posts[post].name, &keys)?;
+    let id = |account| escape(run.plan.name_of(account)).into_owned();
     for sharer in sharers {
         let (whole, thousandths) = (sharer.at_ms / 1_000, sharer.at_ms % 1_000);
         writeln!(

@@ -17,9 +17,9 @@ use parlor_experiments::questions::{
 };
 use parlor_experiments::{Experiment, SurveyAnswer, millis};
 use serde_json::{Value, json};
+use std::cell::Cell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The table in the results to which every interview is appended.
 const INTERVIEWS: &str = "interviews.csv";
@@ -128,7 +128,7 @@ struct Interviewer {
     service: Arc<AnswerService>,
     condition: usize,
     /// The run reached a decision that has no stored reply.
-    has_diverged: AtomicBool,
+    has_diverged: Cell<bool>,
 }
 
 impl Respondents for Interviewer {
@@ -141,7 +141,7 @@ impl Respondents for Interviewer {
             .iter()
             .map(|question| self.service.kept(self.condition, question))
             .collect();
-        self.has_diverged.store(kept.is_none(), Ordering::Relaxed);
+        self.has_diverged.set(kept.is_none());
         kept
     }
 
@@ -151,12 +151,8 @@ impl Respondents for Interviewer {
 }
 
 pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::Result<ExitStatus> {
-    let mut study = match read::load(&args.file)? {
-        Ok((study, _)) => study,
-        Err(problems) => {
-            eprintln!("{problems}");
-            return Ok(ExitStatus::FoundProblems);
-        }
+    let Some((mut study, _)) = read::load(&args.file)? else {
+        return Ok(ExitStatus::FoundProblems);
     };
     let out = args.out.clone().unwrap_or(study.name.as_str().into());
     ensure!(
@@ -185,7 +181,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let interviewer = Interviewer {
         service: service.clone(),
         condition,
-        has_diverged: AtomicBool::new(false),
+        has_diverged: Cell::new(false),
     };
     let own = Arc::clone(&plan);
     let ran = tokio::task::spawn_blocking(move || {
@@ -205,11 +201,8 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
             args.run
         );
     }
-    let rows: Vec<_> = outcome?
-        .answers
-        .iter()
-        .map(|answer| row(args, &plan, answer))
-        .collect();
+    let answers = outcome?.answers;
+    let rows: Vec<_> = answers.iter().map(|one| row(args, &plan, one)).collect();
     append(&out.join(INTERVIEWS), &rows)?;
     print(args, &rows)?;
     service.stop.status("ask again")

@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 use std::path::Path;
 
 #[derive(Serialize)]
-pub(super) struct Manifest<'a> {
+struct Manifest<'a> {
     parlor: &'static str,
     /// The experiment's file, and those that it names.
     inputs: Vec<FileDigest>,
@@ -30,51 +30,42 @@ pub(super) struct Manifest<'a> {
     columns: Map<String, Value>,
 }
 
-impl<'a> Manifest<'a> {
-    pub(super) fn new(
-        study: &'a Study,
-        inputs: &Inputs,
-        results: Vec<FileDigest>,
-        service: &AnswerService,
-    ) -> Self {
-        let mut columns = Map::new();
-        for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
-            let types = table.columns(study).into_iter();
-            let types = types.map(|column| (column.name, json!(column.holds)));
-            columns.insert(table.name().to_owned(), Value::Object(types.collect()));
-        }
-        Self {
-            parlor: env!("CARGO_PKG_VERSION"),
-            inputs: inputs
-                .iter()
-                .map(|(file, bytes)| FileDigest::of(file, bytes))
-                .collect(),
-            runs: runs::count(study),
-            stopped: service.stop.reason().map(ToString::to_string),
-            models: service.choice.names(),
-            study,
-            results,
-            columns,
-        }
+/// Writes the manifest and a copy of the experiment's file.
+pub(super) fn write(
+    out: &Path,
+    study: &Study,
+    inputs: &Inputs,
+    results: Vec<FileDigest>,
+    service: &AnswerService,
+) -> anyhow::Result<()> {
+    let mut columns = Map::new();
+    for table in Table::all_of(study) {
+        let types = table.columns(study).into_iter();
+        let types = types.map(|column| (column.name, json!(column.holds)));
+        columns.insert(table.name().to_owned(), Value::Object(types.collect()));
     }
-
-    /// Writes the manifest and a copy of the experiment's file.
-    pub(super) fn write(&self, out: &Path, inputs: &Inputs) -> anyhow::Result<()> {
-        let text = serde_json::to_string_pretty(self)? + "\n";
-        if let Some((_, source)) = inputs.first() {
-            std::fs::write(out.join(COPY), source)?;
-        }
-        std::fs::write(out.join(MANIFEST), text).context("the manifest can't be written")
+    let manifest = Manifest {
+        parlor: env!("CARGO_PKG_VERSION"),
+        inputs: inputs.iter().map(FileDigest::of).collect(),
+        runs: runs::count(study),
+        stopped: service.stop.reason().map(ToString::to_string),
+        models: service.choice.names(),
+        study,
+        results,
+        columns,
+    };
+    let text = serde_json::to_string_pretty(&manifest)? + "\n";
+    if let Some((_, source)) = inputs.first() {
+        std::fs::write(out.join(COPY), source)?;
     }
+    std::fs::write(out.join(MANIFEST), text).context("the manifest can't be written")
 }
 
 /// The seed, repetitions and models of the results in a directory, if it has a manifest.
 pub(super) fn settings_of(out: &Path) -> (Option<u64>, Option<u32>, Vec<String>) {
     let bytes = std::fs::read(out.join(MANIFEST)).unwrap_or_default();
     let manifest: Value = serde_json::from_slice(&bytes).unwrap_or_default();
-    let repeats = manifest["study"]["repeats"]
-        .as_u64()
-        .and_then(|repeats| u32::try_from(repeats).ok());
+    let repeats = serde_json::from_value(manifest["study"]["repeats"].clone()).ok();
     let models = serde_json::from_value(manifest["models"].clone()).unwrap_or_default();
     (manifest["study"]["seed"].as_u64(), repeats, models)
 }

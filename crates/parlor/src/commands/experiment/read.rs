@@ -18,13 +18,10 @@ pub(crate) fn is_experiment(name: &str) -> bool {
     text.is_some_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
 }
 
-/// Everything that is wrong with an experiment; empty when nothing is.
-///
-/// # Errors
-/// The file can't be read.
+/// Everything that is wrong with an experiment; empty when nothing is. Fails if the file can't be read.
 pub(crate) fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
     let path = Path::new(name);
-    match load(path)? {
+    match check(path)? {
         Ok((study, _)) => {
             print_notes(path, &study);
             Ok(Vec::new())
@@ -46,13 +43,12 @@ fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
 
 /// The graphs that were read from files.
 fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
-    let plans = study.conditions.iter().map(|one| &one.experiment);
-    distinct(plans.filter_map(|plan| plan.follows.edges.as_ref()))
+    distinct(study.plans().filter_map(|plan| plan.follows.edges.as_ref()))
 }
 
 /// A summary line for each set of profiles and each graph that was read.
 pub(super) fn summaries(study: &Study) -> Vec<String> {
-    let plans = study.conditions.iter().map(|one| &one.experiment);
+    let plans = study.plans();
     let profiles = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
     let mut lines: Vec<_> = profiles.iter().map(|one| one.summary()).collect();
     lines.extend(graphs(study).iter().map(|one| one.summary()));
@@ -71,11 +67,15 @@ pub(super) fn print_notes(file: &Path, study: &Study) {
     }
 }
 
-/// Reads and checks an experiment.
-///
-/// # Errors
+/// Reads an experiment; `None` if it has problems, which are printed.
+pub(super) fn load(path: &Path) -> anyhow::Result<Option<(Study, Inputs)>> {
+    Ok(check(path)?
+        .map_err(|problems| eprintln!("{problems}"))
+        .ok())
+}
+
 /// Fails if the file can't be read. Problems with its contents are the inner error.
-pub(super) fn load(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
+fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     let text = read_text(path)?;
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());
     let dir = dir.unwrap_or(Path::new("."));

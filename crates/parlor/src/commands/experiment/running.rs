@@ -4,7 +4,7 @@ use super::asking::page::ParticipantPage;
 use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels};
 use super::estimate;
 use super::export::{Export, REPORT, ResultFormat, prepare_dir};
-use super::manifest::Manifest;
+use super::manifest;
 use super::read::{self, Inputs};
 use super::runs::{self, RunOptions};
 use super::stop::StopSignal;
@@ -17,6 +17,7 @@ use parlor_experiments::{Comparison, Study};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::thread::available_parallelism;
 use std::time::Instant;
 
 #[derive(Debug, Args)]
@@ -78,9 +79,7 @@ impl ExperimentArgs {
     }
 
     fn options(&self) -> RunOptions {
-        let threads = self
-            .threads
-            .or_else(|| std::thread::available_parallelism().ok());
+        let threads = self.threads.or(available_parallelism().ok());
         RunOptions {
             threads: threads.map_or(1, NonZeroUsize::get),
             has_bar: !self.json,
@@ -90,12 +89,8 @@ impl ExperimentArgs {
 
 pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::Result<ExitStatus> {
     let begun = Instant::now();
-    let (mut study, inputs) = match read::load(&args.file)? {
-        Ok(found) => found,
-        Err(problems) => {
-            eprintln!("{problems}");
-            return Ok(ExitStatus::FoundProblems);
-        }
+    let Some((mut study, inputs)) = read::load(&args.file)? else {
+        return Ok(ExitStatus::FoundProblems);
     };
     study.seed = flags.seed.unwrap_or(study.seed);
     study.repeats = args.repeats.unwrap_or(study.repeats);
@@ -163,14 +158,13 @@ async fn begin(
         journal.borrow(file)?;
     }
     let participants = study.conditions[0].experiment.participants.as_ref();
+    let port = args.port.unwrap_or(0);
     let page = match participants {
-        Some(participants) => {
-            Some(ParticipantPage::serve(participants, args.port.unwrap_or(0)).await?)
-        }
+        Some(participants) => Some(ParticipantPage::serve(participants, port).await?),
         None => None,
     };
     prepare_dir(out, args.force, args.resume)?;
-    if participants.is_some() || study.any(|plan| plan.asks_model()) {
+    if participants.is_some() || study.plans().any(|plan| plan.asks_model()) {
         journal.store_in(out, args.force)?;
     }
     for (number, link) in (1..).zip(page.iter().flat_map(|page| page.links())) {
@@ -191,7 +185,7 @@ async fn write(
     let mut export = Export::create(out, study, &args.format, args.graphs)?;
     let (mut comparison, mut warnings) = (Comparison::default(), RunWarnings::default());
     let mut options = args.options();
-    if study.any(|plan| plan.participants.is_some()) {
+    if study.plans().any(|plan| plan.participants.is_some()) {
         // A person can only take part in one run at a time.
         options.threads = 1;
     }
@@ -206,6 +200,6 @@ async fn write(
     let warnings = warnings.lines(study);
     export.report(study, &comparison, &service.choice.names(), &warnings)?;
     let results = export.close(study, &comparison)?;
-    Manifest::new(study, inputs, results, service).write(out, inputs)?;
+    manifest::write(out, study, inputs, results, service)?;
     Ok((comparison, warnings))
 }

@@ -3,7 +3,7 @@
 use crate::commands::bar::{DRAWN_EVERY, ProgressBar};
 use futures::{StreamExt, stream};
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion, Respondents};
-use parlor_experiments::{FinishedRun, Study};
+use parlor_experiments::{Experiment, FinishedRun, Study};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::time::MissedTickBehavior;
@@ -62,8 +62,8 @@ pub(super) async fn all(
     take: &mut dyn FnMut(&FinishedRun<'_>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let measured = Arc::new(AtomicU64::new(0));
-    let plans = study.conditions.iter().map(|one| &one.experiment);
-    let planned = plans.map(|plan| plan.measurements()).sum::<u64>() * u64::from(study.repeats);
+    let planned =
+        study.plans().map(Experiment::measurements).sum::<u64>() * u64::from(study.repeats);
     let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
     let one = |number: u32| {
         let (study, (condition, repeat)) = (Arc::clone(study), condition_and_repeat(study, number));
@@ -96,6 +96,7 @@ pub(super) async fn all(
             study,
             number: number + 1,
             condition,
+            plan: &study.conditions[condition].experiment,
             repeat,
             outcome: &outcome?,
         })?;

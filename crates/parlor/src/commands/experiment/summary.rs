@@ -81,7 +81,7 @@ pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec
 }
 
 fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
-    if !study.any(|plan| !plan.posts.is_empty()) {
+    if study.plans().all(|plan| plan.posts.is_empty()) {
         return vec!["no post was followed: add [[posts]]".to_owned()];
     }
     let widths = posted(comparison).map(|(_, post)| post.chars().count().max(12));
@@ -162,24 +162,25 @@ impl RunWarnings {
             return;
         }
         self.whole_runs += 1;
-        let plan = &run.condition().experiment;
         let mut warn = |what: String| *self.in_runs.entry(what).or_default() += 1;
         let events = outcome.events.iter();
         let done = events.filter(|event| event.kind == CrowdEventKind::Intervention);
         let done: Vec<_> = done.filter_map(|event| event.about).collect();
-        for (place, one) in (0..).zip(&plan.interventions) {
+        for (place, one) in (0..).zip(&run.plan.interventions) {
             if !done.contains(&place) {
                 let what = "was not done, because its condition was never met";
                 warn(format!("'{}' {what}", one.name));
             }
         }
-        for (post, fate) in plan.posts.iter().zip(&outcome.posts) {
-            let what = match fate.author {
+        for (post, result) in run.plan.posts.iter().zip(&outcome.posts) {
+            let what = match result.author {
                 None if post.when.is_some() && post.at_ms.is_some() => {
                     "was not posted, because its condition was never met"
                 }
                 None if post.at_ms.is_some() => "was not posted, as nobody fits 'who' and 'group'",
-                Some(author) if fate.reached == 0 && outcome.graph.followers(author).is_empty() => {
+                Some(author)
+                    if result.reached == 0 && outcome.graph.followers(author).is_empty() =>
+                {
                     "reached nobody, as its author has no followers"
                 }
                 _ => continue,

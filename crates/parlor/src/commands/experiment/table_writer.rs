@@ -29,21 +29,16 @@ impl Csv {
 
 impl TableWriter for Csv {
     fn row(&mut self, cells: &[Cell<'_>]) -> anyhow::Result<()> {
-        let mut digits = Vec::with_capacity(32);
+        let mut field = Vec::with_capacity(32);
         for cell in cells {
-            digits.clear();
+            field.clear();
             match cell {
-                Cell::Empty => self.0.write_field("")?,
-                Cell::Text(text) => self.0.write_field(as_text(text).as_bytes())?,
-                Cell::Whole(number) => {
-                    write!(digits, "{number}")?;
-                    self.0.write_field(&digits)?;
-                }
-                Cell::Real(number) => {
-                    write!(digits, "{number}")?;
-                    self.0.write_field(&digits)?;
-                }
+                Cell::Empty => {}
+                Cell::Text(text) => field.extend_from_slice(as_text(text).as_bytes()),
+                Cell::Whole(number) => write!(field, "{number}")?,
+                Cell::Real(number) => write!(field, "{number}")?,
             }
+            self.0.write_field(&field)?;
         }
         self.0.write_record(None::<&[u8]>)?;
         Ok(())

@@ -16,17 +16,20 @@ const VISITS: f64 = 0.7;
 const MEDITATES: f64 = 0.2;
 
 /// People who signed up on the same day.
-pub(super) struct SimulatedPeople {
+pub(super) struct SimulatedPeople<'a> {
+    store: &'a dyn Store,
+    world: &'a Slug,
+    rules: &'a CompanionRules,
     seed: u64,
     pub(super) ids: Vec<AccountId>,
 }
 
-impl SimulatedPeople {
+impl<'a> SimulatedPeople<'a> {
     /// Signs people up; each picks a first companion at random.
     pub(super) async fn sign_up(
-        store: &dyn Store,
-        world: &World,
-        rules: &CompanionRules,
+        store: &'a dyn Store,
+        world: &'a World,
+        rules: &'a CompanionRules,
         seed: u64,
         count: u32,
         now: DateTime<Utc>,
@@ -59,66 +62,54 @@ impl SimulatedPeople {
             store.pay(id, coins, "welcome", now).await?;
             ids.push(id);
         }
-        Ok(Self { seed, ids })
+        Ok(Self {
+            store,
+            world: &world.name,
+            rules,
+            seed,
+            ids,
+        })
     }
 
     /// Simulates an evening: most people visit, call back the runaways they can afford, and sometimes have a
     /// companion meditate.
-    pub(super) async fn look_after(
-        &self,
-        store: &dyn Store,
-        world: &Slug,
-        rules: &CompanionRules,
-        now: DateTime<Utc>,
-    ) -> anyhow::Result<()> {
+    pub(super) async fn look_after(&self, now: DateTime<Utc>) -> anyhow::Result<()> {
         for owner in &self.ids {
             let day = Uuid::new_v5(&owner.0, now.to_rfc3339().as_bytes());
             let mut roll = Dice::new(self.seed, day).roll("visit");
             if !roll.chance(VISITS) {
                 continue;
             }
-            store.owner_seen(world, *owner, now).await?;
-            let visit = EveningVisit {
-                store,
-                world,
-                rules,
-                owner: *owner,
-                now,
-            };
-            visit.call_back(&mut roll).await?;
-            visit.console(&mut roll).await?;
+            self.store.owner_seen(self.world, *owner, now).await?;
+            self.call_back(*owner, now, &mut roll).await?;
+            self.console(*owner, now, &mut roll).await?;
         }
         Ok(())
     }
-}
 
-struct EveningVisit<'a> {
-    store: &'a dyn Store,
-    world: &'a Slug,
-    rules: &'a CompanionRules,
-    owner: AccountId,
-    now: DateTime<Utc>,
-}
-
-impl EveningVisit<'_> {
     /// One attempt for each runaway, the latest first, while there are coins.
-    async fn call_back(&self, roll: &mut Roll) -> anyhow::Result<()> {
+    async fn call_back(
+        &self,
+        owner: AccountId,
+        now: DateTime<Utc>,
+        roll: &mut Roll,
+    ) -> anyhow::Result<()> {
         let Some(rule) = &self.rules.runaway else {
             return Ok(());
         };
-        for gone in self.store.runaways(self.world, self.owner).await? {
+        for gone in self.store.runaways(self.world, owner).await? {
             let call = rule.call(&gone.name, gone.difficulty, roll);
             let attempt = Attempt {
-                owner: self.owner,
+                owner,
                 world: self.world.clone(),
                 companion: gone.id,
                 attempts: gone.attempts,
                 price: call.price,
                 succeeds: call.succeeds,
                 difficulty: call.difficulty,
-                key: format!("{} {}", gone.id, self.now.timestamp()),
+                key: format!("{} {}", gone.id, now.timestamp()),
                 text: call.text,
-                at: self.now,
+                at: now,
             };
             if let AttemptOutcome::TooPoor(_) = self.store.attempt(&attempt).await? {
                 break;
@@ -127,14 +118,19 @@ impl EveningVisit<'_> {
         Ok(())
     }
 
-    async fn console(&self, roll: &mut Roll) -> anyhow::Result<()> {
+    async fn console(
+        &self,
+        owner: AccountId,
+        now: DateTime<Utc>,
+        roll: &mut Roll,
+    ) -> anyhow::Result<()> {
         let Some(rule) = &self.rules.meditation else {
             return Ok(());
         };
         if !roll.chance(MEDITATES) {
             return Ok(());
         }
-        let household = self.store.household(self.world, self.owner).await?;
+        let household = self.store.household(self.world, owner).await?;
         let companions = household.map_or_else(Vec::new, |household| household.companions);
         let needs = |one: &&Companion| {
             one.mood == Mood::Unhappy
@@ -143,9 +139,9 @@ impl EveningVisit<'_> {
         };
         let needy = companions.iter().filter(needs);
         if let Some(one) = needy.max_by_key(|one| one.unhappy_count) {
-            let until = self.now + TimeDelta::hours(i64::from(rule.hours));
+            let until = now + TimeDelta::hours(i64::from(rule.hours));
             self.store
-                .meditate(self.world, self.owner, one.id, Some(until), self.now)
+                .meditate(self.world, owner, one.id, Some(until), now)
                 .await?;
         }
         Ok(())

@@ -125,7 +125,6 @@ impl YearReport {
     pub(super) fn print(&self) -> anyhow::Result<()> {
         say(&format!("Of {} people, on average:\n", self.people))?;
         say("month    talked  fell out  ran away  came back  coins found  coins spent")?;
-        #[expect(clippy::cast_precision_loss, reason = "a few years of coins")]
         let each = |sum: i64| sum as f64 / self.people.max(1) as f64;
         for (name, month) in &self.months {
             let conflicts =

@@ -106,12 +106,9 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     // The teacher's localhost is, from a student's machine, the board's host.
     let board = reqwest::Url::parse(&class.board)?;
     let host = board.host_str().unwrap_or_default();
-    let ClassServers {
-        rabbitmq,
-        kafka,
-        postgres,
-    } = &mut class.servers;
-    for url in [rabbitmq, kafka, postgres].into_iter().flatten() {
+    let urls = &mut class.servers;
+    let urls = [&mut urls.rabbitmq, &mut urls.kafka, &mut urls.postgres];
+    for url in urls.into_iter().flatten() {
         *url = at_host(url, host);
     }
     private::create_dir(home)?;

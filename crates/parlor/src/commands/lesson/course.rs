@@ -109,9 +109,6 @@ pub(super) fn numbered(number: u32) -> Option<&'static Lesson> {
 }
 
 /// The lesson whose number somebody typed.
-///
-/// # Errors
-/// Fails if there is no such lesson.
 pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
     let Ok(wanted) = number.trim_end_matches('.').parse::<u32>() else {
         let hint = suggest(number, "the commands", ACTIONS).unwrap_or_default();

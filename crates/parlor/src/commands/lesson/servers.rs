@@ -18,6 +18,10 @@ use std::time::Duration;
 
 /// How long to wait for a server that has only just been started.
 const WAIT: Duration = Duration::from_secs(10);
+/// The usual addresses of servers on this machine.
+const RABBITMQ: &str = "amqp://guest:guest@127.0.0.1:5672";
+const KAFKA: &str = "kafka://127.0.0.1:9092";
+const POSTGRES: &str = "postgres://postgres:parlor@127.0.0.1:5432/postgres";
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct LessonServers {
@@ -32,32 +36,13 @@ impl LessonServers {
     pub(super) fn choose(settings: &Settings, class: &ClassServers, lesson: &Lesson) -> Self {
         let choose = |server: NeededServer| {
             let (set, scheme, of_class, usual) = match server {
-                NeededServer::RabbitMq => (
-                    &settings.bus,
-                    "amqp",
-                    &class.rabbitmq,
-                    "amqp://guest:guest@127.0.0.1:5672",
-                ),
-                NeededServer::Kafka => (
-                    &settings.bus,
-                    "kafka",
-                    &class.kafka,
-                    "kafka://127.0.0.1:9092",
-                ),
-                NeededServer::Postgres => (
-                    &settings.store,
-                    "postgres",
-                    &class.postgres,
-                    "postgres://postgres:parlor@127.0.0.1:5432/postgres",
-                ),
+                NeededServer::RabbitMq => (&settings.bus, "amqp", &class.rabbitmq, RABBITMQ),
+                NeededServer::Kafka => (&settings.bus, "kafka", &class.kafka, KAFKA),
+                NeededServer::Postgres => (&settings.store, "postgres", &class.postgres, POSTGRES),
             };
-            let url = Some(set)
-                .filter(|url| url.starts_with(scheme))
-                .or(of_class.as_ref());
-            lesson
-                .servers
-                .contains(&server)
-                .then(|| url.map_or(usual, String::as_str).to_owned())
+            let own = Some(set).filter(|url| url.starts_with(scheme));
+            let url = own.or(of_class.as_ref()).map_or(usual, String::as_str);
+            lesson.servers.contains(&server).then(|| url.to_owned())
         };
         let partitions = format!("partitions={}", lesson.partitions.unwrap_or(1));
         let kafka = choose(NeededServer::Kafka).map(|url| with_query(&url, &partitions));
@@ -95,9 +80,6 @@ impl LessonServers {
     }
 
     /// Checks that the servers answer.
-    ///
-    /// # Errors
-    /// Fails with a remedy if one does not.
     pub(super) async fn reach(&self) -> anyhow::Result<()> {
         let remedy = |url: &str, flag| {
             format!(

@@ -87,10 +87,9 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
         .build()?;
     let readers = ReaderPool::connect(&base, args).await?;
     let started = Instant::now();
-    let counters = start_all(&client, &base, args, &readers).await?;
-    let ended = readers
-        .until_over(counters.started(), Duration::from_secs(args.patience))
-        .await;
+    let counters = start_all(&client, &base, args).await?;
+    let patience = Duration::from_secs(args.patience);
+    let ended = readers.until_over(&counters.started, patience).await;
     let report = counters.report(started.elapsed(), &readers.counters, ended);
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
@@ -110,12 +109,7 @@ fn is_this_machine(url: &Url) -> bool {
             .is_ok_and(|address| address.to_canonical().is_loopback())
 }
 
-async fn start_all(
-    client: &Client,
-    base: &Url,
-    args: &LoadArgs,
-    readers: &ReaderPool,
-) -> anyhow::Result<LoadCounters> {
+async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Result<LoadCounters> {
     let url = base.join(&format!("/api/worlds/{}/conversations", args.world))?;
     let at_once = Arc::new(Semaphore::new(args.at_once.into()));
     let mut pace = args.rate.map(|rate| {
@@ -144,13 +138,11 @@ async fn start_all(
             (start_one(request).await, asked.elapsed())
         });
         while let Some(done) = requests.try_join_next() {
-            let (id, took) = done?;
-            counters.count(id, took, readers);
+            counters.count(done?);
         }
     }
     while let Some(done) = requests.join_next().await {
-        let (id, took) = done?;
-        counters.count(id, took, readers);
+        counters.count(done?);
     }
     Ok(counters)
 }

@@ -30,7 +30,6 @@ pub(super) struct ReaderCounters {
 pub(super) struct ReaderPool {
     pub(super) counters: Arc<ReaderCounters>,
     changed: watch::Receiver<u64>,
-    ours: Mutex<HashSet<String>>,
     _readers: JoinSet<()>,
 }
 
@@ -61,29 +60,18 @@ impl ReaderPool {
         Ok(Self {
             counters,
             changed,
-            ours: Mutex::default(),
             _readers: readers,
         })
     }
 
-    /// Registers a started conversation whose end will be waited for.
-    pub(super) fn register(&self, conversation: String) {
-        self.ours.lock().insert(conversation);
-    }
-
-    /// Waits until the started conversations are over, or `patience` runs out. Returns how many are over.
-    pub(super) async fn until_over(&self, started: u64, patience: Duration) -> u64 {
+    /// Waits until the `started` conversations are over, or `patience` runs out. Returns how many are over.
+    pub(super) async fn until_over(&self, started: &HashSet<String>, patience: Duration) -> u64 {
+        let over = || started.intersection(&self.counters.ended.lock()).count();
         let mut changed = self.changed.clone();
-        let all_over = async { while self.over() < started && changed.changed().await.is_ok() {} };
+        let all_over = async { while over() < started.len() && changed.changed().await.is_ok() {} };
         // After a timeout the count is simply lower.
         let _ = tokio::time::timeout(patience, all_over).await;
-        self.over()
-    }
-
-    fn over(&self) -> u64 {
-        let ended = self.counters.ended.lock();
-        let ours = self.ours.lock();
-        ours.intersection(&ended).count() as u64
+        over() as u64
     }
 }
 

@@ -1,14 +1,16 @@
 //! The results of a load test.
 
-use super::readers::{ReaderCounters, ReaderPool};
+use super::readers::ReaderCounters;
 use crate::output::say;
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 #[derive(Debug, Default)]
 pub(super) struct LoadCounters {
+    /// The ids of the conversations that were started.
+    pub(super) started: HashSet<String>,
     answers: Vec<Duration>,
     failures: BTreeMap<String, u64>,
 }
@@ -43,23 +45,14 @@ struct Quantiles {
 }
 
 impl LoadCounters {
-    pub(super) fn count(
-        &mut self,
-        id: Result<String, String>,
-        took: Duration,
-        readers: &ReaderPool,
-    ) {
+    pub(super) fn count(&mut self, (id, took): (Result<String, String>, Duration)) {
         match id {
             Ok(id) => {
                 self.answers.push(took);
-                readers.register(id);
+                self.started.insert(id);
             }
             Err(reason) => *self.failures.entry(reason).or_default() += 1,
         }
-    }
-
-    pub(super) fn started(&self) -> u64 {
-        self.answers.len() as u64
     }
 
     pub(super) fn report(
@@ -72,7 +65,7 @@ impl LoadCounters {
         let seconds = elapsed.as_secs_f64().max(0.001);
         let messages = seen.messages.load(Ordering::Relaxed);
         LoadReport {
-            started: self.started(),
+            started: self.answers.len() as u64,
             ended,
             seconds,
             messages,

@@ -7,10 +7,9 @@ use crate::early_end::EarlyEnd;
 use crate::server::{models, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{bail, ensure};
-use parlor_dialect::llm::UsageMeter;
 use parlor_engine::Engine;
 use parlor_engine::mechanics::bots::Bots;
-use parlor_model::{Clock, Dice, ManualClock, SystemClock, World};
+use parlor_model::{Dice, ManualClock, World};
 use parlor_ports::store::{Change, Store};
 use parlor_store_sqlite::{LineRetention, SqliteOptions};
 use parlor_workers::StepRunner;
@@ -44,10 +43,8 @@ pub(super) async fn run(
     );
 
     let (talks, feeds) = (new_store().await?, new_store().await?);
-    let now: Arc<dyn Clock> = Arc::new(SystemClock);
-    let meter = UsageMeter::new(talks.0.clone(), now.clone());
     let end = EarlyEnd::new(args.calls);
-    let models = models::for_play(config, &meter, &end, now)?;
+    let models = models::for_play(config, talks.0.clone(), &end)?;
     let server = |(store, clock): (Arc<dyn Store>, Arc<ManualClock>)| {
         let runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
         let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));

@@ -194,7 +194,7 @@ impl Board {
         } else if self.help {
             self.help = false;
         } else if !control && !self.press_anywhere(key.code) {
-            match &mut self.transcript {
+            match self.transcript {
                 Some(_) => self.press_listening(key.code),
                 None => self.press_pane(key.code),
             }

@@ -59,9 +59,6 @@ impl ApiClient {
     }
 
     /// Checks that the server answers and has this world.
-    ///
-    /// # Errors
-    /// Fails if the server doesn't answer, or has no such world.
     pub(super) async fn reach(&self, world: Option<&str>) -> anyhow::Result<()> {
         let path = world.map_or("api/worlds".to_owned(), |name| format!("api/worlds/{name}"));
         match self.ask::<serde_json::Value>(&path, &[]).await {

@@ -134,12 +134,8 @@ pub(super) fn bars(values: &[u64], width: usize) -> String {
     let top = shown.iter().copied().max().unwrap_or(0).max(4);
     let bar = |value: &u64| {
         let level = value.saturating_mul(BARS.len() as u64).div_ceil(top);
-        let level = usize::try_from(level).unwrap_or(BARS.len());
-        if level == 0 {
-            ' '
-        } else {
-            BARS[level.min(BARS.len()) - 1]
-        }
+        let level = usize::try_from(level).unwrap_or(BARS.len()).min(BARS.len());
+        level.checked_sub(1).map_or(' ', |at| BARS[at])
     };
     let bars: String = shown.iter().map(bar).collect();
     format!("{bars:>width$}")

@@ -52,9 +52,6 @@ pub(super) struct BundledCharacter {
 
 impl WorldBundle {
     /// Packs the bundle. The same world always gives the same bytes.
-    ///
-    /// # Errors
-    /// Fails if the bundle can't be written.
     pub(super) fn write(&self, to: impl Write + Seek) -> anyhow::Result<()> {
         let mut zip = ZipWriter::new(to);
         let mut put = |name: &str, bytes: &[u8]| -> anyhow::Result<()> {

@@ -1,9 +1,7 @@
 //! A person's own account.
 
 mod export;
-mod sign_ins;
-
-pub(crate) use sign_ins::watch_router;
+pub(crate) mod sign_ins;
 
 use crate::api::accounts::json::Account;
 use crate::api::chat::characters;
@@ -19,23 +17,17 @@ use export::PersonExport;
 use parlor_model::account::{self, NAME_RULE, is_person_name};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(me, change, delete))
-        .routes(routes!(export_account))
-        .merge(sign_ins::router())
-}
 
 /// Your account
 #[utoipa::path(get, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = Account)))]
-async fn me(person: Person, State(app): State<AppState>) -> Result<Json<Account>, Problem> {
+pub(crate) async fn me(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<Json<Account>, Problem> {
     let account = own(&app, &person).await?;
-    let account = Account::with_guest(&*app.options.store, account).await?;
+    let account = Account::with_guest(&*app.store, account).await?;
     Ok(Json(account))
 }
 
@@ -43,7 +35,7 @@ async fn me(person: Person, State(app): State<AppState>) -> Result<Json<Account>
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schema(example = json!({"name": "Marla"}))]
-struct AccountChange {
+pub(crate) struct AccountChange {
     /// What characters call you: 1 to 100 characters in one line, none of them hidden. An empty string removes the
     /// name. Unchanged if omitted.
     name: Option<String>,
@@ -58,7 +50,7 @@ struct AccountChange {
         (status = 200, body = Account),
         (status = 422, description = "`invalid_name`"),
     ))]
-async fn change(
+pub(crate) async fn change(
     person: Person,
     State(app): State<AppState>,
     JsonBody(body): JsonBody<AccountChange>,
@@ -69,7 +61,7 @@ async fn change(
             name if is_person_name(name) => name,
             _ => return Err(Problem::refused("invalid_name", NAME_RULE)),
         };
-        app.options.store.set_name(person.account, name).await?;
+        app.store.set_name(person.account, name).await?;
     }
     me(person, State(app)).await
 }
@@ -78,10 +70,13 @@ async fn change(
 #[utoipa::path(get, path = "/me/export", tag = "people", operation_id = "export",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = PersonExport, description = "It holds no secrets: no password, no token.")))]
-async fn export_account(person: Person, State(app): State<AppState>) -> Result<Response, Problem> {
+pub(crate) async fn export_account(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<Response, Problem> {
     app.auth.is_still(&person).await?;
     let account = own(&app, &person).await?;
-    let body = export::body(app.options.store.clone(), account).await?;
+    let body = export::body(&app, account).await?;
     let file = "attachment; filename=\"parlor-export.json\"";
     let headers = [
         (header::CONTENT_TYPE, "application/json"),
@@ -97,14 +92,17 @@ async fn export_account(person: Person, State(app): State<AppState>) -> Result<R
 #[utoipa::path(delete, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 204, description = "It is gone.")))]
-async fn delete(person: Person, State(app): State<AppState>) -> Result<StatusCode, Problem> {
+pub(crate) async fn delete(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<StatusCode, Problem> {
     app.auth.is_still(&person).await?;
     let account = person.account.0;
-    if let Some(chat) = &app.options.chat {
+    if let Some(chat) = &app.chat {
         // Anybody connected to one of these sessions is disconnected.
         chat.delete_all(account).await?;
     }
-    if app.options.store.delete_account(person.account).await? {
+    if app.store.delete_account(person.account).await? {
         app.auth.ended.look().await;
         characters::refresh_casts(&app).await;
         Ok(StatusCode::NO_CONTENT)
@@ -115,6 +113,6 @@ async fn delete(person: Person, State(app): State<AppState>) -> Result<StatusCod
 
 /// Loads the caller's account, which may have just been deleted.
 pub(crate) async fn own(app: &AppState, person: &Person) -> Result<account::Account, Problem> {
-    let account = app.options.store.account(person.account).await?;
+    let account = app.store.account(person.account).await?;
     account.ok_or_else(signed_out)
 }

@@ -23,20 +23,12 @@ use tokio::sync::Semaphore;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// Maximum number of pages that are notified of a sign-out. Any others have to poll.
 const WATCHES_MAX: usize = 50_000;
 /// The read buffer size and maximum frame size of such a connection, which carries no messages.
 const FRAME_BYTES_MAX: usize = 128;
-
-pub(super) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(sign_ins, end_others))
-        .routes(routes!(end_one))
-}
 
 /// `GET /me/watch`: a WebSocket that carries no messages and closes when the person is signed out.
 pub(crate) fn watch_router(app: AppState) -> Router {
@@ -57,12 +49,12 @@ pub(crate) struct SignInList {
 /// Where you are signed in
 #[utoipa::path(get, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = SignInList)))]
-async fn sign_ins(
+pub(crate) async fn sign_ins(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<SignInList>, Problem> {
-    let now = app.options.clock.now();
-    let grants = app.options.store.grants(person.account).await?;
+    let now = app.clock.now();
+    let grants = app.store.grants(person.account).await?;
     let lasting = grants.into_iter().filter(|grant| now < grant.expires_at);
     let items = lasting.map(|grant| SignIn {
         current: grant.id == person.sign_in,
@@ -76,7 +68,10 @@ async fn sign_ins(
 /// Sign out everywhere else
 #[utoipa::path(delete, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
     responses((status = 204, description = "Only the sign-in of this request is left.")))]
-async fn end_others(person: Person, State(app): State<AppState>) -> Result<StatusCode, Problem> {
+pub(crate) async fn end_others(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<StatusCode, Problem> {
     end(&app, &person, GrantFilter::Others(person.sign_in)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -89,7 +84,7 @@ async fn end_others(person: Person, State(app): State<AppState>) -> Result<Statu
         (status = 404, description = "`unknown_sign_in`"),
         IdErrors,
     ))]
-async fn end_one(
+pub(crate) async fn end_one(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
@@ -102,8 +97,7 @@ async fn end_one(
 }
 
 async fn end(app: &AppState, person: &Person, which: GrantFilter) -> Result<u64, Problem> {
-    let store = &app.options.store;
-    let ended = store.revoke_grants(person.account, which).await?;
+    let ended = app.store.revoke_grants(person.account, which).await?;
     app.auth.ended.look().await;
     Ok(ended)
 }
@@ -129,7 +123,7 @@ async fn watch(
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);
     let signed_in = person.map(|person| app.auth.ended.watch(person.sign_in));
-    let (limits, shutdown) = (app.options.limits.chat, app.options.shutdown.clone());
+    let (limits, shutdown) = (app.limits.chat, app.shutdown.clone());
     Ok(upgrade.on_upgrade(move |mut socket| async move {
         let end = match &signed_in {
             Ok(signed_in) => wait_for_end(&mut socket, signed_in, limits, &shutdown).await,

@@ -1,6 +1,5 @@
 //! A bot's WebSocket, from the first frame to the last.
 
-use super::to_json;
 use crate::api::bots::unanswered::{BotTurn, PREFETCH, UnansweredLines};
 use crate::state::AppState;
 use axum::extract::ws::{Message, WebSocket};
@@ -54,13 +53,13 @@ impl BotConnection {
         let every = Duration::from_secs(self.holder.renew_seconds.into());
         let mut renew = tokio::time::interval(every);
         renew.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let shutdown = self.app.options.shutdown.clone();
+        let shutdown = self.app.shutdown.clone();
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return Ok(()),
                 _ = renew.tick() => {
                     self.renew().await?;
-                    let over = self.unanswered.sweep(&*self.app.options.store).await;
+                    let over = self.unanswered.sweep(&*self.app.store).await;
                     self.settle(over, Verdict::Ack).await;
                 }
                 deliveries = subscription.next(PREFETCH.into()) => {
@@ -73,7 +72,7 @@ impl BotConnection {
                     Some(Ok(Message::Text(text))) => self.answer(text.as_str()).await?,
                     Some(Ok(Message::Binary(_))) => {
                         let error = BotError::refused("invalid_request", "frames must be text");
-                        self.send(&error_frame(&error)).await?;
+                        self.send(&json!(error)).await?;
                     }
                     Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
                     Some(Ok(Message::Close(_)) | Err(_)) | None => return Ok(()),
@@ -83,10 +82,10 @@ impl BotConnection {
     }
 
     async fn renew(&mut self) -> Result<(), Disconnect> {
-        let renewed = self.app.options.bots.holder(&self.key).await;
+        let renewed = self.app.bots.holder(&self.key).await;
         match renewed {
             Err(error) if !error.retryable => {
-                self.send(&error_frame(&error)).await?;
+                self.send(&json!(error)).await?;
                 Err(Disconnect)
             }
             // A brief store outage is no reason to disconnect.
@@ -105,7 +104,7 @@ impl BotConnection {
             }
         };
         let turn = BotTurn::of(&event);
-        let is_stale = delivery.redelivered && turn.is_over(&*self.app.options.store).await;
+        let is_stale = delivery.redelivered && turn.is_over(&*self.app.store).await;
         let done = match event_frame(&event) {
             Some(frame) if !is_stale => {
                 self.send(&frame).await?;
@@ -118,10 +117,8 @@ impl BotConnection {
     }
 
     async fn settle(&self, deliveries: impl IntoIterator<Item = Delivery>, verdict: Verdict) {
-        let ends: Vec<_> = deliveries
-            .into_iter()
-            .map(|delivery| (delivery, verdict.clone()))
-            .collect();
+        let end = |delivery| (delivery, verdict.clone());
+        let ends: Vec<_> = deliveries.into_iter().map(end).collect();
         if !ends.is_empty()
             && let Err(error) = self.settler.settle(ends).await
         {
@@ -142,22 +139,20 @@ impl BotConnection {
         let reply = match parsed {
             Ok(request) => {
                 let request = request.with_key(&self.key);
-                self.app.options.bots.ask(&self.holder.world, request).await
+                self.app.bots.ask(&self.holder.world, request).await
             }
             Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
         };
         // In a paused world, the line has been put back in the outbox.
-        let is_stored = reply
-            .as_ref()
-            .err()
-            .is_none_or(|error| matches!(error.code, "stale" | "paused"));
+        let error = reply.as_ref().err();
+        let is_stored = error.is_none_or(|error| matches!(error.code, "stale" | "paused"));
         if is_stored && let Some((conversation, message)) = answers {
             let answered = self.unanswered.answered(conversation, message);
             self.settle(answered, Verdict::Ack).await;
         }
         let frame = match &reply {
-            Ok(reply) => to_json(reply),
-            Err(error) => error_frame(error),
+            Ok(reply) => json!(reply),
+            Err(error) => json!(error),
         };
         self.send(&frame).await?;
         match reply {
@@ -187,10 +182,4 @@ fn event_frame(event: &Envelope) -> Option<Value> {
         })),
         _ => None,
     }
-}
-
-fn error_frame(error: &BotError) -> Value {
-    json!({
-        "type": "error", "code": error.code, "detail": error.detail, "retryable": error.retryable,
-    })
 }

@@ -36,7 +36,7 @@ const CARD_FIELDS: [&str; 7] = [
     "greeting": "Wind from the west. Sit down.", "visibility": "private"}))]
 // Generated clients know it by this name.
 #[schema(as = Wanted)]
-pub(super) struct CharacterDraft {
+pub(crate) struct CharacterDraft {
     /// Display name, at most 60 characters. It can't be changed later.
     #[schema(max_length = 60)]
     pub(super) name: Option<String>,
@@ -146,7 +146,7 @@ pub(super) async fn check_fit(
     card: &Arc<Card>,
 ) -> Result<(), Problem> {
     let character = Arc::new(world.newcomer(card.slug(), card.slug(), card));
-    let completion = &app.options.completion;
+    let completion = &app.completion;
     let overflow = completion.persona_overflow(&world.name, character).await;
     let Some(PersonaOverflow { tokens, tokens_max }) = overflow else {
         return Ok(());

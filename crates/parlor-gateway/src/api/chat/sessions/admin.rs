@@ -11,14 +11,6 @@ use axum::Json;
 use axum::extract::State;
 use parlor_model::ConversationId;
 use parlor_model::account::Username;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(super) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(sessions_of))
-        .routes(routes!(messages_of))
-}
 
 /// Somebody's talks with characters
 ///
@@ -31,14 +23,14 @@ pub(super) fn router() -> OpenApiRouter<AppState> {
         (status = 404, description = "`unknown_account`"),
         AdminErrors,
     ))]
-async fn sessions_of(
+pub(crate) async fn sessions_of(
     Admin(admin): Admin,
     State(app): State<AppState>,
     Path(username): Path<String>,
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
     let found = match Username::new(username) {
-        Ok(username) => app.options.store.account_named(&username).await?,
+        Ok(username) => app.store.account_named(&username).await?,
         Err(_) => None,
     };
     let (account, _) = found.ok_or_else(|| {
@@ -61,13 +53,13 @@ async fn sessions_of(
         (status = 404, description = "`unknown_session`"),
         AdminErrors, IdErrors,
     ))]
-async fn messages_of(
+pub(crate) async fn messages_of(
     Admin(admin): Admin,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
     Query(query): Query<LinesQuery>,
 ) -> Result<Json<LineList>, Problem> {
-    let session = app.options.store.session(id).await?;
+    let session = app.store.session(id).await?;
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;

@@ -1,6 +1,6 @@
 //! A person's own sessions, and what was said in them.
 
-mod admin;
+pub(crate) mod admin;
 
 use super::json::{LastWords, LineList, SessionList, SessionShape, with_help};
 use crate::api::{cursor, limit};
@@ -18,21 +18,11 @@ use parlor_model::{ConversationId, Session};
 use parlor_ports::sessions::SessionFilter;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
-
-pub(crate) fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(my_sessions))
-        .routes(routes!(session_messages))
-        .routes(routes!(rename_session, delete_session))
-        .merge(admin::router())
-}
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct ListQuery {
+pub(crate) struct ListQuery {
     /// Only those with this character (id).
     character_id: Option<Uuid>,
     /// The `nextCursor` of the previous page.
@@ -44,7 +34,7 @@ struct ListQuery {
 /// Your talks with characters
 #[utoipa::path(get, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(ListQuery),
     responses((status = 200, body = SessionList)))]
-async fn my_sessions(
+pub(crate) async fn my_sessions(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<ListQuery>,
@@ -55,7 +45,7 @@ async fn my_sessions(
         (ConversationId(one.id), after)
     };
     let latest: Vec<_> = list.items.iter().map(latest).collect();
-    let lines = app.options.store.lines_since(&latest).await?;
+    let lines = app.store.lines_since(&latest).await?;
     for session in &mut list.items {
         let last = lines
             .iter()
@@ -66,13 +56,12 @@ async fn my_sessions(
     Ok(Json(list))
 }
 
-/// Lists an account's sessions.
 async fn sessions_page(
     app: &AppState,
     owner: Uuid,
     query: &ListQuery,
 ) -> Result<SessionList, Problem> {
-    let worlds = app.options.worlds.all();
+    let worlds = app.worlds.all();
     let with = query.character_id.map(|id| {
         worlds.iter().find_map(|world| {
             let character = world.character_of_id(id)?;
@@ -86,16 +75,16 @@ async fn sessions_page(
     let with = with.flatten();
     let filter = SessionFilter { owner, with };
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let store = &app.options.store;
+    let store = &app.store;
     let page = store.sessions(&filter, after, limit(query.limit)?).await?;
-    let shape = |session| SessionShape::of(session, &app.options.worlds);
+    let shape = |session| SessionShape::of(session, &app.worlds);
     let List { items, next_cursor } = List::mapped(page, shape);
     Ok(SessionList { items, next_cursor })
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct LinesQuery {
+pub(crate) struct LinesQuery {
     /// Only lines after this order.
     after: Option<u32>,
     /// Only lines before this order; without `after`, the latest of them.
@@ -112,7 +101,7 @@ struct LinesQuery {
         (status = 404, description = "`unknown_session`"),
         IdErrors,
     ))]
-async fn session_messages(
+pub(crate) async fn session_messages(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -122,7 +111,6 @@ async fn session_messages(
     lines_page(&app, &session, &query).await.map(Json)
 }
 
-/// Reads a page of a session's lines.
 async fn lines_page(
     app: &AppState,
     session: &Session,
@@ -135,20 +123,20 @@ async fn lines_page(
         .after
         .or(before.map(|before| before.saturating_sub(limit + 1)));
     let after = after.unwrap_or(0).min(i32::MAX.unsigned_abs());
-    let store = &app.options.store;
+    let store = &app.store;
     let mut lines = store.session_lines(session.id, after, limit).await?;
     lines.retain(|line| before.is_none_or(|before| line.order < before));
     let more = lines.len() == limit as usize;
     Ok(LineList {
         next_after: lines.last().filter(|_| more).map(|line| line.order),
-        items: with_help(&app.options.worlds, session, lines),
+        items: with_help(&app.worlds, session, lines),
     })
 }
 
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 #[schema(example = json!({"title": "The one about the boots"}))]
-struct Renaming {
+pub(crate) struct Renaming {
     /// The new title, at most 80 characters.
     #[schema(min_length = 1, max_length = 80)]
     title: String,
@@ -164,7 +152,7 @@ struct Renaming {
         (status = 422, description = "`invalid_title`"),
         IdErrors,
     ))]
-async fn rename_session(
+pub(crate) async fn rename_session(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
@@ -178,12 +166,12 @@ async fn rename_session(
             format!("a title must have 1 to {TITLE_CHARS_MAX} visible characters"),
         ));
     }
-    let store = &app.options.store;
+    let store = &app.store;
     if !store.rename_session(id, person.account.0, title).await? {
         return Err(unknown(id));
     }
     let session = owned(&app, &person, id).await?;
-    Ok(Json(SessionShape::of(session, &app.options.worlds)))
+    Ok(Json(SessionShape::of(session, &app.worlds)))
 }
 
 /// Delete a talk of yours, with everything said in it
@@ -194,15 +182,15 @@ async fn rename_session(
         (status = 404, description = "`unknown_session`"),
         IdErrors,
     ))]
-async fn delete_session(
+pub(crate) async fn delete_session(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
 ) -> Result<StatusCode, Problem> {
     let account = person.account.0;
-    let deleted = match &app.options.chat {
+    let deleted = match &app.chat {
         Some(chat) => chat.delete(account, id).await?,
-        None => app.options.store.delete_session(id, account).await?,
+        None => app.store.delete_session(id, account).await?,
     };
     if !deleted {
         return Err(unknown(id));
@@ -212,7 +200,7 @@ async fn delete_session(
 
 /// Loads one of the person's sessions. Somebody else's session is reported as unknown.
 async fn owned(app: &AppState, person: &Person, id: ConversationId) -> Result<Session, Problem> {
-    let session = app.options.store.session(id).await?;
+    let session = app.store.session(id).await?;
     session
         .filter(|session| session.owner == person.account.0)
         .ok_or_else(|| unknown(id))

@@ -9,7 +9,6 @@ use parlor_ports::chat::{SessionNotice, SessionUpdate};
 /// later ones, which may include its own answer.
 const AROUND: u32 = 16;
 
-/// What a request waits for.
 pub(super) struct AwaitedAnswer {
     /// The line that is answered, or rewritten.
     pub(super) line: SessionLine,

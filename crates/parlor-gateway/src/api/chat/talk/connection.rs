@@ -17,17 +17,6 @@ pub(super) struct HubConnection {
 }
 
 impl HubConnection {
-    pub(super) async fn in_new_session(
-        chat: &ChatEndpoint,
-        person: &Person,
-        world: &Slug,
-        character: &Slug,
-    ) -> Result<Self, Problem> {
-        let choice = SessionChoice::New(ConversationId((chat.ids)()));
-        let partner = (world.clone(), character.clone());
-        Self::join(chat, person, partner, choice, false).await
-    }
-
     /// Connects to one of the person's own sessions. They already have the lines up to `after`.
     pub(super) async fn open(
         chat: &ChatEndpoint,
@@ -43,7 +32,7 @@ impl HubConnection {
         Self::join(chat, person, (found.world, found.character), choice, pieces).await
     }
 
-    async fn join(
+    pub(super) async fn join(
         chat: &ChatEndpoint,
         person: &Person,
         (world, character): (Slug, Slug),

@@ -20,16 +20,6 @@ use parlor_model::{ConversationId, LineEdit, MessageId};
 use parlor_ports::chat::{CommandResult, SessionCommand};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub(super) fn router() -> OpenApiRouter<ChatEndpoint> {
-    OpenApiRouter::new()
-        .routes(routes!(change_line, delete_line))
-        .routes(routes!(regenerate_line))
-        .routes(routes!(continue_line))
-        .routes(routes!(branch_session))
-}
 
 /// The talk id and line id from a request path.
 pub(crate) struct LinePath(pub(crate) ConversationId, pub(crate) MessageId);
@@ -89,7 +79,7 @@ impl LineChange {
         (status = 429, description = "`too_fast`"),
         IdErrors, SessionErrors,
     ))]
-async fn change_line(
+pub(crate) async fn change_line(
     person: Person,
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
@@ -118,7 +108,7 @@ async fn change_line(
         (status = 429, description = "`too_fast`"),
         IdErrors, SessionErrors,
     ))]
-async fn delete_line(
+pub(crate) async fn delete_line(
     person: Person,
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
@@ -133,7 +123,7 @@ async fn delete_line(
 #[schema(example = json!({"stream": false}))]
 // Generated clients know it by this name.
 #[schema(as = AnswerWish)]
-struct AnswerOptions {
+pub(crate) struct AnswerOptions {
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
 }
@@ -154,7 +144,7 @@ struct AnswerOptions {
         (status = 429, description = "`too_fast`, `full`"),
         IdErrors, SessionErrors,
     ))]
-async fn regenerate_line(
+pub(crate) async fn regenerate_line(
     person: Person,
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
@@ -180,7 +170,7 @@ async fn regenerate_line(
         (status = 429, description = "`too_fast`, `full`"),
         IdErrors, SessionErrors,
     ))]
-async fn continue_line(
+pub(crate) async fn continue_line(
     person: Person,
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
@@ -223,7 +213,7 @@ async fn ask(
         (status = 429, description = "`too_fast`"),
         IdErrors, SessionErrors,
     ))]
-async fn branch_session(
+pub(crate) async fn branch_session(
     person: Person,
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,

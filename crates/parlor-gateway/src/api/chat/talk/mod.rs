@@ -26,43 +26,34 @@ use axum::routing::{MethodFilter, on};
 use axum::{Json, Router};
 use connection::HubConnection;
 use parlor_model::{ConversationId, MessageId};
-use parlor_ports::chat::{ChatError, SessionCommand};
+use parlor_ports::chat::{ChatError, SessionChoice, SessionCommand};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 use uuid::Uuid;
 
-pub(crate) fn router() -> OpenApiRouter<ChatEndpoint> {
-    OpenApiRouter::new()
-        .routes(routes!(begin_session))
-        .routes(routes!(say))
-        .routes(routes!(stop_answer))
-        .routes(routes!(session_events))
-        .merge(lines::router())
+/// These operations, proxied to a `chat-ws`.
+pub(crate) fn forwarded(routes: OpenApiRouter<ChatEndpoint>, to: HttpProxy) -> Router {
+    each_operation(routes, forward).with_state(to)
 }
 
-/// The same operations, proxied to a `chat-ws`.
-pub(crate) fn forwarded(to: HttpProxy) -> Router {
-    each_operation(forward).with_state(to)
-}
-
-/// The same operations, refused because this process has no chat.
-pub(crate) fn refused(app: AppState) -> Router {
+/// These operations, refused because this process has no chat.
+pub(crate) fn refused(routes: OpenApiRouter<ChatEndpoint>, app: AppState) -> Router {
     let refuse = |_: Person| async {
         let detail = "nobody talks with characters at this address: serve a world for that ('parlor up companions'), \
                       or tell the gateway where its chat-ws is (--chat-addr)";
         Problem::not_found("no_talks_here", detail)
     };
-    each_operation(refuse).with_state(app)
+    each_operation(routes, refuse).with_state(app)
 }
 
 /// Routes each method separately, because the gateway serves other methods on the same paths.
 fn each_operation<T: 'static, S: Clone + Send + Sync + 'static>(
+    routes: OpenApiRouter<ChatEndpoint>,
     handler: impl Handler<T, S>,
 ) -> Router<S> {
     let mut all = Router::new();
-    for (path, item) in router().into_openapi().paths.paths {
+    for (path, item) in routes.into_openapi().paths.paths {
         let methods = [
             (item.get, MethodFilter::GET),
             (item.post, MethodFilter::POST),
@@ -85,7 +76,7 @@ impl From<FrameMistake> for Problem {
 /// The character to talk with.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"character": "ines-okafor"}))]
-struct NewSession {
+pub(crate) struct NewSession {
     /// Id or slug of the character.
     character: String,
     /// Slug of the world, if several have a character with this slug.
@@ -100,7 +91,7 @@ struct NewSession {
         (status = 404, description = "`unknown_character`, `no_talks_here`"),
         (status = 429, description = "`too_fast`, `full`"),
     ))]
-async fn begin_session(
+pub(crate) async fn begin_session(
     person: Person,
     State(chat): State<ChatEndpoint>,
     JsonBody(body): JsonBody<NewSession>,
@@ -112,8 +103,9 @@ async fn begin_session(
     let unknown = || ChatError::UnknownCharacter(excerpt(&body.character));
     let (world, character) = found.ok_or_else(unknown)?;
     chat.chat.count_line(person.account.0).await?;
-    let connection =
-        HubConnection::in_new_session(&chat, &person, &world.name, &character.slug).await?;
+    let choice = SessionChoice::New(ConversationId((chat.ids)()));
+    let partner = (world.name.clone(), character.slug.clone());
+    let connection = HubConnection::join(&chat, &person, partner, choice, false).await?;
     let mut session = SessionShape::of(connection.joined.session.clone(), &chat.worlds);
     session.greeting = first_words(&character, &connection.visitor);
     Ok((StatusCode::CREATED, Json(session)))
@@ -122,7 +114,7 @@ async fn begin_session(
 /// What somebody says.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"content": "Is the sky clear tonight?"}))]
-struct SaidLine {
+pub(crate) struct SaidLine {
     /// The words.
     content: String,
     /// An id of your own. A line that is sent again with the same id is stored only once.
@@ -148,7 +140,7 @@ struct SaidLine {
         (status = 429, description = "`too_fast`, `full`"),
         IdErrors, SessionErrors,
     ))]
-async fn say(
+pub(crate) async fn say(
     person: Person,
     State(chat): State<ChatEndpoint>,
     Id(session): Id<ConversationId>,
@@ -173,7 +165,7 @@ async fn say(
 #[utoipa::path(post, path = "/me/sessions/{id}/stop", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses((status = 204, description = "It is being stopped, if there is one."), IdErrors, SessionErrors))]
-async fn stop_answer(
+pub(crate) async fn stop_answer(
     person: Person,
     State(chat): State<ChatEndpoint>,
     Id(session): Id<ConversationId>,
@@ -184,7 +176,7 @@ async fn stop_answer(
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct AfterLine {
+pub(crate) struct AfterLine {
     /// Id of the last line that you have: those after it come first. The `Last-Event-ID` header works too.
     after: Option<Uuid>,
 }
@@ -200,7 +192,7 @@ struct AfterLine {
         (status = 429, description = "`full`"),
         IdErrors, SessionErrors,
     ))]
-async fn session_events(
+pub(crate) async fn session_events(
     person: Person,
     State(chat): State<ChatEndpoint>,
     Id(session): Id<ConversationId>,

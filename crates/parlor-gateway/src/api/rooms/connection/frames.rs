@@ -78,7 +78,6 @@ pub(super) fn failure(error: RoomError) -> Utf8Bytes {
     ServerFrame::from(FrameMistake(problem.code(), problem.detail().to_owned())).text()
 }
 
-/// A frame that a person sends.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum RoomClientFrame {
     Line(SentRoomLine),
@@ -94,12 +93,7 @@ pub(super) fn read(
 ) -> Result<RoomClientFrame, FrameMistake> {
     let mut sent = object(text)?;
     let kind = sent.remove("type");
-    let who = || {
-        sent.get("who")
-            .filter(|who| !who.is_null())
-            .map(member)
-            .transpose()
-    };
+    let who = sent.get("who").filter(|who| !who.is_null());
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
             let whispered_to = sent
@@ -119,37 +113,32 @@ pub(super) fn read(
                 whisper,
             }));
         }
-        Some("leave") => RoomCommand::SetPresent(who()?, false),
-        Some("return") => RoomCommand::SetPresent(who()?, true),
+        Some("leave") => RoomCommand::SetPresent(who.map(member).transpose()?, false),
+        Some("return") => RoomCommand::SetPresent(who.map(member).transpose()?, true),
         Some("stop") => RoomCommand::Stop,
         Some("regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
-            let (line, command) = match client_frame::read(text, bytes_max, true)? {
-                ClientFrame::Command(SessionCommand::Regenerate(line)) => {
-                    (line, RoomLineCommand::Regenerate)
-                }
-                ClientFrame::Command(SessionCommand::Edit(line, edit)) => {
-                    (line, RoomLineCommand::Edit(edit))
-                }
-                ClientFrame::Command(SessionCommand::Branch(line)) => {
-                    (line, RoomLineCommand::Branch)
-                }
-                _ => {
-                    return Err(mistake(
-                        "impossible",
-                        "a line of a room can't be continued: ask them to go on",
-                    ));
-                }
-            };
-            return Ok(RoomClientFrame::LineCommand(line, command));
+            return line_command(client_frame::read(text, bytes_max, true)?);
         }
         Some(_) => {
-            return Err(mistake(
-                "unknown_type",
-                "'type' is message, leave, return, stop, regenerate, choose, edit, delete or branch",
-            ));
+            let known = "'type' is message, leave, return, stop, regenerate, choose, edit, delete or branch";
+            return Err(mistake("unknown_type", known));
         }
     };
     Ok(RoomClientFrame::Command(command))
+}
+
+/// A chat's command for a line, as a room's.
+fn line_command(frame: ClientFrame) -> Result<RoomClientFrame, FrameMistake> {
+    let (line, command) = match frame {
+        ClientFrame::Command(SessionCommand::Regenerate(id)) => (id, RoomLineCommand::Regenerate),
+        ClientFrame::Command(SessionCommand::Edit(id, edit)) => (id, RoomLineCommand::Edit(edit)),
+        ClientFrame::Command(SessionCommand::Branch(id)) => (id, RoomLineCommand::Branch),
+        _ => {
+            let why = "a line of a room can't be continued: ask them to go on";
+            return Err(mistake("impossible", why));
+        }
+    };
+    Ok(RoomClientFrame::LineCommand(line, command))
 }
 
 fn members(list: Option<&Value>) -> Result<Vec<String>, FrameMistake> {

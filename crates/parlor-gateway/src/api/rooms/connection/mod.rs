@@ -59,9 +59,9 @@ async fn enter(
     };
     let token = query.token.as_deref();
     let person = handshake::person(&app.auth, ROUTE, (&method, &headers), token).await;
-    let limits = app.options.limits;
+    let limits = app.limits;
     handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
-        match (person, id.parse(), app.options.rooms.clone()) {
+        match (person, id.parse(), app.rooms.clone()) {
             (Ok(person), Ok(id), Some(rooms)) => {
                 serve(app, rooms, socket, person, (id, query)).await
             }
@@ -80,7 +80,7 @@ async fn serve(
     person: Person,
     (id, query): (ConversationId, RoomQuery),
 ) {
-    let limits = app.options.limits.chat;
+    let limits = app.limits.chat;
     let signed_in = app.auth.ended.watch(person.sign_in);
     let connecting = async {
         let visitor = app.visitor(&person).await?;
@@ -154,27 +154,22 @@ impl RoomClient {
         resumed: bool,
         signed_out: impl Future<Output = ()>,
     ) -> Result<(), Ending> {
-        let RoomConnection {
-            slot,
-            room,
-            missed,
-            mut updates,
-        } = connection;
+        let (room, mut updates) = (connection.room, connection.updates);
         let greeting = RoomFrame::Connection {
             message: "Connected to room",
             title: &room.state.title,
-            you: slot.seat,
+            you: self.slot.seat,
             members: RoomMemberShape::all(&room),
             username: person.username.as_str(),
             resumed,
-            timestamp: self.app.options.clock.now(),
+            timestamp: self.app.clock.now(),
         };
         self.send(&greeting).await?;
-        for line in missed {
+        for line in connection.missed {
             self.send_line(line, RoomFrame::line).await?;
         }
         drop(room);
-        let shutdown = self.app.options.shutdown.clone();
+        let shutdown = self.app.shutdown.clone();
         tokio::pin!(signed_out);
         loop {
             tokio::select! {
@@ -299,14 +294,13 @@ impl RoomClient {
         named: NamedRoomLine,
         frame: fn(NamedRoomLine) -> RoomFrame<'static>,
     ) -> Result<(), Ending> {
-        let (options, line) = (self.app.options.clone(), &named.line);
+        let (options, line) = (self.app.clone(), &named.line);
         // Somebody who only listens is not idle.
         self.socket.keep_open();
         let is_new = line.order > self.last;
         self.last = self.last.max(line.order);
-        let world = (line.seat == self.slot.seat)
-            .then(|| options.worlds.get(&self.world))
-            .flatten();
+        let is_theirs = line.seat == self.slot.seat;
+        let world = is_theirs.then(|| options.worlds.get(&self.world)).flatten();
         let language =
             world.and_then(|world| world.crisis.as_ref()?.recognise(&line.text).cloned());
         let language = language.filter(|_| self.help_shown.is_due(line.order));

@@ -18,7 +18,7 @@ pub(super) async fn create(
     Caller(viewer): Caller,
     request: Request,
 ) -> Result<Response, Problem> {
-    let body = read_body(request, state.app.options.limits).await?;
+    let body = read_body(request, state.app.limits.body_bytes_max).await?;
     let (talk, echo) = request::read(&body)?;
     let events = |header| ResponseEvents::new(header, echo);
     answer(&state, &viewer, talk, events).await

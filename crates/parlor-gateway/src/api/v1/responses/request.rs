@@ -35,10 +35,6 @@ struct InputItem {
     kind: Option<String>,
 }
 
-/// Parses a request body.
-///
-/// # Errors
-/// Fails if the body is not JSON, lacks a required field, or asks for something unsupported.
 pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     let sent: ResponsesBody = request::read(body)?;
     let model = request::model(sent.model.clone())?;
@@ -107,10 +103,8 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
         Some(Value::String(text)) => vec![json!({ "role": "user", "content": text })],
         Some(Value::Array(items)) => items,
         Some(_) => {
-            return Err(invalid(
-                "input",
-                "'input' must be a string or a list of messages",
-            ));
+            let detail = "'input' must be a string or a list of messages";
+            return Err(invalid("input", detail));
         }
     };
     let mut messages = Vec::with_capacity(items.len());

@@ -28,7 +28,7 @@ fn money(text: &str) -> Result<f64, &'static str> {
 impl CapArgs {
     /// These caps, with any missing flag defaulting to the lowest value in the file.
     pub(super) fn with_defaults_of(self, study: &Study) -> Self {
-        let all = || study.conditions.iter().map(|one| &one.experiment.thinking);
+        let all = || study.plans().map(|plan| &plan.thinking);
         let calls = all().filter_map(|one| one.calls_max).min();
         let tokens = all().filter_map(|one| one.tokens_max).min();
         let cost = all().filter_map(|one| one.cost_max).reduce(f64::min);

@@ -44,20 +44,17 @@ impl ChosenModel {
 
     /// What one call costs.
     pub(crate) fn spending(&self, tokens_in: u64, tokens_out: u64) -> ModelSpending {
-        let call = ModelSpending::of_call(tokens_in, tokens_out);
-        priced(call, self.price.as_ref())
+        priced(ModelSpending::of_call(tokens_in, tokens_out), self.price)
     }
 }
 
 #[expect(clippy::cast_precision_loss, reason = "tokens are far below 2^52")]
-fn priced(spending: ModelSpending, price: Option<&ThinkingPrice>) -> ModelSpending {
-    let cost = |price: &ThinkingPrice| {
-        (spending.tokens_in as f64 * price.read + spending.tokens_out as f64 * price.written) / 1e6
-    };
-    ModelSpending {
-        cost: price.map_or(0.0, cost),
-        ..spending
+fn priced(mut spending: ModelSpending, price: Option<ThinkingPrice>) -> ModelSpending {
+    if let Some(ThinkingPrice { read, written }) = price {
+        spending.cost =
+            (spending.tokens_in as f64 * read + spending.tokens_out as f64 * written) / 1e6;
     }
+    spending
 }
 
 pub(crate) struct StudyModels {
@@ -72,14 +69,13 @@ pub(crate) struct StudyModels {
 impl StudyModels {
     /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
     pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
-        let plans = study.conditions.iter().map(|one| &one.experiment);
         let mut choice = Self {
-            models: plans.clone().map(ChosenModel::none).collect(),
+            models: study.plans().map(ChosenModel::none).collect(),
             prices: BTreeMap::new(),
             caps: caps.with_defaults_of(study),
             concurrency_max: 1,
         };
-        if !study.any(Experiment::asks_model) {
+        if !study.plans().any(Experiment::asks_model) {
             return Ok(choice);
         }
         let is_swept = study.swept.iter().any(|path| path == "thinking.model");
@@ -89,14 +85,13 @@ impl StudyModels {
         );
         let config = Config::load(flags)?;
         let default = models::spec(&config.settings, &config.keys()?)?;
-        let clients =
-            models::unmetered(&config, Arc::new(SystemClock)).map_err(|error| format!("{error:#}"));
+        let clients = models::unmetered(&config, Arc::new(SystemClock));
         for (name, price) in config.settings.spending_rules()?.prices {
             let (read, written) = (price.read, price.written);
             choice.prices.insert(name, ThinkingPrice { read, written });
         }
         choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
-        for (model, plan) in choice.models.iter_mut().zip(plans) {
+        for (model, plan) in choice.models.iter_mut().zip(study.plans()) {
             let may_choose = flags.llm.is_none() && !models::is_off(&config.settings);
             let own = plan.thinking.model.as_deref().filter(|_| may_choose);
             let spec = own
@@ -105,10 +100,10 @@ impl StudyModels {
             if let Some(named) = spec.named() {
                 model.name = named.name();
                 model.price = model.price.or(choice.prices.get(&model.name).copied());
-                model.client = clients
-                    .as_ref()
-                    .map_err(Clone::clone)
-                    .and_then(|clients| client(clients, own, &spec));
+                model.client = match &clients {
+                    Ok(clients) => client(clients, own, &spec),
+                    Err(error) => Err(format!("{error:#}")),
+                };
             }
         }
         Ok(choice)
@@ -149,10 +144,10 @@ impl StudyModels {
     /// What the replies already in the results cost.
     pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
         let mut whole = ModelSpending::default();
-        for (name, spending) in &journal.spent {
+        for (name, spending) in journal.spent() {
             let model = self.asked().find(|model| model.name == *name);
-            let own = model.and_then(|model| model.price.as_ref());
-            whole += priced(*spending, own.or(self.prices.get(name)));
+            let own = model.and_then(|model| model.price);
+            whole += priced(*spending, own.or(self.prices.get(name).copied()));
         }
         whole
     }
@@ -165,7 +160,7 @@ impl StudyModels {
     ) -> (&ChosenModel, CrowdPrompt, ReplyKey) {
         let model = &self.models[condition];
         let prompt = CrowdPrompt::of(question, &model.setting);
-        let key = match question.seat {
+        let key = match question.participant {
             Some(_) => ReplyKey::of(PERSON, None, &prompt),
             None => ReplyKey::of(&model.name, model.temperature, &prompt),
         };

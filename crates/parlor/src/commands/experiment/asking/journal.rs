@@ -41,7 +41,7 @@ impl ReplyKey {
 
 /// A line of the file.
 #[derive(Serialize, Deserialize)]
-pub(super) struct StoredReply<'a> {
+struct StoredReply<'a> {
     key: Cow<'a, str>,
     model: Cow<'a, str>,
     system: Cow<'a, str>,
@@ -49,26 +49,6 @@ pub(super) struct StoredReply<'a> {
     reply: Cow<'a, str>,
     tokens_in: u64,
     tokens_out: u64,
-}
-
-impl<'a> StoredReply<'a> {
-    pub(super) fn new(
-        key: ReplyKey,
-        model: &'a str,
-        prompt: &'a CrowdPrompt,
-        reply: &'a str,
-        spending: ModelSpending,
-    ) -> Self {
-        Self {
-            key: format!("{:032x}", key.0).into(),
-            model: model.into(),
-            system: prompt.system.as_str().into(),
-            prompt: prompt.user.as_str().into(),
-            reply: reply.into(),
-            tokens_in: spending.tokens_in,
-            tokens_out: spending.tokens_out,
-        }
-    }
 }
 
 /// A reply, and where its line is in its file.
@@ -84,55 +64,52 @@ struct JournalFile {
     file: File,
     end: u64,
     entries: HashMap<ReplyKey, JournalEntry>,
+    /// Calls and tokens per model at the time the file was read; cost is not included.
+    spent: BTreeMap<String, ModelSpending>,
 }
 
 impl JournalFile {
-    /// Reads the file, passing each line to `count`. An unreadable line is skipped, so its question is asked again.
-    fn read(
-        path: PathBuf,
-        file: File,
-        count: &mut dyn FnMut(&StoredReply<'_>),
-    ) -> anyhow::Result<Self> {
+    /// An unreadable line is skipped, so its question is asked again.
+    fn read(path: PathBuf, file: File) -> anyhow::Result<Self> {
         let (mut lines, mut line) = (BufReader::new(&file), Vec::new());
         let (mut entries, mut end, mut damaged) = (HashMap::new(), 0, 0);
-        while lines
-            .read_until(b'\n', &mut line)
-            .with_context(|| unreadable(&path))?
-            > 0
-            && line.ends_with(b"\n")
+        let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
+        let failed = || unreadable(&path);
+        while lines.read_until(b'\n', &mut line).with_context(failed)? > 0 && line.ends_with(b"\n")
         {
-            let kept = serde_json::from_slice::<StoredReply<'_>>(&line).ok();
-            match kept.and_then(|kept| Some((u128::from_str_radix(&kept.key, 16).ok()?, kept))) {
-                Some((key, kept)) => {
-                    count(&kept);
-                    let entry = JournalEntry {
-                        reply: kept.reply.into_owned(),
-                        start: end,
-                        length: line.len(),
-                    };
-                    entries.insert(ReplyKey(key), entry);
+            if let Ok(kept) = serde_json::from_slice::<StoredReply<'_>>(&line)
+                && let Ok(key) = u128::from_str_radix(&kept.key, 16)
+            {
+                if kept.model != PERSON {
+                    let spending = ModelSpending::of_call(kept.tokens_in, kept.tokens_out);
+                    *spent.entry(kept.model.into_owned()).or_default() += spending;
                 }
-                None => damaged += 1,
+                let entry = JournalEntry {
+                    reply: kept.reply.into_owned(),
+                    start: end,
+                    length: line.len(),
+                };
+                entries.insert(ReplyKey(key), entry);
+            } else {
+                damaged += 1;
             }
             end += line.len() as u64;
             line.clear();
         }
+        let shown = path.display();
         ensure!(
             damaged == 0 || !entries.is_empty(),
-            "'{}' holds no replies: name the {REPLIES} of an experiment's results",
-            path.display()
+            "'{shown}' holds no replies: name the {REPLIES} of an experiment's results"
         );
         if damaged > 0 {
-            eprintln!(
-                "note: {}: {damaged} lines can't be read and are left out",
-                path.display()
-            );
+            eprintln!("note: {shown}: {damaged} lines can't be read and are left out");
         }
         Ok(Self {
             path,
             file,
             end,
             entries,
+            spent,
         })
     }
 
@@ -161,8 +138,6 @@ impl JournalFile {
 pub(crate) struct ReplyJournal {
     own: Option<JournalFile>,
     borrowed: Option<JournalFile>,
-    /// Calls and tokens per model of the results' replies at the time they were read; cost is not included.
-    pub(super) spent: BTreeMap<String, ModelSpending>,
 }
 
 impl ReplyJournal {
@@ -175,29 +150,23 @@ impl ReplyJournal {
             std::fs::rename(&path, dir.join(SET_ASIDE))?;
             file = locked(&path)?;
         }
-        self.read_own(path, file)?;
+        let own = self.own.insert(JournalFile::read(path, file)?);
         // Truncate any partial line left by a killed process.
-        self.own
-            .iter()
-            .try_for_each(|own| own.file.set_len(own.end))?;
-        Ok(())
+        Ok(own.file.set_len(own.end)?)
     }
 
     /// Reads a directory's replies, if it has any, without changing them.
     pub(crate) fn read_from(&mut self, dir: &Path) -> anyhow::Result<()> {
         let path = dir.join(REPLIES);
-        File::open(&path).map_or(Ok(()), |file| self.read_own(path, file))
+        if let Ok(file) = File::open(&path) {
+            self.own = Some(JournalFile::read(path, file)?);
+        }
+        Ok(())
     }
 
-    fn read_own(&mut self, path: PathBuf, file: File) -> anyhow::Result<()> {
-        let own = JournalFile::read(path, file, &mut |kept| {
-            if kept.model != PERSON {
-                let spending = ModelSpending::of_call(kept.tokens_in, kept.tokens_out);
-                *self.spent.entry(kept.model.to_string()).or_default() += spending;
-            }
-        });
-        self.own = Some(own?);
-        Ok(())
+    /// What each model had used for the results' own replies when they were read.
+    pub(super) fn spent(&self) -> impl Iterator<Item = (&String, &ModelSpending)> {
+        self.own.iter().flat_map(|own| &own.spent)
     }
 
     /// Reads the replies of other results, given their file or their directory.
@@ -209,7 +178,7 @@ impl ReplyJournal {
         };
         let file = File::open(&path)
             .with_context(|| format!("--replies: '{}' can't be read", path.display()))?;
-        self.borrowed = Some(JournalFile::read(path, file, &mut |_| {})?);
+        self.borrowed = Some(JournalFile::read(path, file)?);
         Ok(())
     }
 
@@ -231,13 +200,26 @@ impl ReplyJournal {
         Ok(self.get(key).map(str::to_owned))
     }
 
-    pub(super) fn add(&mut self, key: ReplyKey, kept: &StoredReply<'_>) -> anyhow::Result<()> {
-        let mut line = serde_json::to_vec(kept)?;
+    pub(super) fn add(
+        &mut self,
+        key: ReplyKey,
+        model: &str,
+        prompt: &CrowdPrompt,
+        reply: &str,
+        spending: ModelSpending,
+    ) -> anyhow::Result<()> {
+        let mut line = serde_json::to_vec(&StoredReply {
+            key: format!("{:032x}", key.0).into(),
+            model: model.into(),
+            system: prompt.system.as_str().into(),
+            prompt: prompt.user.as_str().into(),
+            reply: reply.into(),
+            tokens_in: spending.tokens_in,
+            tokens_out: spending.tokens_out,
+        })?;
         line.push(b'\n');
-        self.own
-            .as_mut()
-            .context("there is no file for replies")?
-            .append(key, &kept.reply, &line)
+        let own = self.own.as_mut().context("there is no file for replies")?;
+        own.append(key, reply, &line)
     }
 
     /// Rewrites the file sorted by key, so that it doesn't depend on the order in which replies arrived. No replies

@@ -19,7 +19,7 @@ use super::runs::StudyRespondents;
 use super::stop::{StopReason, StopSignal};
 use choice::ChosenModel;
 use futures::{StreamExt, stream};
-use journal::{PERSON, StoredReply};
+use journal::PERSON;
 use page::ParticipantPage;
 use parking_lot::Mutex;
 use parlor_dialect::llm::model::ModelFault;
@@ -78,7 +78,7 @@ impl StudyRespondents for AnswerService {
             let some = questions
                 .iter()
                 .enumerate()
-                .filter(move |(_, one)| one.seat.is_some() == of_people);
+                .filter(move |(_, one)| one.participant.is_some() == of_people);
             let asked = stream::iter(some)
                 .map(move |(place, one)| async move { (place, self.reply(condition, one).await) });
             asked.buffer_unordered(at_once)
@@ -132,12 +132,13 @@ impl AnswerService {
     /// The reply to a question; `None` after a stop.
     async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
         let (model, prompt, key) = self.choice.prepare(condition, question);
-        if question.seat.is_some() && self.page.is_none() {
+        let is_person = question.participant.is_some();
+        if is_person && self.page.is_none() {
             // A model never answers for a person.
             let ledger = self.ledger.lock();
             return Some(ledger.journal.get(&key).unwrap_or_default().to_owned());
         }
-        let most = match question.seat {
+        let most = match question.participant {
             Some(_) => ModelSpending::default(),
             None => model.spending(prompt.tokens_in(), prompt.tokens_out_max.into()),
         };
@@ -150,7 +151,7 @@ impl AnswerService {
                 CallVerdict::Stop => return None,
             }
         }
-        let (name, got) = match self.page.as_ref().filter(|_| question.seat.is_some()) {
+        let (name, got) = match self.page.as_ref().filter(|_| is_person) {
             Some(page) => {
                 let text = page.ask(question, &self.stop).await;
                 (PERSON, text.map(|text| (text, ModelSpending::default())))
@@ -163,8 +164,7 @@ impl AnswerService {
         self.call_ended.notify_waiters();
         let (text, spending) = got?;
         ledger.asked += spending;
-        let line = StoredReply::new(key, name, &prompt, &text, spending);
-        if let Err(error) = ledger.journal.add(key, &line) {
+        if let Err(error) = ledger.journal.add(key, name, &prompt, &text, spending) {
             self.stop.give(StopReason::Failure(format!("{error:#}")));
         }
         Some(text)
@@ -187,12 +187,8 @@ impl AnswerService {
         for part in [ledger.asked, ledger.reserved, most] {
             whole += part;
         }
-        match self
-            .choice
-            .caps
-            .exceeded_by(whole)
-            .filter(|_| most.calls > 0)
-        {
+        let exceeded = self.choice.caps.exceeded_by(whole);
+        match exceeded.filter(|_| most.calls > 0) {
             _ if ledger.in_flight.contains(&key) => CallVerdict::Wait,
             // Calls in flight usually cost less than was reserved for them.
             Some(_) if ledger.reserved.calls > 0 => CallVerdict::Wait,

@@ -7,6 +7,7 @@ use parlor_dialect::llm::tokens::{estimate, head};
 use parlor_experiments::questions::{
     AccountPortrait, AnswerForm, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
 };
+use serde_json::{Value, json};
 
 /// Most tokens in a prompt and its schema, by an estimate that errs on the high side.
 const TOKENS_IN_MAX: usize = 800;
@@ -126,12 +127,7 @@ fn schema(task: &CrowdTask) -> String {
         )
     };
     let text = r#"{"type":"string"}"#;
-    let one_of = |words: Vec<&str>| {
-        format!(
-            r#"{{"type":"string","enum":{}}}"#,
-            serde_json::Value::from(words)
-        )
-    };
+    let one_of = |words: Value| format!(r#"{{"type":"string","enum":{words}}}"#);
     let number = |least: i64, most: i64| {
         format!(r#"{{"type":"integer","minimum":{least},"maximum":{most}}}"#)
     };
@@ -139,7 +135,7 @@ fn schema(task: &CrowdTask) -> String {
         CrowdTask::Read {
             posts, may_follow, ..
         } => {
-            let deeds = one_of(deed_names(*may_follow));
+            let deeds = one_of(json!(deed_names(*may_follow)));
             let count = i64::try_from(posts.len()).unwrap_or(1);
             let action = object(&[("post", &number(1, count)), ("do", &deeds), ("text", text)]);
             let most = count + 2;
@@ -148,10 +144,9 @@ fn schema(task: &CrowdTask) -> String {
         }
         CrowdTask::Write(_) => object(&[("text", text)]),
         CrowdTask::Answer(_, AnswerForm::Free) => object(&[("answer", text)]),
-        CrowdTask::Answer(_, AnswerForm::Options(options)) => object(&[(
-            "answer",
-            &one_of(options.iter().map(String::as_str).collect()),
-        )]),
+        CrowdTask::Answer(_, AnswerForm::Options(options)) => {
+            object(&[("answer", &one_of(json!(options)))])
+        }
         CrowdTask::Answer(_, AnswerForm::Scale(least, most)) => {
             object(&[("answer", &number((*least).into(), (*most).into()))])
         }
@@ -184,10 +179,8 @@ impl PromptWriter {
     }
 
     fn system(&self, who: &AccountPortrait, setting: &str) -> String {
-        let mut text = format!(
-            "You are {}, a user of a social network.",
-            self.name(&who.name)
-        );
+        let name = self.name(&who.name);
+        let mut text = format!("You are {name}, a user of a social network.");
         if !setting.is_empty() {
             text += &format!(" {}", cut(setting, self.budget * 2));
         }
@@ -301,7 +294,7 @@ mod tests {
             stance: None,
         };
         CrowdQuestion {
-            seat: None,
+            participant: None,
             at_ms: 90_000_000,
             portrait: AccountPortrait {
                 name: text.to_owned(),

@@ -33,7 +33,7 @@ pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
 
 /// Parses a reply. A person's empty reply counts as absent.
 pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
-    if reply.is_empty() && question.seat.is_some() {
+    if reply.is_empty() && question.participant.is_some() {
         return CrowdAnswer::Absent;
     }
     let reply = reply

@@ -8,6 +8,7 @@ use crate::api::chat::memories::MemoryShape;
 use crate::api::companions::json::{Notification, Talk};
 use crate::api::rooms::json::{ExportedRoom, RoomLineShape, RoomShape};
 use crate::person_usage::PersonDayUsage;
+use crate::state::AppState;
 use axum::body::Body;
 use bytes::Bytes;
 use chrono::NaiveDate;
@@ -22,6 +23,7 @@ use parlor_ports::page::{Cursor, Page};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::Store;
+use parlor_ports::worlds::Worlds;
 use parlor_ports::{PortError, PortResult};
 use serde::Serialize;
 use std::io;
@@ -40,16 +42,15 @@ const CHUNK_BYTES: usize = 64 << 10;
 const CHUNKS_MAX: usize = 4;
 
 /// The export as a response body. An error midway aborts the body, so a partial export never looks complete.
-///
-/// # Errors
-/// Fails if the store is unavailable before streaming starts.
-pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResult<Body> {
+pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body> {
+    let (store, worlds) = (app.store.clone(), app.worlds.clone());
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
     let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
     tokio::spawn(async move {
         let writer = ExportWriter {
             store,
+            worlds,
             chunks: chunks.clone(),
             text: String::new(),
             is_first: true,
@@ -79,6 +80,7 @@ impl From<PortError> for ExportError {
 
 struct ExportWriter {
     store: Arc<dyn Store>,
+    worlds: Worlds,
     chunks: mpsc::Sender<io::Result<Bytes>>,
     /// Output that has not been sent yet.
     text: String,
@@ -126,7 +128,7 @@ impl ExportWriter {
         }
         self.begin("memories");
         for (of, memory) in store.memories(owner.0, None).await? {
-            self.item(&MemoryShape::of(&of, &memory));
+            self.item(&MemoryShape::of(&self.worlds, &of, &memory));
         }
         self.begin("checkIns");
         for kept in store.check_ins(owner.0).await? {

@@ -86,17 +86,13 @@ fn area(label: &str, required: &str) -> String {
 }
 
 fn choice(text: &str, options: impl Iterator<Item = String>) -> String {
-    let button = |option: String| {
-        format!(
-            "<label><input type=\"radio\" name=\"text\" value=\"{0}\" required> {0}</label>",
-            escape(&option)
-        )
-    };
-    format!(
-        "<fieldset><legend>{}</legend>{}</fieldset>",
-        escape(text),
-        options.map(button).collect::<String>()
-    )
+    let mut html = format!("<fieldset><legend>{}</legend>", escape(text));
+    for option in options.map(escape) {
+        html += &format!(
+            "<label><input type=\"radio\" name=\"text\" value=\"{option}\" required> {option}</label>"
+        );
+    }
+    html + "</fieldset>"
 }
 
 fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
@@ -109,17 +105,14 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
         Some(text) => escape(&**text).into_owned(),
         None => format!("<i>a post{}{}</i>", about(&post.topic), leaning(post)),
     };
-    let deeds = ReaderDeed::offered(may_follow)
-        .iter()
-        .filter(|deed| **deed != ReaderDeed::Reply);
-    let boxes: String = deeds
-        .map(|deed| {
-            format!(
-                "<label><input type=\"checkbox\" name=\"{0}-{place}\"> {0}</label>",
-                deed.name()
-            )
-        })
-        .collect();
+    let mut boxes = String::new();
+    for deed in ReaderDeed::offered(may_follow) {
+        if *deed != ReaderDeed::Reply {
+            let name = deed.name();
+            boxes +=
+                &format!("<label><input type=\"checkbox\" name=\"{name}-{place}\"> {name}</label>");
+        }
+    }
     format!(
         "<fieldset><legend><b>{}</b>{via}</legend><p>{text}</p>{boxes}<label class=\"wide\">reply\
          <input type=\"text\" name=\"reply-{place}\" maxlength=\"{TEXT_CHARS_MAX}\"></label></fieldset>",

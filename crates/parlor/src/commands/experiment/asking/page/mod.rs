@@ -45,6 +45,8 @@ struct ParticipantState {
 
 #[derive(Default)]
 struct ParticipantSession {
+    /// The secret part of the participant's link.
+    secret: String,
     state: Mutex<ParticipantState>,
     changed: Notify,
     /// Serialises the questions, in the order they were asked.
@@ -53,8 +55,7 @@ struct ParticipantSession {
 
 pub(crate) struct ParticipantPage {
     address: SocketAddr,
-    /// One for each participant, with the secret part of its link.
-    sessions: Vec<(String, ParticipantSession)>,
+    sessions: Vec<ParticipantSession>,
     wait: Duration,
 }
 
@@ -67,16 +68,13 @@ impl ParticipantPage {
                 "the page for participants can't listen on port {port}: choose another with --port"
             )
         })?;
+        let session = |_| ParticipantSession {
+            secret: random_id().simple().to_string(),
+            ..ParticipantSession::default()
+        };
         let page = Arc::new(Self {
             address: listener.local_addr()?,
-            sessions: (0..participants.seats)
-                .map(|_| {
-                    (
-                        random_id().simple().to_string(),
-                        ParticipantSession::default(),
-                    )
-                })
-                .collect(),
+            sessions: (0..participants.count).map(session).collect(),
             wait: Duration::from_millis(participants.wait_ms),
         });
         let routes = Router::new()
@@ -89,21 +87,17 @@ impl ParticipantPage {
     }
 
     pub(crate) fn links(&self) -> impl Iterator<Item = String> {
-        self.sessions
-            .iter()
-            .map(|(secret, _)| format!("http://{}/{secret}", self.address))
+        let link = |one: &ParticipantSession| format!("http://{}/{}", self.address, one.secret);
+        self.sessions.iter().map(link)
     }
 
     fn session(&self, secret: &str) -> Option<&ParticipantSession> {
-        self.sessions
-            .iter()
-            .find(|(own, _)| own == secret)
-            .map(|(_, session)| session)
+        self.sessions.iter().find(|one| one.secret == secret)
     }
 
     /// A person's reply, empty where none came in time; `None` after a stop.
     pub(crate) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
-        let (_, session) = self.sessions.get(question.seat?)?;
+        let session = self.sessions.get(question.participant?)?;
         let _turn = session.turn.lock().await;
         if stop.reason().is_some() {
             // Don't report an absence: that would be stored, and the question never asked again.
@@ -138,7 +132,7 @@ impl ParticipantPage {
     /// Tells the participants who are present that the experiment is over.
     pub(crate) async fn close(&self) {
         let mut is_watched = false;
-        for (_, session) in &self.sessions {
+        for session in &self.sessions {
             let mut state = session.state.lock();
             state.is_over = true;
             is_watched |= state.is_present;

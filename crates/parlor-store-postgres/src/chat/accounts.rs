@@ -1,6 +1,4 @@
-//! Accounts of the people who sign in.
-
-mod grants;
+//! Accounts of the people who sign in, the grants that keep them signed in, and public keys.
 
 use crate::chat::catalogue;
 use crate::chat::sessions;
@@ -16,10 +14,12 @@ use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{
-    AccountStore, CreateResult, EndedGrants, GRANTS_MAX, Grant, GrantFilter, KeyDigest,
-    NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
+    AccountStore, CreateResult, ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter, GrantKind,
+    KEY_SILENCE_MAX, KeyDigest, NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment,
+    PaymentResult, PublicKey, RotateResult,
 };
-use sqlx::Error;
+use sqlx::postgres::PgRow;
+use sqlx::{Error, Row};
 use uuid::Uuid;
 
 /// The columns of an account; the table is `a`.
@@ -28,7 +28,13 @@ macro_rules! account_columns {
         "a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at"
     };
 }
-use account_columns;
+
+/// The columns of a grant; the table is `g`.
+macro_rules! grant_columns {
+    () => {
+        "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device"
+    };
+}
 
 const CREATE_SQL: &str = "
 INSERT INTO accounts
@@ -92,6 +98,49 @@ const SET_COINS_SQL: &str = "UPDATE accounts SET coins = $2 WHERE id = $1";
 const PAYMENTS_SQL: &str = "
 SELECT key, coins, made_at FROM payments WHERE account = $1 ORDER BY made_at DESC, key LIMIT $2";
 
+/// The lock keeps the account from being deleted before the grant is inserted.
+const GRANT_SQL: &str = "
+INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
+SELECT $1, id, $3, $4, $5, $6, $7 FROM accounts WHERE id = $2 FOR KEY SHARE";
+const PRUNE_GRANTS_SQL: &str = "
+DELETE FROM grants WHERE account = $1 AND (expires_at <= $2 OR id IN
+    (SELECT id FROM grants WHERE account = $1 ORDER BY created_at DESC, id OFFSET $3))";
+/// Uses the same clock as the trigger that writes these rows. Skips rows that others are deleting.
+const FORGET_ENDED_SQL: &str = "
+DELETE FROM ended_grants WHERE ctid = ANY (ARRAY(
+    SELECT ctid FROM ended_grants WHERE ended_at < clock_timestamp() - make_interval(secs => $1)
+    FOR UPDATE SKIP LOCKED))";
+const ROTATE_SQL: &str = "
+UPDATE grants SET digest = $3
+WHERE id = $1 AND digest = $2 AND NOT cookie AND expires_at > $4 RETURNING account";
+const END_STOLEN_SQL: &str = "
+DELETE FROM grants WHERE id = $1 AND NOT cookie AND expires_at > $2 RETURNING account";
+const END_SQL: &str = "DELETE FROM grants WHERE id = $1";
+const END_OWN_SQL: &str = "DELETE FROM grants WHERE account = $1 AND id = $2";
+const END_OTHERS_SQL: &str = "DELETE FROM grants WHERE account = $1 AND id <> $2";
+/// Grants ended by open transactions are returned by a later call, which starts at the oldest such transaction.
+const ENDED_SQL: &str = "
+SELECT pg_snapshot_xmin(pg_current_snapshot())::text,
+    ARRAY(SELECT id FROM ended_grants WHERE xact >= $1::text::xid8)";
+const GRANTED_SQL: &str = concat!(
+    "SELECT ",
+    grant_columns!(),
+    ", ",
+    account_columns!(),
+    ", g.digest FROM grants AS g JOIN accounts AS a ON a.id = g.account
+     WHERE g.id = $1 AND g.expires_at > $2"
+);
+const GRANTS_SQL: &str = concat!(
+    "SELECT ",
+    grant_columns!(),
+    " FROM grants AS g WHERE g.account = $1 ORDER BY g.created_at DESC, g.id LIMIT $2"
+);
+const PUBLISH_SQL: &str = "
+INSERT INTO public_keys AS k (key, published_at) VALUES ($1, $2)
+ON CONFLICT (key) DO UPDATE SET published_at = GREATEST(k.published_at, $2)";
+const FORGET_KEYS_SQL: &str = "DELETE FROM public_keys WHERE published_at < $1";
+const KEYS_SQL: &str = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT $1";
+
 decode_fields! {
     Account: id, username, name, role, coins, created_at, last_login_at;
     Grant: id, account, kind, created_at, expires_at, device;
@@ -117,11 +166,8 @@ impl AccountStore for PostgresStore {
             account.created_at,
             account.last_login_at,
         );
-        Ok(if self.changed("can't create an account", create).await? {
-            CreateResult::Created
-        } else {
-            CreateResult::Taken
-        })
+        let is_new = self.changed("can't create an account", create).await?;
+        Ok(CreateResult::created_if(is_new))
     }
 
     async fn account_named(
@@ -229,13 +275,31 @@ impl AccountStore for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
         self.with_transaction("can't store a grant", |mut transaction| async move {
-            let added = grants::add(&mut transaction, grant, secret, now).await?;
+            let add = query!(
+                GRANT_SQL,
+                grant.id,
+                grant.account,
+                grant.kind == GrantKind::Cookie,
+                secret,
+                grant.created_at,
+                grant.expires_at,
+                grant.device.as_deref(),
+            );
+            let added = transaction.run(add).await? > 0;
+            if added {
+                let prune = query!(PRUNE_GRANTS_SQL, grant.account, now, GRANTS_MAX);
+                transaction.run(prune).await?;
+                let forget_ended = query!(FORGET_ENDED_SQL, ENDED_FOR.as_seconds_f64());
+                transaction.run(forget_ended).await?;
+            }
             transaction.commit_if(added).await?;
             Ok(added)
         })
         .await
     }
 
+    /// Needs no transaction: a second caller with the same old secret waits on the row lock, then finds that the
+    /// secret has changed.
     async fn rotate(
         &self,
         id: Uuid,
@@ -245,7 +309,17 @@ impl AccountStore for PostgresStore {
     ) -> PortResult<RotateResult> {
         const WHAT: &str = "can't change the secret of a grant";
         self.with_connection(WHAT, |mut connection| async move {
-            grants::rotate(&mut connection, id, old, new, now).await
+            let rotate = query!(ROTATE_SQL, id, old, new, now);
+            if let Some(account) = connection.row(rotate, decode::<AccountId>).await? {
+                let find = query!(FIND_SQL, account);
+                let account = connection.row(find, decode).await?;
+                return Ok(account.map_or(RotateResult::Unknown, |account| {
+                    RotateResult::Rotated(Box::new(account))
+                }));
+            }
+            let end = query!(END_STOLEN_SQL, id, now);
+            let stolen = connection.row(end, decode).await?;
+            Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
         })
         .await
     }
@@ -255,43 +329,45 @@ impl AccountStore for PostgresStore {
         id: Uuid,
         now: DateTime<Utc>,
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>> {
-        let find = query!(grants::FIND_SQL, id, now);
-        self.row("can't read a grant", find, grants::granted).await
+        let find = query!(GRANTED_SQL, id, now);
+        let found = self.row("can't read a grant", find, decode).await?;
+        Ok(found.map(|(grant, account, digest)| (grant, digest, account)))
     }
 
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
-        let list = query!(grants::LIST_SQL, id, GRANTS_MAX);
+        let list = query!(GRANTS_SQL, id, GRANTS_MAX);
         self.rows("can't list grants", list, decode).await
     }
 
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()> {
-        let end = query!(grants::END_SQL, id);
+        let end = query!(END_SQL, id);
         self.execute("can't end a grant", end).await
     }
 
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64> {
         let end = match which {
-            GrantFilter::One(grant) => query!(grants::END_OWN_SQL, id, grant),
-            GrantFilter::Others(grant) => query!(grants::END_OTHERS_SQL, id, grant),
+            GrantFilter::One(grant) => query!(END_OWN_SQL, id, grant),
+            GrantFilter::Others(grant) => query!(END_OTHERS_SQL, id, grant),
         };
         self.count_changed("can't end grants", end).await
     }
 
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
-        let list = query!(grants::ENDED_SQL, after.to_string());
-        self.one_row("can't read ended grants", list, grants::ended)
-            .await
+        let list = query!(ENDED_SQL, after.to_string());
+        self.one_row("can't read ended grants", list, ended).await
     }
 
     async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()> {
         self.with_connection("can't publish a key", |mut connection| async move {
-            grants::publish(&mut connection, key, now).await
+            connection.run(query!(PUBLISH_SQL, &key.0[..], now)).await?;
+            let forget = query!(FORGET_KEYS_SQL, now - KEY_SILENCE_MAX);
+            connection.run(forget).await.map(drop)
         })
         .await
     }
 
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
-        let list = query!(grants::KEYS_SQL, PUBLIC_KEYS_MAX);
+        let list = query!(KEYS_SQL, PUBLIC_KEYS_MAX);
         self.rows("can't list public keys", list, decode).await
     }
 }
@@ -319,4 +395,12 @@ async fn pay(
     connection.run(query!(PAY_SQL, id, key, coins, now)).await?;
     connection.run(query!(SET_COINS_SQL, id, left)).await?;
     Ok(PaymentResult::Now(left.unsigned_abs()))
+}
+
+fn ended(row: &PgRow) -> Result<EndedGrants, Error> {
+    let next = row.try_get::<&str, _>(0)?.parse::<u64>();
+    Ok(EndedGrants {
+        next: next.map_err(|error| Error::Decode(Box::new(error)))?,
+        ids: row.try_get(1)?,
+    })
 }

@@ -1,26 +1,23 @@
-//! Accounts of the people who sign in.
-
-mod grants;
+//! Accounts of the people who sign in, the grants that keep them signed in, and public keys.
 
 use crate::chat::catalogue;
 use crate::chat::sessions;
 use crate::codec::{self, first};
 use crate::companions::runs;
 use crate::decode::{decode, decode_fields};
-use crate::fault::Result;
 use crate::parameter::params;
 use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
-use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{
-    AccountStore, CreateResult, EndedGrants, GRANTS_MAX, Grant, GrantFilter, KeyDigest,
-    NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
+    AccountStore, CreateResult, ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter, GrantKind,
+    KEY_SILENCE_MAX, KeyDigest, NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment,
+    PaymentResult, PublicKey, RotateResult,
 };
 use uuid::Uuid;
 
@@ -47,7 +44,7 @@ const NETWORKS: &str =
 const SET_NAME: &str = "UPDATE accounts SET name = ?2 WHERE id = ?1";
 const SET_ROLE: &str = "UPDATE accounts SET admin = ?2 WHERE id = ?1";
 const SET_PASSWORD: &str = "UPDATE accounts SET password = ?2 WHERE id = ?1";
-const END_OTHERS: &str = "DELETE FROM grants WHERE account = ?1 AND id IS NOT ?2";
+const END_ALL_BUT: &str = "DELETE FROM grants WHERE account = ?1 AND id IS NOT ?2";
 const DELETE: &str = "DELETE FROM accounts WHERE id = ?1";
 /// Deletes the account's data that doesn't cascade from its row, other than sessions and characters.
 const DELETE_BELONGINGS: [&str; 3] = [
@@ -62,6 +59,32 @@ const PAY: &str = "INSERT INTO payments (account, key, coins, made_at) VALUES (?
 const SET_COINS: &str = "UPDATE accounts SET coins = ?2 WHERE id = ?1";
 const PAYMENTS: &str = "SELECT key, coins, made_at FROM payments WHERE account = ?1
      ORDER BY made_at DESC, key LIMIT ?2";
+
+const GRANT: &str =
+    "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
+     SELECT ?1, id, ?3, ?4, ?5, ?6, ?7 FROM accounts WHERE id = ?2";
+const PRUNE_GRANTS: &str = "DELETE FROM grants WHERE account = ?1 AND (expires_at <= ?2 OR id IN
+     (SELECT id FROM grants WHERE account = ?1 ORDER BY created_at DESC, id LIMIT -1 OFFSET ?3))";
+/// Uses the same clock as the trigger that writes these rows.
+const FORGET_ENDED: &str = "DELETE FROM ended_grants WHERE ended_at < (unixepoch() - ?1) * 1000000";
+const ROTATE: &str = "UPDATE grants SET digest = ?3
+     WHERE id = ?1 AND digest = ?2 AND cookie = 0 AND expires_at > ?4 RETURNING account";
+const END_STOLEN: &str = "DELETE FROM grants
+     WHERE id = ?1 AND cookie = 0 AND expires_at > ?2 RETURNING account";
+const END: &str = "DELETE FROM grants WHERE id = ?1";
+const END_OWN: &str = "DELETE FROM grants WHERE account = ?1 AND id = ?2";
+const END_OTHERS: &str = "DELETE FROM grants WHERE account = ?1 AND id <> ?2";
+const ENDED: &str = "SELECT seq, id FROM ended_grants WHERE seq > ?1 ORDER BY seq";
+const GRANTED: &str =
+    "SELECT g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device, g.digest,
+     a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at
+     FROM grants AS g JOIN accounts AS a ON a.id = g.account WHERE g.id = ?1 AND g.expires_at > ?2";
+const GRANTS: &str = "SELECT id, account, cookie, created_at, expires_at, device FROM grants
+     WHERE account = ?1 ORDER BY created_at DESC, id LIMIT ?2";
+const PUBLISH: &str = "INSERT INTO public_keys (key, published_at) VALUES (?1, ?2)
+     ON CONFLICT (key) DO UPDATE SET published_at = max(published_at, ?2)";
+const FORGET_KEYS: &str = "DELETE FROM public_keys WHERE published_at < ?1";
+const KEYS: &str = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT ?1";
 
 decode_fields! {
     Account: id, username, name, role, coins, created_at, last_login_at;
@@ -88,11 +111,8 @@ impl AccountStore for SqliteStore {
             account.created_at,
             account.last_login_at
         );
-        Ok(if self.changed("create an account", create).await? {
-            CreateResult::Created
-        } else {
-            CreateResult::Taken
-        })
+        let is_new = self.changed("create an account", create).await?;
+        Ok(CreateResult::created_if(is_new))
     }
 
     async fn account_named(
@@ -155,7 +175,7 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<bool> {
         let password = password.0.clone();
         self.write("set a password", move |tx| {
-            tx.run(END_OTHERS, params![id, keep])?;
+            tx.run(END_ALL_BUT, params![id, keep])?;
             Ok(tx.run(SET_PASSWORD, params![id, password])? > 0)
         })
         .await
@@ -184,8 +204,23 @@ impl AccountStore for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<PaymentResult> {
         let key = key.to_owned();
-        self.write("pay", move |tx| pay(tx, id, coins, &key, now))
-            .await
+        self.write("pay", move |tx| {
+            let balance = tx.row(COINS, params![id], first::<i64>)?;
+            let Some(balance) = balance else {
+                return Ok(PaymentResult::Nobody);
+            };
+            if tx.exists(IS_PAID, params![id, key])? {
+                return Ok(PaymentResult::Before(balance.unsigned_abs()));
+            }
+            let left = balance.saturating_add(coins);
+            if left < 0 {
+                return Ok(PaymentResult::TooFew(balance.unsigned_abs()));
+            }
+            tx.run(PAY, params![id, key, coins, now])?;
+            tx.run(SET_COINS, params![id, left])?;
+            Ok(PaymentResult::Now(left.unsigned_abs()))
+        })
+        .await
     }
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
@@ -201,7 +236,21 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<bool> {
         let (grant, secret) = (grant.clone(), secret.0);
         self.write("store a grant", move |tx| {
-            grants::add(tx, &grant, secret, now)
+            let values = params![
+                grant.id,
+                grant.account,
+                grant.kind == GrantKind::Cookie,
+                secret,
+                grant.created_at,
+                grant.expires_at,
+                grant.device,
+            ];
+            let added = tx.run(GRANT, values)?;
+            if added > 0 {
+                tx.run(PRUNE_GRANTS, params![grant.account, now, GRANTS_MAX])?;
+                tx.run(FORGET_ENDED, params![ENDED_FOR.num_seconds()])?;
+            }
+            Ok(added > 0)
         })
         .await
     }
@@ -215,7 +264,15 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<RotateResult> {
         let (old, new) = (old.0, new.0);
         self.write("change the secret of a grant", move |tx| {
-            grants::rotate(tx, id, old, new, now)
+            let rotated: Option<AccountId> = tx.row(ROTATE, params![id, old, new, now], decode)?;
+            if let Some(account) = rotated {
+                let account = tx.row(FIND, params![account], decode)?;
+                return Ok(account.map_or(RotateResult::Unknown, |account| {
+                    RotateResult::Rotated(Box::new(account))
+                }));
+            }
+            let stolen = tx.row(END_STOLEN, params![id, now], decode)?;
+            Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
         })
         .await
     }
@@ -225,24 +282,24 @@ impl AccountStore for SqliteStore {
         id: Uuid,
         now: DateTime<Utc>,
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>> {
-        let find = query!(grants::FIND, id, now);
+        let find = query!(GRANTED, id, now);
         self.row("read a grant", find, decode).await
     }
 
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
-        let list = query!(grants::LIST, id, GRANTS_MAX);
+        let list = query!(GRANTS, id, GRANTS_MAX);
         self.rows("list grants", list, decode).await
     }
 
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()> {
-        let end = query!(grants::END, id);
+        let end = query!(END, id);
         self.execute("end a grant", end).await
     }
 
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64> {
         let (end, grant) = match which {
-            GrantFilter::One(grant) => (grants::END_OWN, grant),
-            GrantFilter::Others(grant) => (grants::END_OTHERS, grant),
+            GrantFilter::One(grant) => (END_OWN, grant),
+            GrantFilter::Others(grant) => (END_OTHERS, grant),
         };
         self.write("end grants", move |tx| {
             Ok(tx.run(end, params![id, grant])? as u64)
@@ -250,41 +307,30 @@ impl AccountStore for SqliteStore {
         .await
     }
 
+    /// There is only one writer, so the rows become visible in `seq` order.
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
-        self.read("read ended grants", move |conn| grants::ended(conn, after))
-            .await
+        self.read("read ended grants", move |conn| {
+            let after = codec::integer(after);
+            let found: Vec<(i64, Uuid)> = conn.rows(ENDED, params![after], decode)?;
+            Ok(EndedGrants {
+                next: found.last().map_or(after, |(seq, _)| *seq).unsigned_abs(),
+                ids: found.into_iter().map(|(_, id)| id).collect(),
+            })
+        })
+        .await
     }
 
     async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()> {
-        self.write("publish a key", move |tx| grants::publish(tx, key, now))
-            .await
+        self.write("publish a key", move |tx| {
+            tx.run(PUBLISH, params![key.0, now])?;
+            tx.run(FORGET_KEYS, params![now - KEY_SILENCE_MAX])?;
+            Ok(())
+        })
+        .await
     }
 
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
-        let list = query!(grants::KEYS, PUBLIC_KEYS_MAX);
+        let list = query!(KEYS, PUBLIC_KEYS_MAX);
         self.rows("read public keys", list, decode).await
     }
-}
-
-fn pay(
-    tx: &mut Tx<'_>,
-    id: AccountId,
-    coins: i64,
-    key: &str,
-    now: DateTime<Utc>,
-) -> Result<PaymentResult> {
-    let balance = tx.row(COINS, params![id], first::<i64>)?;
-    let Some(balance) = balance else {
-        return Ok(PaymentResult::Nobody);
-    };
-    if tx.exists(IS_PAID, params![id, key])? {
-        return Ok(PaymentResult::Before(balance.unsigned_abs()));
-    }
-    let left = balance.saturating_add(coins);
-    if left < 0 {
-        return Ok(PaymentResult::TooFew(balance.unsigned_abs()));
-    }
-    tx.run(PAY, params![id, key, coins, now])?;
-    tx.run(SET_COINS, params![id, left])?;
-    Ok(PaymentResult::Now(left.unsigned_abs()))
 }

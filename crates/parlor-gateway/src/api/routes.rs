@@ -1,0 +1,209 @@
+//! Every route of the OpenAPI document, by feature. Method and path stand above each handler; the handlers in one
+//! `routes!` share a path. There is one table for each role that can serve routes on its own.
+
+use super::accounts::me::{self, sign_ins};
+use super::accounts::{backend, guests, sign_in};
+use super::bots::{directory, programs};
+use super::chat::{self, check_ins, memories, sessions, talk};
+use super::companions::{self, team};
+use super::operations::health::{self, Vitals};
+use super::operations::{dead_letters, faults, inboxes, inspect, roles, stats, usage};
+use super::rooms::{self, members};
+use super::{
+    bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, look,
+    messages, profile, search, travel, worlds,
+};
+use crate::auth::AuthService;
+use crate::openapi::{self, also_at};
+use crate::state::AppState;
+use crate::ws::endpoint::ChatEndpoint;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+/// What only a gateway serves.
+pub(crate) fn gateway() -> OpenApiRouter<AppState> {
+    OpenApiRouter::with_openapi(openapi::frame())
+        // Worlds and their characters
+        .routes(routes!(worlds::worlds))
+        .routes(routes!(worlds::world, worlds::change))
+        .routes(routes!(worlds::characters))
+        .routes(routes!(worlds::pause))
+        .routes(routes!(worlds::resume))
+        .routes(routes!(look::look))
+        .routes(routes!(characters::character))
+        .routes(routes!(characters::character_moods))
+        .routes(routes!(profile::character_profile))
+        .routes(routes!(catalogue::import))
+        .routes(routes!(catalogue::remove))
+        .routes(routes!(catalogue::picture))
+        .routes(routes!(bonds::world_bonds))
+        .routes(routes!(knows::who_knows))
+        // Conversations and messages
+        .routes(routes!(conversations::start))
+        .routes(routes!(conversations::conversation))
+        .routes(routes!(conversations::close))
+        .routes(routes!(lists::conversations))
+        .routes(routes!(lists::all_conversations))
+        .routes(routes!(messages::world_messages))
+        .routes(routes!(messages::conversation_messages))
+        .routes(routes!(compat::sync))
+        .routes(routes!(search::search))
+        .routes(routes!(events::events))
+        // A person's account
+        .routes(routes!(me::me, me::change, me::delete))
+        .routes(routes!(me::export_account))
+        .routes(routes!(sign_ins::sign_ins, sign_ins::end_others))
+        .routes(routes!(sign_ins::end_one))
+        // Chat
+        .routes(routes!(sessions::my_sessions))
+        .routes(routes!(sessions::session_messages))
+        .routes(routes!(sessions::rename_session, sessions::delete_session))
+        .routes(routes!(sessions::admin::sessions_of))
+        .routes(routes!(sessions::admin::messages_of))
+        .routes(routes!(chat::search::search_own_talks))
+        .routes(routes!(memories::read_memory, memories::correct_memory, memories::delete_memory))
+        .routes(routes!(check_ins::my_check_ins))
+        .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
+        // Rooms
+        .routes(routes!(rooms::list_rooms, rooms::make_room))
+        .routes(routes!(rooms::read_room, rooms::delete_room))
+        .routes(routes!(rooms::room_lines))
+        .routes(routes!(rooms::room_gossip))
+        .routes(routes!(members::accept_room_invitation))
+        .routes(routes!(members::renew_room_invitation, members::revoke_room_invitation))
+        .routes(routes!(members::bring_character))
+        .routes(routes!(members::set_member_present, members::remove_member))
+        .routes(routes!(rooms::lines::change_room_line, rooms::lines::delete_room_line))
+        .routes(routes!(rooms::lines::regenerate_room_line))
+        .routes(routes!(rooms::lines::branch_room))
+        .routes(routes!(rooms::lines::stop_room))
+        // Companions
+        .routes(routes!(companions::chatroom_conversations))
+        .routes(routes!(companions::chatroom_conversation))
+        .routes(routes!(companions::mark_read))
+        .routes(routes!(companions::mark_all_read))
+        .routes(routes!(companions::unread))
+        .routes(routes!(companions::runaways))
+        .routes(routes!(companions::recover))
+        .routes(routes!(companions::moods))
+        .routes(routes!(companions::meditate))
+        .routes(routes!(companions::notifications))
+        .routes(routes!(companions::generate))
+        .routes(routes!(team::candidates, team::choose_first))
+        .routes(routes!(team::choose_team))
+        // Travel
+        .routes(routes!(travel::states))
+        .routes(routes!(travel::places))
+        .routes(routes!(travel::journey))
+        .routes(routes!(travel::latest_moves, travel::send))
+        .routes(routes!(travel::begin))
+        .routes(routes!(travel::reset))
+        // Bots and feeds
+        .routes(routes!(directory::directory))
+        .routes(routes!(programs::ask))
+        .routes(routes!(programs::connect))
+        .routes(routes!(feeds::feed))
+        .routes(routes!(feeds::profile))
+        .routes(routes!(feeds::latest))
+        .routes(routes!(feeds::replies))
+        .routes(routes!(feeds::timeline))
+        .routes(routes!(feeds::trending))
+        // Operations
+        .routes(routes!(stats::stats))
+        .routes(routes!(usage::model_usage))
+        .routes(routes!(usage::my_usage))
+        .routes(routes!(usage::usage_of_people))
+        .routes(routes!(inspect::message))
+        .routes(routes!(inboxes::inboxes))
+        .routes(routes!(roles::roles))
+        .routes(routes!(roles::stop))
+        .routes(routes!(roles::start))
+        .routes(routes!(dead_letters::dead_letters))
+        .routes(routes!(dead_letters::replay))
+        .routes(routes!(dead_letters::drop_some))
+        .routes(routes!(faults::list_faults, faults::end_faults))
+        .routes(routes!(faults::begin_fault, faults::end_fault))
+}
+
+/// The characters that people chat with: the role `characters`.
+pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
+    use super::chat::characters;
+
+    OpenApiRouter::new()
+        .routes(also_at(
+            "/api/characters",
+            "list_gallery",
+            routes!(characters::gallery),
+        ))
+        .routes(routes!(characters::gallery_character))
+        .routes(routes!(characters::create_character))
+        .routes(routes!(
+            characters::gallery_details,
+            characters::change_character,
+            characters::delete_character
+        ))
+        .routes(routes!(
+            characters::gallery_picture,
+            characters::change_picture
+        ))
+}
+
+/// Talking with a character over HTTP: the role `chat-ws`.
+pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
+    OpenApiRouter::new()
+        .routes(routes!(talk::begin_session))
+        .routes(routes!(talk::say))
+        .routes(routes!(talk::stop_answer))
+        .routes(routes!(talk::session_events))
+        .routes(routes!(talk::lines::change_line, talk::lines::delete_line))
+        .routes(routes!(talk::lines::regenerate_line))
+        .routes(routes!(talk::lines::continue_line))
+        .routes(routes!(talk::lines::branch_session))
+}
+
+/// Signing up, in and out: the role `auth`.
+pub(crate) fn auth() -> OpenApiRouter<AuthService> {
+    OpenApiRouter::new()
+        .routes(routes!(sign_in::register))
+        .routes(also_at("/token", "token", routes!(sign_in::login)))
+        .routes(routes!(sign_in::validate))
+        .routes(routes!(sign_in::refresh))
+        .routes(routes!(sign_in::logout))
+        .routes(routes!(sign_in::session, sign_in::sign_in))
+        .routes(routes!(sign_in::change_password))
+        .routes(routes!(sign_in::check_password))
+        .routes(routes!(sign_in::keys))
+        .routes(routes!(backend::create_tokens))
+}
+
+/// Also the role `auth`. A gateway offers it only if a world allows guests.
+pub(crate) fn auth_guests() -> OpenApiRouter<AuthService> {
+    OpenApiRouter::new().routes(routes!(guests::come_as_guest))
+}
+
+/// What every role serves.
+pub(crate) fn vitals() -> OpenApiRouter<Vitals> {
+    OpenApiRouter::new()
+        .routes(routes!(health::health))
+        .routes(routes!(health::ready))
+        .routes(routes!(health::metrics))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_path_is_among_those_that_can_be_handed_on() {
+        let document = chat_characters().into_openapi();
+        let paths: Vec<_> = document.paths.paths.keys().map(String::as_str).collect();
+        let handed_on = [
+            "/api/characters",
+            "/api/characters/id/{id}",
+            "/api/characters/id/{id}/picture",
+            "/characters",
+            "/characters/id/{id}",
+        ];
+        assert_eq!(paths, handed_on);
+    }
+}

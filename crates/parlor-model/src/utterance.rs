@@ -1,0 +1,28 @@
+//! The words that a dialect finds for a line.
+
+use crate::session::AnswerState;
+
+/// What a dialect said.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Utterance {
+    /// One line; always data, never an instruction.
+    pub text: String,
+    /// True if a dialect other than the requested one spoke.
+    pub fallback: bool,
+    /// Its intended sentiment, -1.0 to 1.0, if the dialect knows; otherwise it is scored from the text.
+    pub sentiment: Option<f64>,
+    /// What went wrong with the model, if this is a fallback line or an incomplete one.
+    pub trouble: Option<AnswerState>,
+}
+
+impl Utterance {
+    /// An utterance by the requested dialect.
+    pub fn new(text: impl Into<String>) -> Self {
+        Self {
+            text: text.into(),
+            fallback: false,
+            sentiment: None,
+            trouble: None,
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! A running server process. The modules beside this one add the methods that start its roles.
+
+use crate::ExitStatus;
+use crate::ids::random_id;
+use crate::server::gauges;
+use crate::server::lifecycle::Lifecycle;
+use crate::server::presence::{self, RoleScope};
+use crate::server::wiring::ServerParts;
+use parlor_ports::presence::RoleReport;
+use parlor_workers::indexer;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// The parts of a process, and the tasks that run on them.
+pub(crate) struct Server {
+    pub(crate) parts: ServerParts,
+    pub(crate) lifecycle: Lifecycle,
+}
+
+impl Server {
+    pub(crate) fn shutdown(&self) -> CancellationToken {
+        self.lifecycle.shutdown.clone()
+    }
+
+    /// Announces this process to the others, and starts the tasks that every role needs. `names` are those that it
+    /// acts for, `place` is a supervisor's id for it, and `deliveries` is where it receives updates from others.
+    pub(crate) fn start(
+        &mut self,
+        role: &str,
+        names: &[String],
+        place: Option<Uuid>,
+        deliveries: Option<String>,
+    ) {
+        gauges::expose_info(role);
+        let worlds = &self.parts.worlds;
+        let report = RoleReport {
+            pid: Some(std::process::id()),
+            deliveries,
+            ..presence::report(role, &RoleScope { worlds, names }, self.parts.clock.now())
+        };
+        let id = place.unwrap_or_else(random_id);
+        let runner = self.parts.runner.clone();
+        let reporting = parlor_workers::presence::run(runner, id, report, self.shutdown());
+        self.lifecycle.helper(reporting);
+        if let Some(relay) = self.parts.relay.take() {
+            self.lifecycle.helper(relay.run(self.shutdown()));
+        }
+        let meter = self.parts.meter.clone();
+        self.lifecycle.helper(meter.run(self.shutdown()));
+        if let Some(follower) = self.parts.follower.take() {
+            self.lifecycle.helper(follower.run(self.shutdown()));
+        }
+    }
+
+    /// Starts what one process does for a whole server: indexing words, and polling gauges.
+    pub(crate) fn start_upkeep(&self) {
+        let (store, bus) = (self.parts.store.clone(), self.parts.bus.clone());
+        let indexing = indexer::run(store.clone(), self.parts.clock.clone(), self.shutdown());
+        self.lifecycle.helper(indexing);
+        let worlds = self.parts.runner.worlds().clone();
+        let polling = gauges::poll(worlds, bus, store, self.shutdown());
+        self.lifecycle.helper(polling);
+    }
+
+    /// Waits until the process is stopped, then closes what it has open.
+    pub(crate) async fn finish(self) -> anyhow::Result<ExitStatus> {
+        self.lifecycle.until_stopped().await;
+        // Calls that were in flight have finished by now.
+        self.parts.meter.close().await;
+        self.parts.bus.close().await;
+        self.parts.store.close().await;
+        self.lifecycle.ended()
+    }
+}
