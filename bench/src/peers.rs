@@ -40,7 +40,7 @@ impl Place {
         match self {
             Self::Process => "Parlor, one process, not stored",
             Self::Stored => "Parlor, one process, stored in SQLite",
-            Self::Across => "Parlor, --split --workers 2 on RabbitMQ, stored in PostgreSQL",
+            Self::Across => "Parlor, --split on RabbitMQ, stored in PostgreSQL",
         }
     }
 
@@ -57,7 +57,7 @@ impl Place {
             Self::Process => bots::without_pauses(setting, BOTS, "memory").await,
             Self::Stored => bots::without_pauses(setting, BOTS, "sqlite").await,
             Self::Across => {
-                throughput::across_processes(setting, House::Workers, CONVERSATIONS).await
+                throughput::across_processes(setting, House::Split, CONVERSATIONS).await
             }
         }
     }

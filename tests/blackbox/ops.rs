@@ -1,9 +1,11 @@
 //! The server as an operator sees it over HTTP: roles, inboxes, pace, figures, and a message's way.
 
 use crate::{orders, ross_to_rachel};
+use futures::StreamExt;
 use parlor_blackbox::{Api, Plain, SOON, Scratch, Setting, exists, until, within};
 use reqwest::Method;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 /// The roles as they are now.
 async fn roles(api: &Api) -> Vec<Value> {
@@ -93,6 +95,69 @@ async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started_rc2
             == (&json!(0), &json!(0), &json!(1))
     })
     .await;
+}
+
+/// Stops or starts a character's process, and waits for it.
+async fn switch(api: &Api, name: &str, verb: &str) {
+    let id = role(api, name).await.unwrap()["id"].clone();
+    let path = format!("/api/roles/{}/{verb}", id.as_str().unwrap());
+    api.post(&path).await.expect(202);
+    until_status(api, name, if verb == "stop" { "stopped" } else { "up" }).await;
+}
+
+/// How many deliveries the process at this address has taken.
+async fn deliveries(address: &str) -> usize {
+    let request = Api::new(address).request(Method::GET, "/metrics");
+    let text = request.send().await.unwrap().text().await.unwrap();
+    let mut lines = text.lines();
+    let count = lines.find_map(|line| line.strip_prefix("parlor_deliveries_total "));
+    count.unwrap().parse().unwrap()
+}
+
+#[tokio::test]
+async fn a_character_that_is_behind_answers_for_those_who_run_and_for_nobody_else() {
+    const WAITING: usize = 700;
+    const PATIENCE: Duration = Duration::from_mins(3);
+    let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
+    let server = scratch.up(&["--pace", "0", "--quiet"]).await;
+    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let wish = ross_to_rachel();
+    let put_ross_behind = async || {
+        switch(&api, "ross", "stop").await;
+        let starts = futures::stream::iter(0..WAITING).map(|_| api.start(world, &wish));
+        starts.buffer_unordered(16).count().await;
+        switch(&api, "ross", "start").await;
+    };
+    let all_is_over = || {
+        within(PATIENCE, "every conversation is over", || async {
+            scratch.is_over().await.unwrap().then_some(())
+        })
+    };
+    let lines = async || scratch.ledger().await.tally().lines;
+
+    switch(&api, "rachel", "stop").await;
+    put_ross_behind().await;
+    until("Rachel's queue holds every opening", || async {
+        inbox(&api, world, "rachel").await["ready"] == WAITING
+    })
+    .await;
+    assert_eq!(lines().await, WAITING);
+    switch(&api, "rachel", "start").await;
+    all_is_over().await;
+
+    let rachel = server.roles()["rachel"].address.clone().unwrap();
+    let before = deliveries(&rachel).await;
+    put_ross_behind().await;
+    until("Ross is at work", || async { lines().await > WAITING * 10 }).await;
+    server.roles()["ross"].kill();
+    all_is_over().await;
+
+    let tally = scratch.ledger().await.tally();
+    assert!(tally.is_flawless(), "{tally:?}");
+    assert_eq!(tally.lines, WAITING * 20);
+    // By way of the broker she would get five lines of each conversation.
+    let heard = deliveries(&rachel).await - before;
+    assert!(heard < WAITING * 5, "{heard}");
 }
 
 #[tokio::test]

@@ -60,6 +60,12 @@ impl Traffic {
         });
     }
 
+    /// How many deliveries have been taken and are not settled yet.
+    pub(crate) fn unsettled(&self) -> u64 {
+        let counters = self.0.lock();
+        counters.inboxes.values().map(|inbox| inbox.unacked).sum()
+    }
+
     pub fn stored(&self, world: &Slug, messages: u64) {
         if messages == 0 {
             return;

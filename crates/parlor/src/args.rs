@@ -122,8 +122,8 @@ pub(crate) struct UpArgs {
     /// Start each role as a process of its own (needs a shared bus and store)
     #[arg(long)]
     pub(crate) split: bool,
-    /// With --split: start N processes that each act for the whole cast, instead of one for each character. Much
-    /// quicker under load. Default for a cast of more than 32: one for each processor, up to 8
+    /// With --split: start N processes that each act for the whole cast, instead of one for each character.
+    /// Default for a cast of more than 32: one for each processor, up to 8
     #[arg(long, requires = "split", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
     pub(crate) workers: Option<u32>,
     /// With --split: don't restart a role that has ended

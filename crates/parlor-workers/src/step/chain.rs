@@ -3,6 +3,7 @@
 //! (docs/decisions/the-step.md).
 
 use super::commit::DecidedBatch;
+use super::stand_in::StandIns;
 use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
@@ -21,8 +22,17 @@ const COMMIT_STEPS: usize = 2_048;
 /// are still in the processor's cache.
 const TURN_STEPS: usize = 192;
 
+/// How far the chains of one batch may go.
+#[derive(Default)]
+pub(super) struct Reach {
+    /// Up to 1, there are no chains.
+    steps_max: usize,
+    stand_ins: StandIns,
+}
+
 /// A conversation as it will be once the steps so far are committed.
-struct Draft {
+struct Draft<'a> {
+    reach: &'a Reach,
     running: RunningWorld,
     conversation: Arc<Conversation>,
     pace: Option<Duration>,
@@ -32,7 +42,7 @@ struct Draft {
     is_whole: bool,
     /// What was said since, each message with its audience.
     added: Vec<(Arc<Message>, Arc<[Name]>)>,
-    /// The characters that this process is known to act for.
+    /// The characters that this process is known to act or stand in for.
     local: Vec<Arc<Character>>,
 }
 
@@ -51,28 +61,32 @@ enum Link {
 }
 
 impl StepRunner {
-    /// How many lines a chain may have in a batch of `events`, where the settings allow `wanted`.
-    pub(super) fn chain_length(&self, events: usize, wanted: u16) -> usize {
-        if self.outbox_is_the_durability() && events < LOADED_FROM {
-            return 1;
+    /// How far chains may go in this batch, where the settings allow `wanted` lines.
+    pub(super) async fn reach(&self, events: &[Arc<Envelope>], wanted: u16) -> Reach {
+        let keeps_up = self.outbox_is_the_durability() && events.len() < LOADED_FROM;
+        match events.first() {
+            Some(event) if wanted > 1 && !keeps_up => Reach {
+                steps_max: wanted.min(LINES_MAX).into(),
+                stand_ins: self.stand_ins(&event.world).await,
+            },
+            _ => Reach::default(),
         }
-        wanted.min(LINES_MAX).into()
     }
 
-    /// Settles a step and those that follow directly from it, up to `steps_max` in all.
+    /// Settles a step and those that follow directly from it.
     pub(super) async fn settle_chain(
         &self,
         first: SpokenStep,
-        steps_max: usize,
+        reach: &Reach,
         batch: &mut DecidedBatch,
     ) {
-        let draft = (steps_max > 1).then(|| Draft::of(&first)).flatten();
+        let draft = Draft::of(&first, reach);
         let first = self.settle(first);
         let Some(draft) = draft else {
             return batch.push(Progress::Commit(first));
         };
         let before = batch.unwritten();
-        self.extend_chain(draft, first, steps_max, batch).await;
+        self.extend_chain(draft, first, batch).await;
         if batch.unwritten() / TURN_STEPS > before / TURN_STEPS {
             if batch.unwritten() >= COMMIT_STEPS || !self.store.keeps_lines() {
                 self.commit_so_far(batch).await;
@@ -83,9 +97,8 @@ impl StepRunner {
 
     async fn extend_chain(
         &self,
-        mut draft: Draft,
+        mut draft: Draft<'_>,
         mut latest: PreparedStep,
-        steps_max: usize,
         batch: &mut DecidedBatch,
     ) {
         let trace = latest.trace;
@@ -94,7 +107,7 @@ impl StepRunner {
             PreparedStep::new(effects, trace)
         };
         draft.add(&latest.effects);
-        for _ in 1..steps_max {
+        for _ in 1..draft.reach.steps_max {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
                 Link::Step(effects) => Some(effects),
                 Link::Nothing => None,
@@ -118,7 +131,7 @@ impl StepRunner {
     /// unless it has to be sent.
     async fn follow(
         &self,
-        draft: &mut Draft,
+        draft: &mut Draft<'_>,
         step: &mut PreparedStep,
         is_wanted: fn(&EventBody) -> bool,
     ) -> Link {
@@ -140,7 +153,7 @@ impl StepRunner {
     }
 
     /// Decides, speaks and settles an envelope against the draft instead of the store.
-    async fn step_on(&self, draft: &mut Draft, envelope: &Arc<Envelope>) -> Link {
+    async fn step_on(&self, draft: &mut Draft<'_>, envelope: &Arc<Envelope>) -> Link {
         let Some(scene) = self.scene_in(draft, envelope) else {
             return Link::Send;
         };
@@ -161,7 +174,7 @@ impl StepRunner {
     }
 
     /// The scene of an envelope; `None` where somebody else acts for its recipient, or the draft knows too little.
-    fn scene_in(&self, draft: &mut Draft, envelope: &Arc<Envelope>) -> Option<Scene> {
+    fn scene_in(&self, draft: &mut Draft<'_>, envelope: &Arc<Envelope>) -> Option<Scene> {
         let (EventBody::Said(heard) | EventBody::Overheard(heard)) = &envelope.body else {
             return None;
         };
@@ -171,7 +184,10 @@ impl StepRunner {
             None => {
                 let world = draft.running.runtime.engine.world();
                 let me = world.character(&envelope.recipient);
-                let me = me.filter(|me| self.local_cast.has(&world.name, me))?;
+                let stand_ins = &draft.reach.stand_ins;
+                let me = me.filter(|me| {
+                    self.local_cast.has(&world.name, me) || stand_ins.has(&world.name, me)
+                })?;
                 draft.local.push(me.clone());
                 me.clone()
             }
@@ -190,14 +206,15 @@ impl StepRunner {
     }
 }
 
-impl Draft {
+impl<'a> Draft<'a> {
     /// The draft that a step begins; `None` where no chain can follow from it.
-    fn of(first: &SpokenStep) -> Option<Self> {
+    fn of(first: &SpokenStep, reach: &'a Reach) -> Option<Self> {
         let (running, scene) = (&first.lines.running, &first.lines.scene);
         let engine = &running.runtime.engine;
         // Among more than two, the bus decides who answers first. Recall needs the store, and a trace shows every
         // envelope on its way. An aside on the latest line may be on the bus, and the draft would miss it.
-        let can_chain = scene.pace.unwrap_or(engine.pace()).is_zero()
+        let can_chain = reach.steps_max > 1
+            && scene.pace.unwrap_or(engine.pace()).is_zero()
             && scene.conversation.participants.len() == 2
             && scene.conversation.has(&scene.me.name)
             && engine.world().memory.recall == 0
@@ -205,6 +222,7 @@ impl Draft {
             && first.spoken.is_ok()
             && (scene.conversation.lines() == 0 || !engine.may_be_overheard(&scene.conversation));
         can_chain.then(|| Self {
+            reach,
             running: running.clone(),
             conversation: scene.conversation.clone(),
             pace: scene.pace,

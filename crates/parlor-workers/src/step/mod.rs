@@ -15,6 +15,7 @@ pub(crate) mod root_span;
 mod settle;
 pub(crate) mod spans;
 pub(crate) mod speak;
+mod stand_in;
 mod timing;
 mod travel;
 
@@ -419,7 +420,7 @@ impl StepRunner {
         exemplar::of(first(events), || {
             metrics::histogram!(metric::LOAD_SECONDS).record(timer.loaded);
         });
-        let chain = self.chain_length(events.len(), chain);
+        let reach = self.reach(events, chain).await;
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
         let mut next = Vec::with_capacity(CHUNK_EVENTS);
@@ -437,7 +438,7 @@ impl StepRunner {
             }
             for step in spoken.drain(..) {
                 match step {
-                    Continue(step) => self.settle_chain(step, chain, &mut decided).await,
+                    Continue(step) => self.settle_chain(step, &reach, &mut decided).await,
                     Break(over) => decided.push(over),
                 }
             }

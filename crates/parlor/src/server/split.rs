@@ -54,6 +54,8 @@ const NICE: u8 = 10;
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
 const APART_MAX: usize = 32;
 
+const CHAIN_VARIABLE: &str = "PARLOR_TUNING__CHAIN";
+
 /// Runs all roles until stopped.
 pub(crate) async fn run(
     config: &Config,
@@ -73,11 +75,10 @@ pub(crate) async fn run(
     let mut env = environment(settings, flags, &parts.worlds, seed);
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
-    let uses_workers = |world: &Arc<World>| workers_of(&args, world).is_some();
-    let has_workers = args.workers.is_some() || parts.worlds.iter().any(uses_workers);
-    let usual = has_workers.then_some(wiring::CHAIN);
+    // Characters always get chains. Bots would have them without being behind, so they get them only as workers.
+    let usual = args.workers.map(|_| wiring::CHAIN);
     if let Some(chain) = settings.tuning.chain.or(usual) {
-        env.push(("PARLOR_TUNING__CHAIN", chain.to_string()));
+        env.push((CHAIN_VARIABLE, chain.to_string()));
     }
     let mut addresses = RoleAddresses::default();
     addresses.add(AUTH, settings.auth_addr.as_ref(), listen)?;
@@ -119,13 +120,6 @@ pub(crate) async fn run(
         say(&format!("  next       {}", starts.in_words(world)))?;
     }
     say("  try        kill one by hand and watch the others go on")?;
-    let is_unpaced = |world: &Arc<World>| {
-        let has_cast = !world.has_chat() && with_inboxes(world).next().is_some();
-        has_cast && wiring::pace_of(settings, world).is_zero()
-    };
-    if !has_workers && parts.worlds.iter().any(is_unpaced) {
-        say("  quicker    --workers 2: several times as many lines a second")?;
-    }
     say("")?;
     if !args.quiet {
         let from = parts.store.latest_change().await?;
@@ -279,6 +273,10 @@ impl RoleSpawner {
         if LOW_PRIORITY.contains(&plan.role) {
             plan.args.push(format!("--nice={NICE}"));
         }
+        let mut env = self.env.clone();
+        if plan.role == "character" && env.iter().all(|(name, _)| *name != CHAIN_VARIABLE) {
+            env.push((CHAIN_VARIABLE, wiring::CHAIN.to_string()));
+        }
         let id = random_id();
         plan.args.insert(0, "run".to_owned());
         plan.args.extend([
@@ -289,7 +287,7 @@ impl RoleSpawner {
         RoleProcess {
             id,
             program: self.program.clone(),
-            env: self.env.clone(),
+            env,
             restart: self.restart,
             report: presence::report(plan.role, &plan.cast(&self.worlds), now),
             args: plan.args,
