@@ -46,6 +46,7 @@ mod pooler;
 mod recent;
 mod row;
 mod schema;
+mod spare;
 mod statement;
 mod store;
 mod transfer;

@@ -5,6 +5,7 @@ use crate::connection::{PING_MAX, TimedConnection, Transaction, within};
 use crate::error::{is_disconnect, port_error};
 use crate::pooler::{self, Connector};
 use crate::recent::Recent;
+use crate::spare::SpareConnection;
 use parking_lot::Mutex;
 use parlor_model::Clock;
 use parlor_ports::faults::FaultSwitches;
@@ -73,6 +74,7 @@ pub struct PostgresStore {
     pub(crate) faults: Option<Arc<FaultSwitches>>,
     answer_timeout: Duration,
     connector: Arc<Connector>,
+    spare: Arc<SpareConnection>,
     /// `host:port/database`, for messages.
     address: Arc<str>,
     /// When a connection was last found broken: older ones are suspect.
@@ -112,6 +114,7 @@ impl PostgresStore {
             faults: None,
             answer_timeout: options.answer_timeout,
             connector: Arc::new(connector),
+            spare: Arc::default(),
             address,
             broken_at,
         })
@@ -152,6 +155,22 @@ impl PostgresStore {
     pub(crate) async fn connection(&self, what: &str) -> PortResult<Box<TimedConnection>> {
         let acquired = self.acquire().await.map(Box::new);
         acquired.map_err(|error| self.failed(what, &error))
+    }
+
+    /// A connection for a statement that is run very often. Give it back with [`Self::keep_warm`].
+    pub(crate) async fn warm_connection(&self, what: &str) -> PortResult<Box<TimedConnection>> {
+        match self.spare.take() {
+            Some(connection) => Ok(connection),
+            None => self.connection(what).await,
+        }
+    }
+
+    /// Keeps a connection for the next such statement, unless others may be waiting for one.
+    pub(crate) fn keep_warm(&self, connection: Box<TimedConnection>) {
+        let pool = &self.pool;
+        if pool.num_idle() > 0 || pool.size() < pool.options().get_max_connections() {
+            self.spare.keep(connection);
+        }
     }
 
     async fn acquire(&self) -> Result<TimedConnection, sqlx::Error> {

@@ -192,13 +192,15 @@ impl Sessions for PostgresStore {
     }
 
     async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
+        const WHAT: &str = "can't add lines to sessions";
         if lines.is_empty() {
             return Ok(Vec::new());
         }
-        self.with_connection("can't add lines to sessions", |mut connection| async move {
-            append(&mut connection, &lines).await
-        })
-        .await
+        let mut connection = self.warm_connection(WHAT).await?;
+        let appended = append(&mut connection, &lines).await;
+        let appended = appended.map_err(|error| self.failed(WHAT, &error))?;
+        self.keep_warm(connection);
+        Ok(appended)
     }
 
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {

@@ -1,0 +1,39 @@
+//! A connection kept at hand between statements that follow each other closely.
+//!
+//! The pool pings each connection that comes back, and lends its connections in turn. For a small statement every few
+//! milliseconds that is a second round trip, and a server process whose caches are cold.
+
+use crate::connection::TimedConnection;
+use parking_lot::Mutex;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+/// After this long the connection goes back to the pool.
+const KEPT_FOR: Duration = Duration::from_millis(250);
+
+type Slot = Mutex<Option<Box<TimedConnection>>>;
+
+/// The slot belongs to a timer, and ends with it.
+#[derive(Default)]
+pub(crate) struct SpareConnection(Mutex<Weak<Slot>>);
+
+impl SpareConnection {
+    pub(crate) fn take(&self) -> Option<Box<TimedConnection>> {
+        self.0.lock().upgrade()?.lock().take()
+    }
+
+    /// Keeps a connection whose last statement was answered in full, outside a transaction.
+    pub(crate) fn keep(&self, connection: Box<TimedConnection>) {
+        let mut current = self.0.lock();
+        if let Some(slot) = current.upgrade() {
+            *slot.lock() = Some(connection);
+            return;
+        }
+        let slot = Arc::new(Mutex::new(Some(connection)));
+        *current = Arc::downgrade(&slot);
+        tokio::spawn(async move {
+            tokio::time::sleep(KEPT_FOR).await;
+            drop(slot);
+        });
+    }
+}
