@@ -13,18 +13,18 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::task::JoinError;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::task::TaskTracker;
 use uuid::Uuid;
 
 /// Most lines waiting to be written; further writers block.
 const WAITING_MAX: usize = 1_024;
-/// Minimum time between the starts of two transactions. A transaction with three lines costs PostgreSQL little more
-/// than one with a single line, and under load the CPU is what people wait for.
-const WRITE_INTERVAL: Duration = Duration::from_millis(2);
+/// How long a line waits for the transactions before it to end, so that it is written with those that come meanwhile.
+/// Three lines cost PostgreSQL little more than one, and under load the CPU is what people wait for.
+const GATHER_MAX: Duration = Duration::from_millis(2);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
-const WRITING_MAX: usize = 3;
+const WRITING_MAX: u32 = 3;
 /// Minimum time between the starts of two rounds of notifications. A durable broker needs the disk for each round,
 /// and so do the lines of people who are waiting for their echo.
 const NOTIFY_INTERVAL: Duration = Duration::from_millis(16);
@@ -77,18 +77,19 @@ impl MessageWriter {
     pub(super) async fn run(mut self) -> PortResult<()> {
         let (written, pending) = mpsc::channel(PENDING_BATCHES_MAX);
         let notifier = tokio::spawn(notify(self.parts.clone(), pending));
-        let (writing, permits) = (TaskTracker::new(), Arc::new(Semaphore::new(WRITING_MAX)));
-        let mut not_before = Instant::now();
+        let writing = TaskTracker::new();
+        let permits = Arc::new(Semaphore::new(WRITING_MAX as usize));
         while !written.is_closed() {
-            sleep_until(not_before).await;
+            let Some(first) = self.waiting.recv().await else {
+                break;
+            };
+            // All permits are free when no transaction is under way.
+            drop(timeout(GATHER_MAX, permits.acquire_many(WRITING_MAX)).await);
             let Ok(permit) = permits.clone().acquire_owned().await else {
                 break;
             };
-            let mut batch = Vec::new();
-            if self.waiting.recv_many(&mut batch, BATCH_MAX).await == 0 {
-                break;
-            }
-            not_before = Instant::now() + WRITE_INTERVAL;
+            let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
+            let batch = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
             let (parts, written) = (self.parts.clone(), written.clone());
             writing.spawn(async move {
                 let appended = write(&parts, batch).await;
