@@ -150,6 +150,7 @@ async fn a_character_that_is_behind_answers_for_those_who_run_and_for_nobody_els
     put_ross_behind().await;
     until("Ross is at work", || async { lines().await > WAITING * 10 }).await;
     server.roles()["ross"].kill();
+    println!("killed at {} of {} lines", lines().await, WAITING * 20);
     all_is_over().await;
 
     let tally = scratch.ledger().await.tally();

@@ -3,12 +3,13 @@
 //! (docs/decisions/the-step.md).
 
 use super::commit::DecidedBatch;
-use super::stand_in::StandIns;
+use super::cover::CoveredRoles;
 use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
     Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
 };
+use parlor_ports::store::SceneRecord;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -27,7 +28,7 @@ const TURN_STEPS: usize = 192;
 pub(super) struct Reach {
     /// Up to 1, there are no chains.
     steps_max: usize,
-    stand_ins: StandIns,
+    covered: CoveredRoles,
 }
 
 /// A conversation as it will be once the steps so far are committed.
@@ -42,7 +43,7 @@ struct Draft<'a> {
     is_whole: bool,
     /// What was said since, each message with its audience.
     added: Vec<(Arc<Message>, Arc<[Name]>)>,
-    /// The characters that this process is known to act or stand in for.
+    /// The characters that this process is known to act or cover for.
     local: Vec<Arc<Character>>,
 }
 
@@ -61,13 +62,13 @@ enum Link {
 }
 
 impl StepRunner {
-    /// How far chains may go in this batch, where the settings allow `wanted` lines.
-    pub(super) async fn reach(&self, events: &[Arc<Envelope>], wanted: u16) -> Reach {
-        let keeps_up = self.outbox_is_the_durability() && events.len() < LOADED_FROM;
-        match events.first() {
-            Some(event) if wanted > 1 && !keeps_up => Reach {
+    /// How far chains may go in the batch of these scenes, where the settings allow `wanted` lines.
+    pub(super) async fn reach(&self, scenes: &[Option<SceneRecord>], wanted: u16) -> Reach {
+        let keeps_up = self.outbox_is_the_durability() && scenes.len() < LOADED_FROM;
+        match scenes.iter().flatten().next() {
+            Some(scene) if wanted > 1 && !keeps_up => Reach {
                 steps_max: wanted.min(LINES_MAX).into(),
-                stand_ins: self.stand_ins(&event.world).await,
+                covered: self.covered_roles(scene).await,
             },
             _ => Reach::default(),
         }
@@ -184,9 +185,9 @@ impl StepRunner {
             None => {
                 let world = draft.running.runtime.engine.world();
                 let me = world.character(&envelope.recipient);
-                let stand_ins = &draft.reach.stand_ins;
+                let covered = &draft.reach.covered;
                 let me = me.filter(|me| {
-                    self.local_cast.has(&world.name, me) || stand_ins.has(&world.name, me)
+                    self.local_cast.has(&world.name, me) || covered.has(&world.name, me)
                 })?;
                 draft.local.push(me.clone());
                 me.clone()

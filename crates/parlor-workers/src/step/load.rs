@@ -15,7 +15,10 @@ impl StepRunner {
         let (started, received_at) = (Instant::now(), self.clock.now());
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
         let scenes = || self.store.scenes(&requests);
-        let records = self.retry_forever("scenes", scenes).await;
+        let records = match events {
+            [] => Vec::new(),
+            _ => self.retry_forever("scenes", scenes).await,
+        };
         self.refresh_casts(events, &records).await;
         let timer = BatchTimer {
             received_at,

@@ -1,10 +1,12 @@
 //! The step with its input and output: load scenes, decide, speak, settle, commit. One query and one
 //! transaction carry a whole batch.
 
+mod batch;
 mod cancellation;
 mod casting;
 mod chain;
 mod commit;
+mod cover;
 mod decide;
 mod load;
 mod local_cast;
@@ -15,17 +17,17 @@ pub(crate) mod root_span;
 mod settle;
 pub(crate) mod spans;
 pub(crate) mod speak;
-mod stand_in;
 mod timing;
 mod travel;
 
+pub(crate) use self::batch::StepBatch;
 pub use self::casting::Casting;
 use self::commit::DecidedBatch;
 pub use self::local_cast::LocalCast;
 use self::spans::StepSpans;
 use self::speak::DialectMeters;
 use self::timing::EventTimer;
-use self::travel::{ArrivalStep, PendingDecision, is_arrival};
+use self::travel::{ArrivalStep, PendingDecision};
 use crate::activity::ActivityLog;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
@@ -37,21 +39,17 @@ use parlor_model::world::Pace;
 use parlor_model::{
     Character, Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug, World,
 };
+use parlor_ports::PortResult;
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
-use parlor_ports::{PortResult, exemplar, metric};
 use std::collections::HashMap;
 use std::ops::ControlFlow::{Break, Continue};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use uuid::Uuid;
-
-/// How many events of a batch are decided, then spoken, then settled together, so that each phase's code and data
-/// stay in the CPU's cache.
-const CHUNK_EVENTS: usize = 16;
 
 /// The dialects of a world, by their names in the world file.
 pub type Dialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
@@ -388,65 +386,12 @@ impl StepRunner {
     /// As [`StepRunner::perform`], but does not wait for slow dialects: those steps are left to the
     /// caller. Each event may begin a chain of up to `chain` lines.
     pub async fn take(&self, events: &[Arc<Envelope>], chain: u16) -> Vec<BatchItem> {
-        if !events.iter().any(is_arrival) {
-            return self.take_lines(events, chain).await;
+        let mut batch = StepBatch::load(self, events, chain).await;
+        while let Some(decided) = batch.decide().await {
+            let spoken = batch.speak(decided).await;
+            batch.settle(spoken).await;
         }
-        let (taken_at, started) = (self.clock.now(), Instant::now());
-        let (arrivals, lines): (Vec<_>, Vec<_>) = events.iter().cloned().partition(is_arrival);
-        let arriving = arrivals
-            .iter()
-            .filter_map(|event| ArrivalStep::of(event, taken_at));
-        let received = self.receive(arriving.collect()).await;
-        spans::refused(&arrivals, &received, taken_at);
-        let mut received = received.into_iter();
-        let mut heard = Vec::new().into_iter();
-        if !lines.is_empty() {
-            heard = self.take_lines(&lines, chain).await.into_iter();
-        }
-        record_batch_metrics(&arrivals, started);
-        let next = |event| {
-            let taken = if is_arrival(event) {
-                received.next()
-            } else {
-                heard.next()
-            };
-            taken.unwrap_or(BatchItem::Over(StepResult::Nothing))
-        };
-        events.iter().map(next).collect()
-    }
-
-    async fn take_lines(&self, events: &[Arc<Envelope>], chain: u16) -> Vec<BatchItem> {
-        let (records, timer) = self.load(events).await;
-        exemplar::of(first(events), || {
-            metrics::histogram!(metric::LOAD_SECONDS).record(timer.loaded);
-        });
-        let reach = self.reach(events, chain).await;
-        let mut decided = DecidedBatch::with_capacity(events.len());
-        let mut records = records.into_iter();
-        let mut next = Vec::with_capacity(CHUNK_EVENTS);
-        let mut spoken = Vec::with_capacity(CHUNK_EVENTS);
-        for some in events.chunks(CHUNK_EVENTS) {
-            // Sequential is fine: no dialect waits here, because slow ones are left to the caller.
-            for (event, record) in some.iter().zip(&mut records) {
-                next.push(self.decide(event, record, &timer, None).await);
-            }
-            for next in next.drain(..) {
-                spoken.push(match next {
-                    Continue(lines) => Continue(self.find_words(lines).await),
-                    Break(over) => Break(over),
-                });
-            }
-            for step in spoken.drain(..) {
-                match step {
-                    Continue(step) => self.settle_chain(step, &reach, &mut decided).await,
-                    Break(over) => decided.push(over),
-                }
-            }
-        }
-        let taken = self.commit(decided).await;
-        spans::refused(events, &taken, timer.received_at);
-        record_batch_metrics(events, timer.started);
-        taken
+        batch.commit().await
     }
 
     /// Runs one event through the step with words supplied from outside. With `last`, the line ends its
@@ -518,18 +463,4 @@ impl RunningWorld {
             is_slow,
         }
     }
-}
-
-/// The trace that stands for a batch: that of its first event.
-fn first(events: &[Arc<Envelope>]) -> Option<Uuid> {
-    events.first().map(|event| event.trace_id())
-}
-
-/// Records the metrics of a finished batch.
-fn record_batch_metrics(events: &[Arc<Envelope>], started: Instant) {
-    let took = started.elapsed();
-    exemplar::of(first(events), || {
-        metrics::histogram!(metric::BATCH_SIZE).record(events.len() as f64);
-        metrics::histogram!(metric::STEP_SECONDS).record(took);
-    });
 }

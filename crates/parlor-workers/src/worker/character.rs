@@ -3,11 +3,11 @@
 
 use crate::relay::RelayHandle;
 use crate::step::{
-    BatchItem, DeferredStep, PreparedStep, StepResult, StepRunner, unknown_character,
+    BatchItem, DeferredStep, PreparedStep, StepBatch, StepResult, StepRunner, unknown_character,
 };
 use crate::worker::slow::SlowPath;
 use parlor_model::world::InboxKind;
-use parlor_model::{Envelope, EventId, Slug, World};
+use parlor_model::{Envelope, EventId, OutboxRow, Slug, World};
 use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, Verdict};
 use parlor_ports::{PortError, PortResult, metric};
 use std::sync::Arc;
@@ -188,7 +188,7 @@ impl CharacterRole {
         };
         let writer = tokio::spawn(lane.clone().write_spoken(spoken, batch_max, again));
         let _abandon_on_drop = slow.guard();
-        let ended = consume(&mut *subscription, load, lane, &slow, &cancel).await;
+        let ended = hand_out(&mut *subscription, load, lane, &slow, &cancel).await;
         slow.end().await;
         if let Err(error) = writer.await {
             tracing::error!(%error, "the writer of slow lines failed; they will be redelivered");
@@ -198,7 +198,7 @@ impl CharacterRole {
 }
 
 /// Hands batches to lanes until cancelled, then waits for those in flight.
-async fn consume(
+async fn hand_out(
     subscription: &mut dyn Subscription,
     load: Concurrency,
     lane: Lane,
@@ -263,8 +263,24 @@ impl Lane {
         self.runner.traffic.delivered(inboxes);
     }
 
-    /// Handles one batch from delivery to acknowledgement; slow lines go to the slow path.
+    /// The way of a message, for a batch of them. Slow lines leave it after the commit, for the slow path.
     async fn handle(&self, deliveries: Vec<Delivery>, slow: &SlowPath) {
+        let (events, unsettled) = self.consume(deliveries).await;
+        let mut batch = StepBatch::load(&self.runner, &events, self.chain).await;
+        while let Some(decided) = batch.decide().await {
+            let spoken = batch.speak(decided).await;
+            batch.settle(spoken).await;
+        }
+        let (rows, verdicts) = unsettled.after(batch.commit().await, slow);
+        self.relay.send(rows).await;
+        self.acknowledge(verdicts).await;
+    }
+
+    /// Takes the events out of deliveries, and turns away what can't be an event of this inbox.
+    async fn consume(
+        &self,
+        deliveries: Vec<Delivery>,
+    ) -> (Vec<Arc<Envelope>>, UnsettledDeliveries) {
         self.count_received(&deliveries);
         let world = self.world(&deliveries).await;
         let mut ends = Vec::with_capacity(deliveries.len());
@@ -294,19 +310,7 @@ impl Lane {
         if !self.handling.effort.is_zero() && !events.is_empty() {
             tokio::time::sleep(self.handling.effort).await;
         }
-        let taken = if events.is_empty() {
-            Vec::new()
-        } else {
-            self.runner.take(&events, self.chain).await
-        };
-        let mut steps = Vec::with_capacity(taken.len());
-        for (delivery, taken) in handled.into_iter().zip(taken) {
-            match taken {
-                BatchItem::Over(step) => steps.push((delivery, step)),
-                BatchItem::Slow(deferred) => slow.start(delivery, deferred),
-            }
-        }
-        self.end(steps, ends).await;
+        (events, UnsettledDeliveries { handled, ends })
     }
 
     /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
@@ -336,22 +340,11 @@ impl Lane {
     pub(crate) async fn end(
         &self,
         steps: impl IntoIterator<Item = (Delivery, StepResult)>,
-        mut ends: Vec<(Delivery, Verdict)>,
+        ends: Vec<(Delivery, Verdict)>,
     ) {
-        let mut rows = Vec::new();
-        for (delivery, step) in steps {
-            let verdict = match step {
-                StepResult::Done(sends) => {
-                    rows.extend(sends);
-                    Verdict::Ack
-                }
-                StepResult::Nothing | StepResult::Parked | StepResult::Waits(_) => Verdict::Ack,
-                StepResult::Refused(reason) => Verdict::DeadLetter(reason),
-            };
-            ends.push((delivery, verdict));
-        }
+        let (rows, verdicts) = rows_and_verdicts(steps, ends);
         self.relay.send(rows).await;
-        self.settle(ends).await;
+        self.acknowledge(verdicts).await;
     }
 
     /// Acknowledges these deliveries early: from now on they exist only in this process.
@@ -389,7 +382,8 @@ impl Lane {
         now().unwrap_or(world)
     }
 
-    async fn settle(&self, ends: Vec<(Delivery, Verdict)>) {
+    /// Tells the bus what became of each delivery.
+    async fn acknowledge(&self, ends: Vec<(Delivery, Verdict)>) {
         let inboxes = ends.iter().map(|(delivery, _)| delivery.inbox.as_str());
         self.runner.traffic.settled(inboxes);
         for (delivery, verdict) in &ends {
@@ -415,6 +409,52 @@ impl Lane {
             tracing::warn!(%error, "messages that are done will count as lost");
         }
     }
+}
+
+/// The deliveries of a batch, while its events take the step.
+struct UnsettledDeliveries {
+    /// One for each event.
+    handled: Vec<Delivery>,
+    /// Those that were turned away.
+    ends: Vec<(Delivery, Verdict)>,
+}
+
+impl UnsettledDeliveries {
+    /// What is to be sent and acknowledged. Slow steps go on their own way, with their deliveries.
+    fn after(
+        self,
+        results: Vec<BatchItem>,
+        slow: &SlowPath,
+    ) -> (Vec<OutboxRow>, Vec<(Delivery, Verdict)>) {
+        let mut steps = Vec::with_capacity(results.len());
+        for (delivery, result) in self.handled.into_iter().zip(results) {
+            match result {
+                BatchItem::Over(step) => steps.push((delivery, step)),
+                BatchItem::Slow(deferred) => slow.start(delivery, deferred),
+            }
+        }
+        rows_and_verdicts(steps, self.ends)
+    }
+}
+
+/// The rows that these steps send, and their deliveries' verdicts added to `ends`.
+fn rows_and_verdicts(
+    steps: impl IntoIterator<Item = (Delivery, StepResult)>,
+    mut ends: Vec<(Delivery, Verdict)>,
+) -> (Vec<OutboxRow>, Vec<(Delivery, Verdict)>) {
+    let mut rows = Vec::new();
+    for (delivery, step) in steps {
+        let verdict = match step {
+            StepResult::Done(sends) => {
+                rows.extend(sends);
+                Verdict::Ack
+            }
+            StepResult::Nothing | StepResult::Parked | StepResult::Waits(_) => Verdict::Ack,
+            StepResult::Refused(reason) => Verdict::DeadLetter(reason),
+        };
+        ends.push((delivery, verdict));
+    }
+    (rows, ends)
 }
 
 fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {

@@ -1,19 +1,21 @@
-//! Standing in: a process that falls behind also speaks for characters of other processes, so that its chains need
-//! not end at them (docs/decisions/the-step.md).
+//! Covering: a process that falls behind also speaks for characters of other processes, so that its chains need not
+//! end at them (docs/decisions/the-step.md).
 
 use super::StepRunner;
+use parlor_model::world::Pace;
 use parlor_model::{Character, Slug};
 use parlor_ports::presence::{RoleReport, RoleStatus};
+use parlor_ports::store::SceneRecord;
 
 /// With this many unsettled deliveries a process is behind: the broker is then what conversations wait for.
 const BEHIND_FROM: u64 = 256;
 const ROLES_MAX: u32 = 1_000;
 
-/// The processes that this one may stand in for.
+/// The processes that this one may cover for.
 #[derive(Default)]
-pub(super) struct StandIns(Vec<RoleReport>);
+pub(super) struct CoveredRoles(Vec<RoleReport>);
 
-impl StandIns {
+impl CoveredRoles {
     pub(super) fn has(&self, world: &Slug, character: &Character) -> bool {
         let mut processes = self.0.iter();
         processes.any(|process| process.acts_for(world, &character.slug))
@@ -22,13 +24,18 @@ impl StandIns {
 
 impl StepRunner {
     /// Nobody while this process keeps up. Otherwise the characters whose own process runs right now: one that was
-    /// killed or stopped stays silent, and its inbox fills.
-    pub(super) async fn stand_ins(&self, world: &Slug) -> StandIns {
-        let is_behind = !self.outbox_is_the_durability()
-            && !self.is_slow(world)
-            && self.traffic.unsettled() >= BEHIND_FROM;
-        if !is_behind {
-            return StandIns::default();
+    /// killed or stopped stays silent, and its inbox fills. `scene` is one of the batch's.
+    pub(super) async fn covered_roles(&self, scene: &SceneRecord) -> CoveredRoles {
+        let is_quick = self
+            .running(&scene.conversation.world)
+            .is_some_and(|running| {
+                let pace = scene
+                    .pace
+                    .map_or(running.runtime.engine.pace(), Pace::duration);
+                pace.is_zero() && !running.is_slow
+            });
+        if self.outbox_is_the_durability() || !is_quick || self.traffic.unsettled() < BEHIND_FROM {
+            return CoveredRoles::default();
         }
         // If the roles can't be read, every line takes the bus.
         let roles = self.store.roles(ROLES_MAX).await.unwrap_or_default();
@@ -37,6 +44,6 @@ impl StepRunner {
             let is_named = role.report.role == "character" && !role.report.names.is_empty();
             is_named && role.status(now) == RoleStatus::Up
         });
-        StandIns(running.map(|role| role.report).collect())
+        CoveredRoles(running.map(|role| role.report).collect())
     }
 }
