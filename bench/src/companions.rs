@@ -99,7 +99,7 @@ struct Talk {
 }
 
 impl Talk {
-    fn add(&mut self, said: Said) {
+    fn add(&mut self, said: LineTimes) {
         let (echoes, answers) = said.times.into_iter().unzip();
         self.echo.add(echoes);
         self.answer.add(answers);
@@ -124,7 +124,7 @@ impl Talk {
 }
 
 /// Each line's latency at one rate: to its echo and to its answer.
-struct Said {
+struct LineTimes {
     times: Vec<(Duration, Duration)>,
     processors: Shares,
 }
@@ -363,7 +363,7 @@ impl House {
     }
 
     /// Latency of the echo and of the character's answer, at each of [`RATES`].
-    async fn steady(&self) -> anyhow::Result<Vec<Said>> {
+    async fn steady(&self) -> anyhow::Result<Vec<LineTimes>> {
         let open: Vec<_> = many(TALKERS, |n| self.sit_down(n)).await?;
         let mut open = all_answered(open).await?;
         let mut said = Vec::with_capacity(RATES.len());
@@ -384,7 +384,7 @@ impl House {
             .await?;
             open = still_open;
             let processors = Ticks::now()?.since(before);
-            said.push(Said { times, processors });
+            said.push(LineTimes { times, processors });
         }
         Ok(said)
     }

@@ -144,7 +144,7 @@ const PEERS: [Peer; 7] = [
 /// What a program reports.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Told {
+struct PeerResult {
     messages_per_second: f64,
 }
 
@@ -215,7 +215,7 @@ impl Peer {
         let told = said
             .lines()
             .rev()
-            .find_map(|line| serde_json::from_str::<Told>(line).ok());
+            .find_map(|line| serde_json::from_str::<PeerResult>(line).ok());
         match told {
             Some(told) if output.status.success() => Ok(told.messages_per_second),
             _ => bail!("{}: {}", self.name, String::from_utf8_lossy(&output.stderr)),

@@ -129,12 +129,12 @@ async fn bots_post_read_and_follow_on_servers_rc9() {
 }
 
 /// A way to ask for bots.
-enum Desk {
+enum BotClient {
     Http(Api),
     Amqp(Box<Foreign>),
 }
 
-impl Desk {
+impl BotClient {
     async fn ask(&mut self, request: Value) -> Value {
         match self {
             Self::Http(api) => {
@@ -161,8 +161,8 @@ async fn programs_post_and_follow(setting: Setting) {
     let server = scratch.up(&["--bots", "0"]).await;
     let api = server.api().await;
     let mut desk = match setting {
-        Setting::Embedded => Desk::Http(server.api().await),
-        _ => Desk::Amqp(Box::new(Foreign::connect(&scratch).await)),
+        Setting::Embedded => BotClient::Http(server.api().await),
+        _ => BotClient::Amqp(Box::new(Foreign::connect(&scratch).await)),
     };
     let (ann, bob) = (desk.register("ann").await, desk.register("bob").await);
     let follow = json!({"type": "follow", "key": bob, "name": "ann"});

@@ -46,7 +46,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     Ok(())
 }
 
-type Write1 = fn(&mut BufWriter<File>, &Said) -> io::Result<()>;
+type Write1 = fn(&mut BufWriter<File>, &MadeUpMessage) -> io::Result<()>;
 
 const FORMATS: [(&str, &str, Write1, &str); 5] = [
     (
@@ -66,7 +66,7 @@ const FORMATS: [(&str, &str, Write1, &str); 5] = [
     ("plain.txt", "", plain, ""),
 ];
 
-struct Said {
+struct MadeUpMessage {
     number: u32,
     who: usize,
     text: String,
@@ -100,7 +100,7 @@ impl Chat {
         }
     }
 
-    fn next(&mut self, number: u32) -> Said {
+    fn next(&mut self, number: u32) -> MadeUpMessage {
         let length = 3 + self.roll.below(15);
         let mut text = String::new();
         for n in 0..length {
@@ -112,7 +112,7 @@ impl Chat {
         }
         text.push_str(["", ".", "!", "?"][self.roll.below(4)]);
         self.at += TimeDelta::seconds(5 + self.roll.below(400) as i64);
-        Said {
+        MadeUpMessage {
             number,
             who: self.roll.below(PEOPLE.len()),
             text,
@@ -121,7 +121,7 @@ impl Chat {
     }
 }
 
-fn sms(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
+fn sms(out: &mut BufWriter<File>, said: &MadeUpMessage) -> io::Result<()> {
     let (kind, who) = (1 + said.number % 2, PEOPLE[said.who]);
     writeln!(
         out,
@@ -133,17 +133,17 @@ fn sms(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
     )
 }
 
-fn android(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
+fn android(out: &mut BufWriter<File>, said: &MadeUpMessage) -> io::Result<()> {
     let at = said.at.format("%-m/%-d/%y, %-I:%M\u{202f}%p");
     writeln!(out, "{at} - {}: {}", PEOPLE[said.who], said.text)
 }
 
-fn ios(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
+fn ios(out: &mut BufWriter<File>, said: &MadeUpMessage) -> io::Result<()> {
     let at = said.at.format("[%d.%m.%y, %H:%M:%S]");
     writeln!(out, "{at} {}: {}", PEOPLE[said.who], said.text)
 }
 
-fn telegram(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
+fn telegram(out: &mut BufWriter<File>, said: &MadeUpMessage) -> io::Result<()> {
     write!(
         out,
         "  {{\n   \"id\": {},\n   \"type\": \"message\",\n   \"date\": \"{}\",\n   \"date_unixtime\": \"{}\",\n   \"from\": \"{}\",\n   \"from_id\": \"user{}\",\n   \"text\": \"{}\",\n   \"text_entities\": [\n    {{\n     \"type\": \"plain\",\n     \"text\": \"{}\"\n    }}\n   ]\n  }}",
@@ -157,6 +157,6 @@ fn telegram(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
     )
 }
 
-fn plain(out: &mut BufWriter<File>, said: &Said) -> io::Result<()> {
+fn plain(out: &mut BufWriter<File>, said: &MadeUpMessage) -> io::Result<()> {
     writeln!(out, "{}: {}", PEOPLE[said.who], said.text)
 }

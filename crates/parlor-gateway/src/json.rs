@@ -631,3 +631,15 @@ impl Character {
 pub(crate) fn strings(names: Vec<Name>) -> Vec<String> {
     names.into_iter().map(Into::into).collect()
 }
+
+/// The model's enums are sent as they are. These conversions stop compiling when one gains a variant that the schema
+/// lacks.
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    same_variants!(model::ConversationKind => ConversationKind: Duet, Side, Group, Scene, Feed, Session);
+    same_variants!(model::ConversationStatus => ConversationStatus: Active, Closed);
+    same_variants!(model::MessageKind => MessageKind: Line, Aside, Scene);
+    same_variants!(model::SpeakerRole => SpeakerRole: Ai, User);
+}

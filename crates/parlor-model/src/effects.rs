@@ -102,7 +102,7 @@ impl Effects {
     }
 
     /// True when somebody arrives or leaves.
-    pub fn is_journey(&self) -> bool {
+    pub fn is_travel(&self) -> bool {
         matches!(self.guard, Guard::Travel { .. })
     }
 

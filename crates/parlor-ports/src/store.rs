@@ -6,7 +6,7 @@
 //! lines, [`Pacing`] holds the pace that people set, [`Presence`] the running roles, [`UsageStore`] language model
 //! usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running world, [`AccountStore`]
 //! people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions they own,
-//! [`Generation`] the runs in which those talk, [`Journeys`] where everybody is, and [`Belongings`] people's other
+//! [`Generation`] the runs in which those talk, [`TravelStore`] where everybody is, and [`Belongings`] people's other
 //! data. A store implements them all; [`Store`] combines them.
 
 pub use crate::bus::StoreIdentity;
@@ -35,7 +35,7 @@ use crate::room_store::RoomStore;
 use crate::server::ServerReport;
 use crate::session_edits::SessionEdits;
 use crate::sessions::Sessions;
-use crate::travel::Journeys;
+use crate::travel::TravelStore;
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
 use crate::witnesses::Witnesses;
@@ -342,7 +342,7 @@ pub trait Store:
     + Invitations
     + Guests
     + Webhooks
-    + Journeys
+    + TravelStore
     + Directory
     + Feeds
     + Archive

@@ -106,7 +106,7 @@ pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<
 
 /// Storage for travel runs and moves.
 #[async_trait]
-pub trait Journeys: Send + Sync {
+pub trait TravelStore: Send + Sync {
     /// Returns the current state of each requested place, in order. Sees every commit that has already returned.
     /// Crowds are those of the world's current run.
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>>;
@@ -115,7 +115,7 @@ pub trait Journeys: Send + Sync {
     /// moves are in transit, and their envelopes are in the outbox for the caller to send. Moves still in transit
     /// from an earlier run can no longer arrive. Returns false and does nothing if the world has already had a run
     /// with this id.
-    async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool>;
+    async fn begin_travel(&self, run: NewTravelRun) -> PortResult<bool>;
 
     /// The world's current run; `None` before the first.
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>>;
@@ -142,7 +142,7 @@ pub trait Journeys: Send + Sync {
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>>;
 
     /// Moves of the current run that are in transit to these places, whose groups are due to continue from there and
-    /// have not already continued from elsewhere ([`Journeys::relieve`]). Oldest first, at most `limit`.
+    /// have not already continued from elsewhere ([`TravelStore::relieve`]). Oldest first, at most `limit`.
     async fn waiting_groups(
         &self,
         world: &Slug,

@@ -40,7 +40,7 @@ impl WorldDirector {
         let (id, sends) = (run.id, run.sends.clone());
         let span = RootSpan::begin(&self.runner);
         let store = self.runner.store().clone();
-        let begin = async move { store.begin_journeys(run).await };
+        let begin = async move { store.begin_travel(run).await };
         if self.relay.write_and_send(sends.clone(), begin).await? {
             // Each group of a run has its own trace, and the request that began the run belongs to none of them.
             let _ = ActiveSpan::now().map(|here| here.place());

@@ -99,12 +99,12 @@ impl Stop<'_> {
         if !self.arrival.leads_on() || self.record.relieved || self.world.places.len() < 2 {
             return ArrivalOutcome::Stay;
         }
-        let departure = self.passing().or_else(|| choose::choose(self, travel));
+        let departure = self.pass_through().or_else(|| choose::choose(self, travel));
         departure.map_or(ArrivalOutcome::Wait, ArrivalOutcome::Send)
     }
 
     /// Sends arrivals who are bound for another place onward, if there is a route.
-    pub(crate) fn passing(&self) -> Option<Departure> {
+    pub(crate) fn pass_through(&self) -> Option<Departure> {
         let aim = self.arrival.bound_for.as_ref()?;
         let aim = self.world.place(&aim.slug)?;
         if aim.slug == self.place.slug || !self.has_room(aim) {

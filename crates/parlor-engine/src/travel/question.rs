@@ -52,7 +52,7 @@ impl TravelQuestion {
 const FRIENDS_MAX: usize = 8;
 
 pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
-    let passing = stop.passing();
+    let passing = stop.pass_through();
     let aim = passing.as_ref().map(Departure::aim);
     let open = |place: &&Arc<Place>| match aim {
         Some(aim) => aim.slug == place.slug,

@@ -62,7 +62,7 @@ impl SigningKey {
     }
 
     /// A new key that is never stored: its signatures become invalid when the process exits.
-    pub fn passing() -> io::Result<Self> {
+    pub fn ephemeral() -> io::Result<Self> {
         let key = Ed25519KeyPair::from_pkcs8(new_key()?.as_ref());
         key.map(Self)
             .map_err(|error| io::Error::other(error.to_string()))

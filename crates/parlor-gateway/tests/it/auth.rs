@@ -183,7 +183,7 @@ async fn all_who_come_at_once_with_a_new_key_are_known() {
         fixture.get("/mine", &[("authorization", &token)]).await.0,
         StatusCode::OK
     );
-    let other = Signer::new(SigningKey::passing().unwrap(), LIFE);
+    let other = Signer::new(SigningKey::ephemeral().unwrap(), LIFE);
     fixture
         .house
         .publish_key(other.public(), noon())

@@ -9,18 +9,18 @@ use parlor_model::{EventId, Move, NewTravelRun, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{
-    Journeys, Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, Whereabouts,
+    Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, TravelStore, Whereabouts,
 };
 use serde_json::json;
 
 /// Nobody travels in the fake store.
 #[async_trait]
-impl Journeys for House {
+impl TravelStore for House {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
         Ok(vec![PlaceRecord::default(); requests.len()])
     }
 
-    async fn begin_journeys(&self, _: NewTravelRun) -> PortResult<bool> {
+    async fn begin_travel(&self, _: NewTravelRun) -> PortResult<bool> {
         Ok(false)
     }
 

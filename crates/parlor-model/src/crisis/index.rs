@@ -16,7 +16,7 @@ pub(super) struct LanguageIndex {
 }
 
 /// A match's score from [`CrisisLanguage::find`], and its language.
-pub(super) type Found<'a> = ((usize, usize), &'a Arc<CrisisLanguage>);
+pub(super) type LanguageMatch<'a> = ((usize, usize), &'a Arc<CrisisLanguage>);
 
 impl LanguageIndex {
     pub(super) fn new(languages: Vec<Arc<CrisisLanguage>>) -> Self {
@@ -32,7 +32,7 @@ impl LanguageIndex {
     }
 
     /// The languages in which `text` mentions suicide or self-harm.
-    pub(super) fn find<'a>(&'a self, text: &Letters) -> impl Iterator<Item = Found<'a>> {
+    pub(super) fn find<'a>(&'a self, text: &Letters) -> impl Iterator<Item = LanguageMatch<'a>> {
         self.phrases_in(text)
             .into_iter()
             .filter_map(move |(place, phrases)| {

@@ -17,7 +17,7 @@ use crate::dice::Dice;
 use crate::session::SessionLine;
 use harmless::HarmlessTexts;
 use include_dir::{Dir, include_dir};
-use index::{Found, LanguageIndex};
+use index::{LanguageIndex, LanguageMatch};
 use letters::Letters;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
@@ -111,7 +111,7 @@ impl CrisisHelp {
 
     fn search(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
         let letters = Letters::of(text);
-        let mut best: Option<Found<'_>> = None;
+        let mut best: Option<LanguageMatch<'_>> = None;
         let bundled = BUNDLED.index.find(&letters);
         let bundled = bundled.filter(|(_, language)| !self.is_own(&language.tag));
         for found in self.own.find(&letters).chain(bundled) {

@@ -119,8 +119,8 @@ impl StepStore for PostgresStore {
             faults.disk()?;
         }
         self.renew_partitions().await;
-        let outcomes = if steps.iter().any(Effects::is_journey) {
-            self.commit_journeys(steps).await?
+        let outcomes = if steps.iter().any(Effects::is_travel) {
+            self.commit_travel(steps).await?
         } else {
             self.commit_lines(steps).await?
         };
@@ -218,7 +218,7 @@ impl PostgresStore {
     /// Commits a batch of only moves (and clears of sent rows) with one statement. Returns `None` and writes nothing
     /// if the batch contains anything else or a guard doesn't hold.
     async fn arrive_at_once(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
-        let (journeys, others): (Vec<_>, Vec<_>) = steps.iter().partition(|step| step.is_journey());
+        let (journeys, others): (Vec<_>, Vec<_>) = steps.iter().partition(|step| step.is_travel());
         let is_plain = |step: &&Effects| step.guard == Guard::None && clears_only(step);
         let mut sends = journeys.iter().flat_map(|step| &step.sends);
         if !others.iter().all(is_plain) || sends.any(|row| row.parked) {
@@ -240,13 +240,13 @@ impl PostgresStore {
 
     /// Commits a batch that contains moves: first the moves, each under its guard, then their outbox changes and the
     /// other steps.
-    async fn commit_journeys(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
+    async fn commit_travel(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
         if let Some(outcomes) = self.arrive_at_once(steps).await? {
             return Ok(outcomes);
         }
         for _ in 0..TRIES_MAX {
             let mut transaction = self.begin(COMMIT).await?;
-            let journeys: Vec<_> = steps.iter().filter(|step| step.is_journey()).collect();
+            let journeys: Vec<_> = steps.iter().filter(|step| step.is_travel()).collect();
             let held = arrivals::write_each(&mut transaction, &journeys, self.clock.now()).await;
             let mut held = held
                 .map_err(|error| self.failed(COMMIT, &error))?
@@ -254,7 +254,7 @@ impl PostgresStore {
             let mut stale = HashSet::new();
             let mut rest = Vec::with_capacity(steps.len());
             for (n, step) in steps.iter().enumerate() {
-                if !step.is_journey() {
+                if !step.is_travel() {
                     rest.push(step.clone());
                     continue;
                 }

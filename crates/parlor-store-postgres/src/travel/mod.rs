@@ -14,7 +14,7 @@ use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, RunId, Slug}
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{
-    Journeys, Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, Whereabouts, gather,
+    Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, TravelStore, Whereabouts, gather,
 };
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
@@ -112,7 +112,7 @@ decode_fields! {
 }
 
 #[async_trait]
-impl Journeys for PostgresStore {
+impl TravelStore for PostgresStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
         if requests.is_empty() {
             return Ok(Vec::new());
@@ -123,7 +123,7 @@ impl Journeys for PostgresStore {
         .await
     }
 
-    async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool> {
+    async fn begin_travel(&self, run: NewTravelRun) -> PortResult<bool> {
         const WHAT: &str = "can't begin a run";
         let mut transaction = self.begin(WHAT).await?;
         let failed = |error: Error| self.failed(WHAT, &error);

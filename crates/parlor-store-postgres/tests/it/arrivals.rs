@@ -9,7 +9,7 @@ use parlor_model::{
     NameAndSlug, NewMove, NewTravelRun, OutboxRow, RunId, Slug, SystemClock, Traveller,
 };
 use parlor_ports::store::Upkeep;
-use parlor_ports::travel::Journeys;
+use parlor_ports::travel::TravelStore;
 use parlor_store_postgres::PostgresStore;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -106,7 +106,7 @@ async fn a_move_does_not_read_the_moves_before_it() {
         sends: vec![sending(&start)],
         starts: vec![start],
     };
-    assert_eq!(store.begin_journeys(run).await, Ok(true));
+    assert_eq!(store.begin_travel(run).await, Ok(true));
     for n in 1..=MOVES {
         apply(&store, vec![step(n)]).await;
     }

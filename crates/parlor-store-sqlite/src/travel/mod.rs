@@ -20,7 +20,7 @@ use parlor_model::{EventId, Move, MoveState, NewTravelRun, OutboxRow, RunId, Slu
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{
-    Journeys, Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, Whereabouts, gather,
+    Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, TravelStore, Whereabouts, gather,
 };
 use rusqlite::{Connection, OptionalExtension, Row};
 
@@ -46,7 +46,7 @@ decode_fields! {
 }
 
 #[async_trait]
-impl Journeys for SqliteStore {
+impl TravelStore for SqliteStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
         let requests = requests.to_vec();
         self.read("read places", move |conn| {
@@ -55,7 +55,7 @@ impl Journeys for SqliteStore {
         .await
     }
 
-    async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool> {
+    async fn begin_travel(&self, run: NewTravelRun) -> PortResult<bool> {
         let sends: Vec<_> = run.sends.iter().map(EncodedRow::encode).collect();
         self.write("begin a run", move |tx| begin(tx, &run, &sends))
             .await

@@ -40,7 +40,7 @@ pub(super) fn waiting(
     Ok(groups)
 }
 
-/// See [`parlor_ports::travel::Journeys::relieve`].
+/// See [`parlor_ports::travel::TravelStore::relieve`].
 pub(super) fn relieve(
     tx: &mut Tx<'_>,
     waits: &EventId,

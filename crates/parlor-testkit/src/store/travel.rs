@@ -118,7 +118,7 @@ pub(super) async fn one(store: &Arc<dyn Store>, step: Effects) -> CommitOutcome 
 }
 
 pub(super) async fn begun(store: &Arc<dyn Store>, n: u32) -> RunId {
-    let begun = store.begin_journeys(new_run(n)).await;
+    let begun = store.begin_travel(new_run(n)).await;
     assert_eq!(begun, Ok(true), "the run begins");
     run_id(n)
 }
@@ -183,7 +183,7 @@ pub async fn a_run_begins_once_with_everybody_in_place(store: Arc<dyn Store>) {
     assert_eq!(place(&store, "tower", None).await, PlaceRecord::default());
 
     let run = begun(&store, 1).await;
-    assert_eq!(store.begin_journeys(new_run(1)).await, Ok(false));
+    assert_eq!(store.begin_travel(new_run(1)).await, Ok(false));
 
     let now = store
         .run(&world)
@@ -410,7 +410,7 @@ pub async fn a_place_takes_no_more_than_it_holds(store: Arc<dyn Store>) {
         starts: vec![start],
         ..new_run(1)
     };
-    assert_eq!(store.begin_journeys(run).await, Ok(true), "the run begins");
+    assert_eq!(store.begin_travel(run).await, Ok(true), "the run begins");
     let run = run_id(1);
     let to_hall = |n: u32, who: &[&str]| {
         let mut step = step(run, None, vec![made(run, n, Some("tower"), "hall", who)]);

@@ -140,7 +140,7 @@ impl StepRunner {
                 spans.part("load", began, took);
             }
             taken.push(match self.arrive(arrival, cached.record()).await {
-                Progress::Commit(step) if step.effects.is_journey() => {
+                Progress::Commit(step) if step.effects.is_travel() => {
                     let moves = step.effects.moves.iter();
                     let who = moves.flat_map(|new| &new.travellers).map(|who| &who.slug);
                     leaving.push(self.leaving.take(place_key, who));

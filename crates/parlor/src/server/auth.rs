@@ -79,5 +79,5 @@ fn ephemeral_key(settings: &Settings, error: io::Error) -> anyhow::Result<Signin
     }
     let dir = settings.data_dir.display();
     tracing::warn!(%dir, %error, "access tokens are signed with a temporary key, and won't work after a restart");
-    Ok(SigningKey::passing()?)
+    Ok(SigningKey::ephemeral()?)
 }
