@@ -22,7 +22,8 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// $1 worlds, $2 now, $4 limit. Rows held by a sender are included if taken before $3 and due before $5 (null: none
-/// of them). Goes world by world, so that the rows of a paused world are never scanned.
+/// of them). Goes world by world, so that the rows of a paused world are never scanned. The chosen ids are an array: as a
+/// join, a plan made while the table was empty would go through all its rows for each of them.
 const TAKE_SQL: &str = "
 WITH parked AS MATERIALIZED (
     SELECT o.id, o.due_at FROM unnest($1::text[]) AS u (world), LATERAL (
@@ -42,7 +43,7 @@ WITH parked AS MATERIALIZED (
     SELECT id FROM (SELECT * FROM parked UNION ALL SELECT * FROM stale) AS both_kinds
     ORDER BY due_at LIMIT $4
 )
-UPDATE outbox o SET parked = false, taken_at = $2 FROM chosen WHERE o.id = chosen.id
+UPDATE outbox o SET parked = false, taken_at = $2 WHERE o.id = ANY (ARRAY(SELECT id FROM chosen))
 RETURNING o.inbox, o.due_at, o.id, o.world, o.kind, o.conversation_id, o.recipient, o.occurred_at,
     o.traceparent, o.data";
 

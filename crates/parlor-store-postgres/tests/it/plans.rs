@@ -261,3 +261,37 @@ async fn the_indexes_are_what_the_planner_itself_would_choose() {
     );
     assert_eq!(scanned_by_use(&place, &url, false).await, []);
 }
+
+/// The outbox is nearly always empty, so that is what its statistics say when a backlog comes.
+#[tokio::test]
+async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
+    let place = Place::new();
+    let url = format!("{}?application_name={}", place.url, place.schema);
+    let mut options = place.options();
+    options.connections_max = 1;
+    let store = PostgresStore::connect(&url, options, Arc::new(SystemClock));
+    let store = store.await.unwrap();
+    store.migrate().await.unwrap();
+    let mut connection = place.connection().await;
+    let vacuum = sqlx::raw_sql("VACUUM ANALYZE outbox");
+    vacuum.execute(&mut connection).await.unwrap();
+    let (friends, later) = ([world()], now() + TimeDelta::hours(1));
+    let take = async || store.take_outbox(&friends, later, None, 10).await.unwrap();
+    assert_eq!(take().await, []);
+
+    let backlog = Effects {
+        sends: (1..=2_000).map(|n| row(n, now(), true)).collect(),
+        ..Effects::none(EventId(conversation(1).id.0))
+    };
+    apply(&store, vec![backlog]).await;
+    assert_eq!(take().await.len(), 10);
+
+    store.close().await;
+    wait_for_the_end_of_connections(&mut connection, &place.schema).await;
+    let read = sqlx::query_scalar(
+        "SELECT idx_tup_read FROM pg_stat_user_indexes
+         WHERE schemaname = current_schema() AND indexrelname = 'outbox_pkey'",
+    );
+    let read: i64 = read.fetch_one(&mut connection).await.unwrap();
+    assert!(read < 100, "{read} rows were read");
+}
