@@ -114,10 +114,11 @@ impl ChatEndpoint {
     async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
         let signed_in = self.auth.ended.watch(person.sign_in);
         let viewer = Viewer::from(person.clone());
-        let joining = self.join(&person, &viewer, character, &query);
+        // What is boxed here takes no room in the task for as long as the connection is open.
+        let joining = Box::pin(self.join(&person, &viewer, character, &query));
         let (visitor, joined, greeting) = match joining.await {
             Ok(joined) => joined,
-            Err(end) => return close(socket, end, self.limits.send_time_max).await,
+            Err(end) => return Box::pin(close(socket, end, self.limits.send_time_max)).await,
         };
         let world = self.worlds.get(&joined.session.world);
         let crisis = world.and_then(|world| world.crisis.clone());
@@ -126,7 +127,7 @@ impl ChatEndpoint {
             let character = &joined.session.character;
             tracing::info!(%session, character.slug = %character, "a client joined a session");
         }
-        let connection = Connection {
+        let connection = Box::new(Connection {
             socket: TimedSocket::new(socket, self.limits),
             encoder: FrameEncoder::new(session, crisis, has_commands),
             last: joined.session.lines,
@@ -135,8 +136,8 @@ impl ChatEndpoint {
             visitor,
             joined,
             has_commands,
-        };
-        connection.serve(greeting, signed_in.ended()).await;
+        });
+        connection.serve(greeting, &signed_in).await;
         if access_log::may_log() {
             tracing::info!(%session, "a client left a session");
         }

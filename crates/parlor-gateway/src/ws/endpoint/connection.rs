@@ -2,6 +2,7 @@
 
 use super::ChatEndpoint;
 use crate::access::Viewer;
+use crate::auth::SignInWatch;
 use crate::ws::client_frame::{ClientFrame, read};
 use crate::ws::encoder::FrameEncoder;
 use crate::ws::frame::ServerFrame;
@@ -27,24 +28,20 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Serves a connection until either side ends it.
-    pub(super) async fn serve(mut self, greeting: Utf8Bytes, signed_out: impl Future<Output = ()>) {
-        let ended = self.run(greeting, signed_out).await;
+    /// Serves a connection until either side ends it. It is boxed, as the future would otherwise hold it twice.
+    pub(super) async fn serve(mut self: Box<Self>, greeting: Utf8Bytes, signed_in: &SignInWatch) {
+        let ended = self.run(greeting, signed_in).await;
         self.endpoint.chat.leave(self.joined.slot).await;
-        self.socket.end(ended).await;
+        Box::pin(self.socket.end(ended)).await;
     }
 
     /// Runs until there is a reason to close the connection.
-    async fn run(
-        &mut self,
-        greeting: Utf8Bytes,
-        signed_out: impl Future<Output = ()>,
-    ) -> Result<(), Ending> {
+    async fn run(&mut self, greeting: Utf8Bytes, signed_in: &SignInWatch) -> Result<(), Ending> {
         self.socket.send(greeting).await?;
         for line in std::mem::take(&mut self.joined.missed) {
             self.send_update(&SessionUpdate::Line(line)).await?;
         }
-        tokio::pin!(signed_out);
+        let mut signed_out = std::pin::pin!(signed_in.ended());
         loop {
             tokio::select! {
                 () = self.endpoint.shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
