@@ -26,15 +26,13 @@ impl StepRunner {
     /// Nobody while this process keeps up. Otherwise the characters whose own process runs right now: one that was
     /// killed or stopped stays silent, and its inbox fills. `scene` is one of the batch's.
     pub(super) async fn covered_roles(&self, scene: &SceneRecord) -> CoveredRoles {
-        let is_quick = self
-            .running(&scene.conversation.world)
-            .is_some_and(|running| {
-                let pace = scene
-                    .pace
-                    .map_or(running.runtime.engine.pace(), Pace::duration);
-                pace.is_zero() && !running.is_slow
-            });
-        if self.outbox_is_the_durability() || !is_quick || self.traffic.unsettled() < BEHIND_FROM {
+        let world = &scene.conversation.world;
+        let is_quick = self.running(world).is_some_and(|running| {
+            let own_pace = running.runtime.engine.pace();
+            scene.pace.map_or(own_pace, Pace::duration).is_zero() && !running.is_slow
+        });
+        let has_others = !self.outbox_is_the_durability() && !self.local_cast.has_all(world);
+        if !is_quick || !has_others || self.traffic.unsettled() < BEHIND_FROM {
             return CoveredRoles::default();
         }
         // If the roles can't be read, every line takes the bus.

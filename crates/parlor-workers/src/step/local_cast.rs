@@ -36,6 +36,11 @@ impl LocalCast {
         }
     }
 
+    pub(super) fn has_all(&self, world: &Slug) -> bool {
+        let worlds = self.0.read();
+        worlds.get(world).is_some_and(|local| local.whole_cast)
+    }
+
     pub(super) fn has(&self, world: &Slug, character: &Character) -> bool {
         self.0.read().get(world).is_some_and(|local| {
             (local.whole_cast && character.origin != Origin::Registered)
