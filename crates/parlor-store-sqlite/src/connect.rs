@@ -76,8 +76,7 @@ pub(crate) fn reader(path: &Path) -> Result<Connection> {
     Ok(conn)
 }
 
-/// The connection that erases deleted data. It checkpoints often, so that a large database doesn't need disk space
-/// for a second copy.
+/// The connection that erases deleted data. Its temporary tables are files, since they can be as large as the database.
 pub(crate) fn eraser(path: &Path) -> Result<Connection> {
     let conn = another(path)?;
     conn.execute_batch("PRAGMA synchronous = NORMAL")?;

@@ -145,7 +145,7 @@ impl Writer {
         let file = conn.path().filter(|path| !path.is_empty()).map(Path::new);
         let turn = Turn::default();
         let checkpoints = file.map(Checkpoints::start);
-        let eraser = file.map(|path| Eraser::start(path, turn.clone()));
+        let eraser = file.map(|path| Eraser::start(path, turn.clone(), clock.clone()));
         let (requests, inbox) = mpsc::channel(QUEUE_MAX);
         let (notify, commits) = watch::channel(0);
         let is_rationed = Arc::new(AtomicBool::new(spares_disk));
@@ -359,7 +359,8 @@ impl Service {
         let logged = tx.logged;
         let eraser = self.eraser.as_ref().filter(|_| tx.erases);
         if eraser.is_some() {
-            self.conn.run(erase::ASK, []).map_err(Rollback::Whole)?;
+            let asked = self.conn.run(erase::ASK, params![now]);
+            asked.map_err(Rollback::Whole)?;
         }
         self.conn.run("COMMIT", []).map_err(Rollback::Whole)?;
         if let Some(eraser) = eraser {

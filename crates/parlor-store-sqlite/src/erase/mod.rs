@@ -1,49 +1,49 @@
-//! Erases permanently deleted data from the files too: from the write-ahead log and the unused parts of pages.
+//! Erases permanently deleted data from the files too, by SQLite's own means.
 //!
-//! A transaction that deletes also adds a row to the `erasures` table, and a background thread does the rest
-//! immediately. The row is deleted when that is done. A row that remains was left by a process that exited too
-//! early, or by an earlier version that didn't erase; a server handles it soon after starting.
+//! `secure_delete` overwrites a row where it stands. Two kinds of copies are left. Earlier versions of its page are in
+//! the write-ahead log, which is emptied at once. And when SQLite moved the row to make room, it may have left a copy
+//! in the unused part of a page; only `VACUUM` removes those. That holds up writers, so [`schedule`] rations it.
+//!
+//! A transaction that deletes also adds a row to the `erasures` table, and a background thread does the rest. The row
+//! is deleted when all is done, so what one process leaves undone, the next server finishes.
 
-mod page;
-mod sweep;
+mod schedule;
 
 use crate::checkpoints::checkpoint;
-use crate::codec::first;
+use crate::codec::{self, first};
 use crate::connect;
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::statements::Statements;
 use parking_lot::Mutex;
+use parlor_model::Clock;
 use rusqlite::Connection;
+use schedule::Rewrite;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
-use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
-use sweep::PageSweep;
 
-pub(crate) const ASK: &str = "INSERT INTO erasures DEFAULT VALUES";
-const ASKED: &str = "SELECT max(id) FROM erasures WHERE id <= ?1";
+/// A request's id is its time in microseconds (`?1`), raised where needed so that ids only grow.
+pub(crate) const ASK: &str =
+    "INSERT INTO erasures (id) SELECT max(?1, ifnull(max(id), 0) + 1) FROM erasures";
+const OLDEST: &str = "SELECT min(id) FROM erasures";
+const LATEST: &str = "SELECT max(id) FROM erasures";
 const DONE: &str = "DELETE FROM erasures WHERE id <= ?1";
+const BYTES: &str = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size";
 
 /// When a process first checks for erasures left by others, and how often it checks after that.
 const FIRST_CHECK: Duration = Duration::from_secs(5);
 const CHECK_EVERY: Duration = Duration::from_secs(30);
 /// How long writers are blocked while waiting for the log's last readers.
 const READERS_TIME: Duration = Duration::from_millis(100);
-/// The delay before a retry.
+/// The delay before a retry, and the least time between two passes.
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
 /// How long a reader may block erasure before a warning is logged.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// After erasing, the thread rests for this multiple of the time taken, which is long for a large database.
-const RESTS: u32 = 10;
-const REST_MAX: Duration = Duration::from_secs(300);
-/// How long a closing store waits for erasure to finish.
+/// How long a closing store goes on trying.
 const END_WITHIN: Duration = Duration::from_secs(10);
-/// The largest database that is rewritten whole if SQLite can't write single pages.
-const VACUUM_BYTES_MAX: u64 = 256 << 20;
-/// Sweeping a database of at least this size for leftover erasures is logged.
-const LARGE_BYTES: u64 = 64 << 20;
 
 /// A lock held while writing, because SQLite's own lock is not granted to waiters in order.
 pub(crate) type Turn = Arc<Mutex<()>>;
@@ -51,23 +51,22 @@ pub(crate) type Turn = Arc<Mutex<()>>;
 /// A handle on the thread.
 pub(crate) struct Eraser {
     asked: SyncSender<()>,
-    ends: Arc<OnceLock<Instant>>,
     thread: JoinHandle<()>,
 }
 
 impl Eraser {
     /// Starts the thread for the database at `path`.
-    pub(crate) fn start(path: &Path, turn: Turn) -> Result<Self> {
+    pub(crate) fn start(path: &Path, turn: Turn, clock: Arc<dyn Clock>) -> Result<Self> {
         let (asked, asks) = sync_channel(1);
-        let ends = Arc::new(OnceLock::new());
         let work = EraseTask {
             conn: connect::eraser(path)?,
             path: path.to_owned(),
             turn,
-            ends: ends.clone(),
+            clock,
             is_requested: false,
-            others: i64::MAX,
-            swept: 0,
+            out_of_log: 0,
+            out_of_pages: 0,
+            rests_until: Instant::now(),
             waits: None,
         };
         let thread = std::thread::Builder::new()
@@ -76,11 +75,7 @@ impl Eraser {
             .map_err(|error| {
                 Fault::Unavailable(format!("can't start the eraser thread: {error}"))
             })?;
-        Ok(Self {
-            asked,
-            ends,
-            thread,
-        })
+        Ok(Self { asked, thread })
     }
 
     /// Call after a commit that added to `erasures`.
@@ -89,9 +84,8 @@ impl Eraser {
         let _ = self.asked.try_send(());
     }
 
-    /// Stops the thread after it finishes this process's erasures, unless that takes too long.
+    /// Stops the thread after it has done what is due of this process's erasures, unless that takes too long.
     pub(crate) fn end(self) {
-        self.ends.get_or_init(|| Instant::now() + END_WITHIN);
         drop(self.asked);
         if self.thread.join().is_err() {
             tracing::error!("sqlite: the eraser thread panicked");
@@ -99,156 +93,164 @@ impl Eraser {
     }
 }
 
+/// How far a pass came.
+enum Erasure {
+    /// Nothing more is due.
+    Done,
+    /// The file was rewritten a moment ago; the next time is after this long.
+    Resting(Duration),
+    /// Another connection is in the way.
+    Blocked,
+}
+
 struct EraseTask {
     conn: Connection,
     path: PathBuf,
     turn: Turn,
-    /// The thread's deadline; unset while the store is open.
-    ends: Arc<OnceLock<Instant>>,
-    /// This process requested an erasure that is not finished yet.
+    clock: Arc<dyn Clock>,
+    /// This process requested an erasure that is due and not finished.
     is_requested: bool,
-    /// The highest id among the requests that other processes made a while ago.
-    others: i64,
-    /// The highest request id for which all pages have been swept, leaving only the log.
-    swept: i64,
+    /// The latest request for which the log has been emptied, and for which the file has been rewritten.
+    out_of_log: i64,
+    out_of_pages: i64,
+    /// The file is not rewritten before then.
+    rests_until: Instant,
     /// When readers began blocking the log, or when that was last warned about.
     waits: Option<Instant>,
 }
 
 impl EraseTask {
     fn run(mut self, asks: &Receiver<()>) {
-        let (mut wait, mut rested) = (FIRST_CHECK, Instant::now());
+        let mut wait = FIRST_CHECK;
         loop {
-            let request = asks.recv_timeout(wait);
-            self.is_requested |= request.is_ok();
-            let is_closed = request == Err(RecvTimeoutError::Disconnected);
-            if is_closed {
-                let ends = *self.ends.get_or_init(|| Instant::now() + END_WITHIN);
-                if !self.is_requested {
-                    return;
-                }
-                if Instant::now() >= ends {
-                    tracing::warn!(
-                        path = %self.path.display(),
-                        "sqlite: what was deleted is still in the files; the next server erases it"
-                    );
-                    return;
-                }
+            match asks.recv_timeout(wait) {
+                Ok(()) => self.is_requested = true,
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return self.finish(),
             }
-            let rest = rested.saturating_duration_since(Instant::now());
-            if !is_closed && !rest.is_zero() {
-                wait = rest;
-                continue;
-            }
-            let began = Instant::now();
-            wait = match self.erase() {
-                Ok(true) => {
-                    self.is_requested = false;
-                    rested = Instant::now() + (began.elapsed() * RESTS).min(REST_MAX);
-                    CHECK_EVERY
-                }
-                Ok(false) => AGAIN_AFTER,
-                Err(error) => {
-                    // The tables may not be there yet.
-                    tracing::debug!(%error, "sqlite: nothing is erased yet");
-                    if self.is_requested {
-                        AGAIN_AFTER
-                    } else {
-                        CHECK_EVERY
-                    }
-                }
+            wait = match self.pass() {
+                Erasure::Done => CHECK_EVERY,
+                Erasure::Resting(rest) => rest,
+                Erasure::Blocked => AGAIN_AFTER,
             };
-            if is_closed && self.is_requested {
-                // The channel is closed, so waiting on it would return immediately.
-                std::thread::sleep(AGAIN_AFTER);
-            }
         }
     }
 
-    /// Carries out the requested erasures. Returns false if it must be retried.
-    fn erase(&mut self) -> Result<bool> {
-        let up_to = if self.is_requested {
-            i64::MAX
-        } else {
-            self.others
-        };
-        let asked: Option<i64> = self.conn.one_row(ASKED, params![up_to], first)?;
-        if !self.is_requested {
-            // Requests that exist now and are still there at the next check were left behind.
-            let latest: Option<i64> = self.conn.one_row(ASKED, params![i64::MAX], first)?;
-            self.others = latest.unwrap_or_default();
-        }
-        let Some(asked) = asked else {
-            return Ok(true);
-        };
-        // Most of the deleted data is in the log, so this removes it right away.
-        self.empty_log()?;
-        if self.swept < asked {
-            if !self.sweep()? {
-                return Ok(false);
+    /// The last passes of a store that closes.
+    fn finish(mut self) {
+        let ends = Instant::now() + END_WITHIN;
+        while self.is_requested {
+            self.rests_until = Instant::now();
+            if matches!(self.pass(), Erasure::Done) {
+                return;
             }
-            self.swept = asked;
+            if Instant::now() >= ends {
+                tracing::warn!(
+                    path = %self.path.display(),
+                    "sqlite: what was deleted is still in the files; the next server erases it"
+                );
+                return;
+            }
+            std::thread::sleep(AGAIN_AFTER);
+        }
+    }
+
+    fn pass(&mut self) -> Erasure {
+        let erasure = self.erase().unwrap_or_else(|error| {
+            // The tables may not be there yet.
+            tracing::debug!(%error, "sqlite: nothing is erased yet");
+            match self.is_requested {
+                true => Erasure::Blocked,
+                false => Erasure::Done,
+            }
+        });
+        self.is_requested &= !matches!(erasure, Erasure::Done);
+        erasure
+    }
+
+    /// Carries out the requests of all processes, as far as they are due.
+    fn erase(&mut self) -> Result<Erasure> {
+        let oldest: Option<i64> = self.conn.one_row(OLDEST, [], first)?;
+        let latest: Option<i64> = self.conn.one_row(LATEST, [], first)?;
+        let (Some(oldest), Some(latest)) = (oldest, latest) else {
+            return Ok(Erasure::Done);
+        };
+        if self.out_of_log < latest {
+            if !self.empty_log()? {
+                return Ok(Erasure::Blocked);
+            }
+            self.out_of_log = latest;
+        }
+        // While a reader holds the log, a second rewriting would only make it longer.
+        if self.out_of_pages < oldest {
+            let bytes = self.conn.one_row(BYTES, [], first::<i64>)?.unsigned_abs();
+            let waited = codec::micros(self.clock.now()).saturating_sub(oldest);
+            let waited = Duration::from_micros(waited.try_into().unwrap_or_default());
+            if schedule::rewrite(bytes, waited) == Rewrite::Later {
+                return Ok(Erasure::Done);
+            }
+            let rest = self.rests_until.saturating_duration_since(Instant::now());
+            if !rest.is_zero() {
+                return Ok(Erasure::Resting(rest));
+            }
+            if !self.rewrite(bytes) {
+                return Ok(Erasure::Blocked);
+            }
+            self.out_of_pages = latest;
         }
         if !self.empty_log()? {
-            self.wait_for_readers();
-            return Ok(false);
+            return Ok(Erasure::Blocked);
         }
         let turn = self.turn.lock();
-        self.conn.run(DONE, params![asked])?;
+        self.conn.run(DONE, params![self.out_of_pages])?;
         drop(turn);
-        (self.swept, self.waits) = (0, None);
-        Ok(true)
+        let is_all = self.out_of_pages == latest;
+        (self.out_of_log, self.out_of_pages) = (0, 0);
+        Ok(match is_all {
+            true => Erasure::Done,
+            false => Erasure::Resting(AGAIN_AFTER),
+        })
     }
 
-    /// Sweeps all pages. Returns false if it ran out of time.
-    fn sweep(&self) -> Result<bool> {
-        let bytes = self.path.metadata().map_or(0, |file| file.len());
+    /// Writes the whole file anew, while other writers wait. Returns false if that failed.
+    fn rewrite(&mut self, bytes: u64) -> bool {
         let path = self.path.display();
-        if !sweep::is_possible(&self.conn) {
-            return self.vacuum(bytes);
-        }
-        let is_logged = !self.is_requested && bytes >= LARGE_BYTES;
-        if is_logged {
-            tracing::info!(%path, bytes, "sqlite: overwriting what earlier versions deleted, which is needed only once; \
-                the server can be used meanwhile");
-        }
+        let turn = self.turn.lock();
         let began = Instant::now();
-        let has_time = || match self.ends.get() {
-            None => true,
-            Some(ends) => self.is_requested && Instant::now() < *ends,
+        let rewritten = self.conn.execute_batch("VACUUM");
+        drop(turn);
+        self.rests_until = Instant::now() + schedule::rest(bytes);
+        let Err(error) = rewritten else {
+            let millis = began.elapsed().as_millis();
+            tracing::info!(%path, bytes, millis, "sqlite: wrote the file anew, without what was deleted");
+            return true;
         };
-        let is_done = PageSweep::new(&self.conn, &self.turn, &has_time).run()?;
-        if is_logged && is_done {
-            tracing::info!(%path, seconds = began.elapsed().as_secs(), "sqlite: finished overwriting");
-        }
-        Ok(is_done)
-    }
-
-    /// If single pages can't be written, rewrites the whole database while other writers wait, but only if it is
-    /// small enough to be quick.
-    fn vacuum(&self, bytes: u64) -> Result<bool> {
-        if bytes > VACUUM_BYTES_MAX {
-            tracing::warn!(
-                path = %self.path.display(),
-                "sqlite: copies of what was deleted may be left in unused parts of the database: stop the \
-                 server and run VACUUM, or use a Parlor that was built in its repository"
-            );
-            return Ok(true);
-        }
-        let _turn = self.turn.lock();
-        self.conn.execute_batch("VACUUM")?;
-        Ok(true)
+        tracing::warn!(
+            %path,
+            %error,
+            "sqlite: copies of what was deleted may be left in the file until it can be written anew, which is tried \
+             again: that needs its size in free space, both beside it and in the temporary directory (SQLITE_TMPDIR)"
+        );
+        // This gives back the space that the attempt took.
+        self.out_of_log = 0;
+        false
     }
 
     /// Checkpoints the log and truncates it. Returns false if a reader is still using it.
-    fn empty_log(&self) -> Result<bool> {
+    fn empty_log(&mut self) -> Result<bool> {
         // Do most of the work without blocking writers.
         checkpoint(&self.conn, "PASSIVE")?;
-        let _turn = self.turn.lock();
+        let turn = self.turn.lock();
         self.conn.busy_timeout(READERS_TIME)?;
         let log = checkpoint(&self.conn, "TRUNCATE");
         self.conn.busy_timeout(connect::BUSY_TIMEOUT)?;
-        Ok(!log?.is_busy)
+        drop(turn);
+        if log?.is_busy {
+            self.wait_for_readers();
+            return Ok(false);
+        }
+        self.waits = None;
+        Ok(true)
     }
 
     /// Logs a warning now and then while a long-running reader holds the log.

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::{SqliteOptions, SqliteStore};
-use parlor_model::{Clock, Dice, SystemClock};
+use parlor_model::{Dice, ManualClock, SystemClock};
 use parlor_ports::sessions::Sessions;
 use parlor_ports::store::Upkeep;
 use std::sync::Arc;
@@ -15,16 +15,53 @@ const LINES: usize = 3_000;
 struct Book {
     store: SqliteStore,
     dir: TempDir,
+    clock: Arc<ManualClock>,
 }
 
 impl Book {
     async fn new() -> Self {
-        let dir = tempfile::tempdir().unwrap();
+        let clock = Arc::new(ManualClock::new(SystemClock.now()));
+        Self::open(tempfile::tempdir().unwrap(), clock).await
+    }
+
+    async fn open(dir: TempDir, clock: Arc<ManualClock>) -> Self {
         let options = SqliteOptions::file(dir.path().join("parlor.db"));
-        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-        let store = SqliteStore::open(options, clock).await.unwrap();
+        let store = SqliteStore::open(options, clock.clone()).await.unwrap();
         store.migrate().await.unwrap();
-        Self { store, dir }
+        Self { store, dir, clock }
+    }
+
+    /// A store in a file whose pages end with bytes that SQLite leaves to an extension, such as one for checksums.
+    async fn with_reserved_bytes(reserved: u8) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("parlor.db");
+        let empty = Connection::open(&path).unwrap();
+        empty.execute_batch("VACUUM").unwrap();
+        drop(empty);
+        // https://sqlite.org/fileformat2.html: the reserved bytes, and where the first page's cells begin.
+        let mut file = std::fs::read(&path).unwrap();
+        file[20] = reserved;
+        file[105..107].copy_from_slice(&(4096 - u16::from(reserved)).to_be_bytes());
+        std::fs::write(&path, file).unwrap();
+        Self::open(dir, Arc::new(ManualClock::new(SystemClock.now()))).await
+    }
+
+    /// Rows of these lengths, which are nobody's.
+    async fn add_others(&self, lengths: Vec<usize>) {
+        let add = move |tx: &mut crate::writer::Tx<'_>| {
+            tx.conn.execute_batch("CREATE TABLE others (text TEXT)")?;
+            for length in &lengths {
+                tx.conn
+                    .execute("INSERT INTO others VALUES (?1)", ["x".repeat(*length)])?;
+            }
+            Ok(())
+        };
+        self.store.write("add", add).await.unwrap();
+    }
+
+    async fn count(&self, sql: &'static str) -> i64 {
+        let count = move |conn: &Connection| conn.one_row(sql, [], first);
+        self.store.read("count", count).await.unwrap()
     }
 
     /// Many people's lines, of every length, in the order in which people talk: all mixed up.
@@ -71,7 +108,7 @@ impl Book {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }
         };
-        let gone = tokio::time::timeout(Duration::from_secs(30), gone).await;
+        let gone = tokio::time::timeout(Duration::from_secs(90), gone).await;
         assert!(gone.is_ok(), "{} is still in the files", name(person));
     }
 
@@ -112,19 +149,10 @@ async fn who_is_deleted_leaves_the_files_and_nobody_else_does() {
     }
     writing.abort();
     assert_eq!(book.verdict().await, "ok");
-    let lines = |conn: &Connection| {
-        let sql = "SELECT count(*) FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
-                   WHERE l.text LIKE s.username || ' blah%'";
-        Ok(conn.query_row(sql, [], |row| row.get::<_, i64>(0))?)
-    };
-    let all = |conn: &Connection| {
-        let sql = "SELECT count(*) FROM session_lines";
-        Ok(conn.query_row(sql, [], |row| row.get::<_, i64>(0))?)
-    };
-    let (whole, all) = (
-        book.store.read("count", lines).await.unwrap(),
-        book.store.read("count", all).await.unwrap(),
-    );
+    let whole = "SELECT count(*) FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
+                 WHERE l.text LIKE s.username || ' blah%'";
+    let whole = book.count(whole).await;
+    let all = book.count("SELECT count(*) FROM session_lines").await;
     assert_eq!(whole, all);
     assert!(all > LINES as i64 / 3);
     book.store.close().await;
@@ -137,4 +165,52 @@ async fn a_store_that_is_closed_has_erased_what_was_deleted() {
     book.delete(3).await;
     book.store.close().await;
     assert!(!book.has(&name(3)) && book.has(&name(4)));
+}
+
+#[tokio::test]
+async fn erasing_changes_no_other_row_where_pages_have_reserved_bytes() {
+    let book = Book::with_reserved_bytes(8).await;
+    book.add_others((4_000..4_400).collect()).await;
+    book.fill(3).await;
+    book.delete(5).await;
+    book.store.close().await;
+    assert!(!book.has(&name(5)));
+    let file = std::fs::read(book.dir.path().join("parlor.db")).unwrap();
+    assert_eq!(file[20], 8);
+
+    let book = Book::open(book.dir, book.clock).await;
+    let whole = "SELECT count(*) FROM others WHERE text = printf('%.*c', 3999 + rowid, 'x')";
+    assert_eq!(book.count(whole).await, 400);
+    assert_eq!(book.verdict().await, "ok");
+    book.store.close().await;
+}
+
+#[tokio::test]
+async fn a_large_file_is_written_anew_within_a_day_also_by_the_next_server() {
+    let book = Book::new().await;
+    let mebibytes = schedule::PROMPT_BYTES_MAX >> 20;
+    book.add_others(vec![1 << 20; mebibytes as usize]).await;
+    book.fill(4).await;
+    for person in 0..PEOPLE / 2 {
+        book.delete(person).await;
+    }
+    book.store.close().await;
+
+    let book = Book::open(book.dir, book.clock).await;
+    let waiting = "SELECT count(*) FROM erasures";
+    assert_eq!(book.count(waiting).await, PEOPLE as i64 / 2);
+    book.clock.advance(schedule::COLLECTED_FOR);
+    let done = async {
+        while book.count(waiting).await > 0 {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    let done = tokio::time::timeout(Duration::from_secs(120), done).await;
+    assert!(done.is_ok(), "the file is not written anew");
+    book.store.close().await;
+    let file = std::fs::read(book.dir.path().join("parlor.db")).unwrap();
+    for person in 0..PEOPLE {
+        let is_there = memchr::memmem::find(&file, name(person).as_bytes()).is_some();
+        assert_eq!(is_there, person >= PEOPLE / 2, "{}", name(person));
+    }
 }
