@@ -35,6 +35,7 @@ mod moving;
 mod nasty;
 mod newcomers;
 mod openai;
+mod opening;
 mod ops;
 mod own_users;
 mod people;

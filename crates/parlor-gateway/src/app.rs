@@ -18,12 +18,15 @@ use crate::state::AppState;
 use crate::web::page_beneath;
 use crate::ws::endpoint::{self, ChatEndpoint};
 use axum::Router;
+use axum::extract::Request;
 use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::post;
-use parlor_model::World;
+use parking_lot::Mutex;
+use parlor_model::{Slug, World};
 use std::collections::HashSet;
 use std::sync::Arc;
+use tower::{ServiceExt, service_fn};
 use tower_http::catch_panic::CatchPanicLayer;
 use tower_http::timeout::TimeoutLayer;
 use utoipa::openapi::OpenApi;
@@ -31,57 +34,78 @@ use utoipa_axum::router::OpenApiRouter;
 
 /// The HTTP side of a server.
 pub struct Gateway {
-    router: Router,
     app: AppState,
+    /// Some routes depend on which worlds there are: these are the routes for the worlds of these names.
+    routes: Mutex<(Vec<Slug>, Router)>,
 }
 
 impl Gateway {
     /// Builds a gateway on these ports. Does no I/O.
     pub fn new(options: GatewayOptions) -> Self {
         let app = AppState::new(options);
-        let options = &*app.options;
-        let worlds = options.worlds.all();
-        let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone());
-        let triggers = triggers.with(app.clone());
-        // The prefix is the same for all worlds.
-        let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
-        let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
-        let router = Router::from(routes::gateway().with_state(app.clone()))
-            .merge(health("gateway", options))
-            .merge(by_auth(&options.sign_in, routes::auth()))
-            .merge(guests(options))
-            .merge(sign_ins::watch_router(app.clone()))
-            .merge(characters(&app))
-            .merge(docs::router(&document(&worlds), prefix.unwrap_or_default()))
-            .merge(chat_endpoint(&app))
-            .merge(rooms::connection::router(app.clone()))
-            .fallback_service(beneath(triggers, options.web.then(|| app.clone())));
-        let origins = Origins::new(&options.allowed_origins);
-        let chats = layered(
-            v1::router(app.clone()),
-            guard.clone().with_origins(origins.clone()),
-            v1::limits(options.limits),
-        );
-        let chats = match origins.layer() {
-            Some(layer) => chats.layer(layer),
-            None => chats,
-        };
-        let router = layered(router, guard, options.limits)
-            .merge(chats)
-            .layer(from_fn(v1::openai_errors));
-        Self { router, app }
+        let routes = Mutex::new((app.worlds.names(), all_routes(&app)));
+        Self { app, routes }
     }
 
     /// Returns the router, and spawns the tasks for live events and guest cleanup, which stop with the options'
     /// shutdown. Must be called in a Tokio runtime.
     pub fn router(self) -> Router {
-        let AppState { options, live, .. } = self.app;
-        let shutdown = options.shutdown.clone();
-        tokio::spawn(live.tail(shutdown.clone()));
-        let forgetting = forget_silent_guests(options.store.clone(), options.clock.clone());
+        let app = &self.app;
+        let shutdown = app.shutdown.clone();
+        tokio::spawn(app.live.clone().tail(shutdown.clone()));
+        let forgetting = forget_silent_guests(app.store.clone(), app.clock.clone());
         tokio::spawn(shutdown.run_until_cancelled_owned(forgetting));
-        self.router
+        if app.bundled_worlds.is_none() {
+            return self.routes_now();
+        }
+        let gateway = Arc::new(self);
+        let route = move |request: Request| gateway.routes_now().oneshot(request);
+        Router::new().fallback_service(service_fn(route))
     }
+
+    /// The routes, made anew if a world has been opened or closed.
+    fn routes_now(&self) -> Router {
+        let mut routes = self.routes.lock();
+        let worlds = self.app.worlds.all();
+        if !worlds.iter().map(|world| &world.name).eq(&routes.0) {
+            *routes = (self.app.worlds.names(), all_routes(&self.app));
+        }
+        routes.1.clone()
+    }
+}
+
+/// Everything that a gateway serves for the worlds that it has now.
+fn all_routes(app: &AppState) -> Router {
+    let options = &*app.options;
+    let worlds = options.worlds.all();
+    let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone());
+    let triggers = triggers.with(app.clone());
+    // The prefix is the same for all worlds.
+    let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
+    let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
+    let router = Router::from(routes::gateway().with_state(app.clone()))
+        .merge(health("gateway", options))
+        .merge(by_auth(&options.sign_in, routes::auth()))
+        .merge(guests(options))
+        .merge(sign_ins::watch_router(app.clone()))
+        .merge(characters(app))
+        .merge(docs::router(&document(&worlds), prefix.unwrap_or_default()))
+        .merge(chat_endpoint(app))
+        .merge(rooms::connection::router(app.clone()))
+        .fallback_service(beneath(triggers, options.web.then(|| app.clone())));
+    let origins = Origins::new(&options.allowed_origins);
+    let chats = layered(
+        v1::router(app.clone()),
+        guard.clone().with_origins(origins.clone()),
+        v1::limits(options.limits),
+    );
+    let chats = match origins.layer() {
+        Some(layer) => chats.layer(layer),
+        None => chats,
+    };
+    layered(router, guard, options.limits)
+        .merge(chats)
+        .layer(from_fn(v1::openai_errors))
 }
 
 /// The router of the `characters` role: serves the characters that people chat with, and none of the gateway's other
@@ -131,7 +155,7 @@ fn characters(app: &AppState) -> Router {
 
 /// The chat routes: served here, proxied, or refused.
 fn chat_endpoint(app: &AppState) -> Router {
-    let Some(chat) = app.chat.as_ref().filter(|_| app.chat_endpoint) else {
+    let Some(chat) = app.chat_in_use().filter(|_| app.chat_endpoint) else {
         let routes = routes::chat_talk();
         return match app.upstreams.chat.clone() {
             Some(proxy) => talk::forwarded(routes, proxy.http()).merge(proxy.router(app.limits)),

@@ -234,7 +234,7 @@ pub enum Stage {
 
 impl Stage {
     /// The stage named in the world's file, or else the one that fits its mechanics.
-    fn of(world: &model::World) -> Self {
+    pub(crate) fn of(world: &model::World) -> Self {
         let has = |mechanic| world.mechanics.contains_key(mechanic);
         match world.visiting.stage {
             Some(stage) => stage.into(),

@@ -16,13 +16,11 @@ use crate::problem::Problem;
 use axum::http::{HeaderValue, StatusCode, header};
 use frame::FrameBatch;
 use metrics::gauge;
-use parlor_model::Slug;
-use parlor_model::world::Access;
 use parlor_ports::PortError;
 use parlor_ports::metric::LIVE_READERS;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Store;
-use std::collections::HashMap;
+use parlor_ports::worlds::Worlds;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{broadcast, watch};
@@ -43,8 +41,8 @@ const RETRY_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct LiveView {
     store: Arc<dyn Store>,
-    /// Worlds whose changes are shown, and who may see them.
-    worlds: HashMap<Slug, Access>,
+    /// Worlds whose changes are shown.
+    worlds: Worlds,
     batches: broadcast::Sender<Arc<FrameBatch>>,
     readers: watch::Sender<usize>,
     readers_max: usize,
@@ -53,13 +51,9 @@ pub(crate) struct LiveView {
 
 impl LiveView {
     pub(crate) fn new(options: &GatewayOptions) -> Self {
-        let worlds = options.worlds.all();
-        let access = worlds
-            .iter()
-            .map(|world| (world.name.clone(), world.access));
         Self {
             store: options.store.clone(),
-            worlds: access.collect(),
+            worlds: options.worlds.clone(),
             batches: broadcast::Sender::new(RING_BATCHES),
             readers: watch::Sender::new(0),
             readers_max: options.limits.live_readers_max,

@@ -8,6 +8,7 @@ use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
 use parlor_model::{Clock, Slug};
 use parlor_ports::bots::BotApi;
+use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::bus::Bus;
 use parlor_ports::chat::Chat;
 use parlor_ports::completion::CharacterCompletion;
@@ -43,6 +44,8 @@ pub struct Upstreams {
 pub struct GatewayOptions {
     /// The worlds that it shows, the first one being the default of `/api/sync`.
     pub worlds: Worlds,
+    /// Opens and closes bundled worlds; `None` where the worlds can't change.
+    pub bundled_worlds: Option<Arc<dyn BundledWorlds>>,
     /// Each world's language model, by slug. Worlds not listed here use scripted dialects.
     pub models: BTreeMap<Slug, String>,
     pub store: Arc<dyn Store>,
@@ -70,7 +73,7 @@ pub struct GatewayOptions {
     pub sign_in: AuthMode,
     /// An issuer whose tokens are accepted besides the server's own.
     pub issuer: Option<Issuer>,
-    /// The service for chatting with characters and deleting chats; `None` if no world has chat.
+    /// The service for chatting with characters and deleting chats; `None` if no world can have chat.
     pub chat: Option<Arc<dyn Chat>>,
     /// Whether this gateway serves the chat endpoint itself.
     pub chat_endpoint: bool,

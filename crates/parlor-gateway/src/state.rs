@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::room::Room;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
-use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::chat::{Chat, ChatError, Visitor};
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::rooms::{RoomApi, RoomError};
 use parlor_ports::worlds::WorldList;
@@ -220,6 +220,12 @@ impl AppState {
             _ => viewer.may_enter(&world),
         };
         may_look.then_some(conversation).ok_or_else(unknown)
+    }
+
+    /// The chat service, while some world has chat.
+    pub(crate) fn chat_in_use(&self) -> Option<&Arc<dyn Chat>> {
+        let has_chat = self.worlds.all().iter().any(|world| world.has_chat());
+        self.chat.as_ref().filter(|_| has_chat)
     }
 
     /// The service that changes rooms.

@@ -20,6 +20,7 @@ pub mod accounts;
 pub mod archive;
 pub mod belongings;
 pub mod bots;
+pub mod bundled_worlds;
 pub mod bus;
 pub mod cache;
 pub mod catalogue;

@@ -1,5 +1,5 @@
 //! The worlds of a process. A world's file never changes while a server runs, but its cast does:
-//! characters join it from the catalogue, and leave.
+//! characters join it from the catalogue, and leave. And bundled worlds are opened and closed.
 
 use parlor_model::{Slug, World};
 use std::sync::Arc;
@@ -41,7 +41,28 @@ impl Worlds {
         });
     }
 
-    /// A receiver that is notified whenever a world is replaced.
+    /// Adds a world after the others.
+    pub fn add(&self, world: Arc<World>) {
+        self.0.send_modify(|worlds| {
+            let others = worlds.iter().filter(|known| known.name != world.name);
+            *worlds = others.cloned().chain([world.clone()]).collect();
+        });
+    }
+
+    pub fn remove(&self, name: &Slug) {
+        self.0.send_modify(|worlds| {
+            let others = worlds.iter().filter(|known| known.name != *name);
+            *worlds = others.cloned().collect();
+        });
+    }
+
+    /// The names of all worlds, in their order.
+    pub fn names(&self) -> Vec<Slug> {
+        let worlds = self.0.borrow();
+        worlds.iter().map(|world| world.name.clone()).collect()
+    }
+
+    /// A receiver that is notified whenever a world is replaced, added or removed.
     pub fn changes(&self) -> watch::Receiver<WorldList> {
         self.0.subscribe()
     }

@@ -52,8 +52,7 @@ impl Node {
             options.clock.clone(),
             bus.capabilities().durable,
         ));
-        let sweeps = Vec::from_iter(options.sweeps.then(|| world.name.clone()));
-        let (service, relay) = Relay::new(runner.clone(), bus.clone(), sweeps);
+        let (service, relay) = Relay::new(runner.clone(), bus.clone(), options.sweeps);
         let cancel = CancellationToken::new();
         let mut tasks = JoinSet::new();
         let stop = cancel.clone();

@@ -28,6 +28,7 @@ async fn keep_reporting(runner: &StepRunner, id: Uuid, mut report: RoleReport) {
     let mut was_recorded = true;
     loop {
         beat.tick().await;
+        report.worlds = runner.worlds().names();
         (report.inboxes, report.stored) = runner.traffic.sample();
         let recorded = runner.store().beat(id, &report, runner.clock().now()).await;
         if was_recorded && let Err(error) = &recorded {

@@ -57,19 +57,17 @@ struct RelayState {
 pub struct Relay {
     shared: Arc<RelayState>,
     later: mpsc::Receiver<Vec<OutboxRow>>,
-    sweeps: Vec<Slug>,
+    sweeps: bool,
+    /// The worlds of the latest sweep.
+    swept: Vec<Slug>,
     started: DateTime<Utc>,
     /// When the table was last searched for rows of processes that are gone.
     searched: DateTime<Utc>,
 }
 
 impl Relay {
-    /// `sweeps` are the worlds whose outbox is swept for rows that nobody is sending; none disables sweeping.
-    pub fn new(
-        runner: Arc<StepRunner>,
-        bus: Arc<dyn Bus>,
-        sweeps: Vec<Slug>,
-    ) -> (Self, RelayHandle) {
+    /// With `sweeps`, the outbox of the runner's worlds is swept for rows that nobody is sending.
+    pub fn new(runner: Arc<StepRunner>, bus: Arc<dyn Bus>, sweeps: bool) -> (Self, RelayHandle) {
         let (sender, later) = mpsc::channel(BATCHES_MAX);
         let started = runner.clock().now();
         let shared = Arc::new(RelayState { runner, bus });
@@ -81,6 +79,7 @@ impl Relay {
             shared,
             later,
             sweeps,
+            swept: Vec::new(),
             started,
             searched: DateTime::UNIX_EPOCH,
         };
@@ -111,7 +110,7 @@ impl Relay {
                 () = tokio::time::sleep(wait), if !waiting.is_empty() => {
                     self.send_due(&mut waiting).await;
                 }
-                _ = sweep.tick(), if !self.sweeps.is_empty() => {
+                _ = sweep.tick(), if self.sweeps => {
                     self.sweep().await;
                     // With a slow store the next sweep is due at once, and would win every time.
                     self.send_due(&mut waiting).await;
@@ -146,10 +145,16 @@ impl Relay {
     async fn sweep(&mut self) {
         let runner = self.shared.runner.clone();
         let now = runner.clock().now();
+        let worlds = runner.worlds().names();
+        if worlds != self.swept {
+            // A world that was just opened may have rows from an earlier process.
+            self.searched = DateTime::UNIX_EPOCH;
+            self.swept = worlds;
+        }
         let abandoned = self.search_is_due(now).then(|| self.abandoned(now));
         let (store, limit) = (runner.store(), BATCH_MAX as u32);
         loop {
-            match store.take_outbox(&self.sweeps, now, abandoned, limit).await {
+            match store.take_outbox(&self.swept, now, abandoned, limit).await {
                 Ok(rows) if rows.is_empty() => return,
                 Ok(rows) => {
                     metrics::counter!(metric::RELAYED).increment(rows.len() as u64);

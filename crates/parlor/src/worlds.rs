@@ -44,6 +44,11 @@ pub(crate) fn load(name: &str) -> anyhow::Result<Arc<World>> {
     Ok(Arc::new(parse(&source)?))
 }
 
+/// Reads a bundled world, also where a file has its name.
+pub(crate) fn load_bundled(name: &str) -> anyhow::Result<Arc<World>> {
+    Ok(Arc::new(parse(&find_bundled(name)?)?))
+}
+
 /// A world with the files that it is made of.
 pub(crate) struct WithFiles {
     pub(crate) world: Arc<World>,
@@ -156,6 +161,10 @@ fn find(name: &str) -> anyhow::Result<WorldSource> {
             dir: Some(dir),
         });
     }
+    find_bundled(name)
+}
+
+fn find_bundled(name: &str) -> anyhow::Result<WorldSource> {
     if let Some(text) = bundled::text(&format!("{name}.toml")) {
         return Ok(WorldSource {
             name: format!("{name}.toml"),

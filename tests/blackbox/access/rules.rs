@@ -33,6 +33,7 @@ pub(super) enum Rule {
 }
 
 pub(super) const RULES: &[(&str, Rule)] = &[
+    ("DELETE /api/bundled-worlds/{world}", Operator),
     ("DELETE /api/characters/id/{id}", Owner),
     ("DELETE /api/faults", Operator),
     ("DELETE /api/faults/{kind}", Operator),
@@ -52,6 +53,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /.well-known/jwks.json", Public),
     ("GET /api/accounts/{username}/sessions", Administrator),
     ("GET /api/bots/connect", BotKey),
+    ("GET /api/bundled-worlds", Operator),
     ("GET /api/bus/inboxes", Look),
     ("GET /api/characters", SignedIn),
     ("GET /api/characters/id/{id}", Owner),
@@ -169,6 +171,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /session", Public),
     ("POST /token", Public),
     ("POST /validate", SignedIn),
+    ("PUT /api/bundled-worlds/{world}", Operator),
     ("PUT /api/characters/id/{id}/picture", Owner),
     ("PUT /api/chatroom/team", SignedIn),
     ("PUT /api/faults/{kind}", Operator),

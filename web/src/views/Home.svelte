@@ -6,6 +6,7 @@
   import { router } from '../lib/router.svelte';
   import { entitle } from '../lib/title.svelte';
   import Meanwhile from '../parts/home/Meanwhile.svelte';
+  import MoreWorlds from '../parts/home/MoreWorlds.svelte';
   import WorldWindow from '../parts/home/WorldWindow.svelte';
   import SearchBox from '../parts/SearchBox.svelte';
 
@@ -28,6 +29,7 @@
   <ul class="windows" class:rows={!isHome} aria-label="Worlds">
     {#each all as world (world.name)}<li><WorldWindow {world} isWide={!isHome} /></li>{/each}
   </ul>
+  <MoreWorlds />
   {#if all.some(({ mayOperate }) => mayOperate)}<p class="soft foot">You run this house: <a href={to.ops()}>Operations</a></p>{/if}
 </div>
 

@@ -2,6 +2,7 @@
   import Download from '@lucide/svelte/icons/download';
   import type { Snippet } from 'svelte';
   import { describe } from '../lib/api/client';
+  import { bundled } from '../lib/bundled.svelte';
   import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
@@ -26,6 +27,7 @@
   const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
 
   entitle(() => ['You']);
+  bundled.watch();
 
   function signOut(): void {
     failure = null;
@@ -80,7 +82,7 @@
           {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
         </div>
         {@render part('name-title', 'What they call you', name)}
-        {#if worlds.all?.some(hasChat)}{@render part('characters-title', 'Your characters', characters)}{/if}
+        {#if worlds.all?.some(hasChat) || bundled.forCharacters}{@render part('characters-title', 'Your characters', characters)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}

@@ -3,6 +3,7 @@
 pub(crate) mod accounts;
 pub(crate) mod bonds;
 pub(crate) mod bots;
+pub(crate) mod bundled_worlds;
 pub(crate) mod catalogue;
 pub(crate) mod characters;
 pub(crate) mod chat;

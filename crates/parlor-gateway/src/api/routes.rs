@@ -10,8 +10,8 @@ use super::operations::health::{self, Vitals};
 use super::operations::{dead_letters, faults, inboxes, inspect, roles, stats, usage};
 use super::rooms::{self, members};
 use super::{
-    bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, look,
-    messages, profile, search, travel, worlds,
+    bonds, bundled_worlds, catalogue, characters, compat, conversations, events, feeds, knows,
+    lists, look, messages, profile, search, travel, worlds,
 };
 use crate::auth::AuthService;
 use crate::openapi::{self, also_at};
@@ -29,6 +29,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(worlds::characters))
         .routes(routes!(worlds::pause))
         .routes(routes!(worlds::resume))
+        .routes(routes!(bundled_worlds::bundled_worlds))
+        .routes(routes!(bundled_worlds::open_world, bundled_worlds::close_world))
         .routes(routes!(look::look))
         .routes(routes!(characters::character))
         .routes(routes!(characters::character_moods))

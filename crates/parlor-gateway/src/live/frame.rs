@@ -6,7 +6,7 @@ use parlor_model::world::Access;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
-use std::collections::HashMap;
+use parlor_ports::worlds::Worlds;
 use std::ops::Range;
 
 /// Selects the events that a reader wants.
@@ -59,16 +59,13 @@ pub(crate) struct FrameBatch {
 impl FrameBatch {
     /// Renders the changes after `from` that belong to one of `worlds`. Without changes, the batch only reports the
     /// log's position.
-    pub(crate) fn render(
-        from: Cursor,
-        changes: Vec<Change>,
-        worlds: &HashMap<Slug, Access>,
-    ) -> Self {
+    pub(crate) fn render(from: Cursor, changes: Vec<Change>, worlds: &Worlds) -> Self {
+        let worlds = worlds.all();
         let to = changes.last().map_or(from, |change| change.cursor);
         let mut buffer = BytesMut::new();
         let mut frames = Vec::with_capacity(changes.len());
         for change in changes {
-            let Some(access) = worlds.get(&change.world) else {
+            let Some(of) = worlds.iter().find(|world| world.name == change.world) else {
                 continue;
             };
             let (cursor, world) = (change.cursor, change.world.clone());
@@ -77,7 +74,7 @@ impl FrameBatch {
             frames.push(EventFrame {
                 cursor,
                 world,
-                is_open: *access == Access::Open,
+                is_open: of.access == Access::Open,
                 conversation,
                 range: begin..buffer.len(),
             });

@@ -207,6 +207,7 @@ async fn every_route_of_the_api_is_documented() {
     assert_eq!(
         names,
         [
+            "DELETE /api/bundled-worlds/{world}",
             "DELETE /api/characters/id/{id}",
             "DELETE /api/faults",
             "DELETE /api/faults/{kind}",
@@ -226,6 +227,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /.well-known/jwks.json",
             "GET /api/accounts/{username}/sessions",
             "GET /api/bots/connect",
+            "GET /api/bundled-worlds",
             "GET /api/bus/inboxes",
             "GET /api/characters",
             "GET /api/characters/id/{id}",
@@ -345,6 +347,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /session",
             "POST /token",
             "POST /validate",
+            "PUT /api/bundled-worlds/{world}",
             "PUT /api/characters/id/{id}/picture",
             "PUT /api/chatroom/team",
             "PUT /api/faults/{kind}",

@@ -718,6 +718,7 @@ pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
         chat: None,
         chat_endpoint: true,
         rooms: None,
+        bundled_worlds: None,
         upstreams: Upstreams::default(),
         bots: house.clone(),
         shutdown: CancellationToken::new(),

@@ -76,8 +76,7 @@ impl Place {
         bus.declare(&self.world.topology()).await.unwrap();
         let runtimes = vec![runtime(&self.world, Duration::ZERO).unwrap()];
         let runner = Arc::new(StepRunner::new(runtimes, store.clone(), clock, false));
-        let sweeps = vec![self.world.name.clone()];
-        let (service, relay) = Relay::new(runner.clone(), bus.clone(), sweeps);
+        let (service, relay) = Relay::new(runner.clone(), bus.clone(), true);
         let hub = Arc::new(Hub::default());
         let here = SessionHolder {
             instance: Uuid::from_u128(1),

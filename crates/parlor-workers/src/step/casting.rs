@@ -34,12 +34,31 @@ impl StepRunner {
     /// if there is no such world.
     pub fn recast(&self, runtime: WorldRuntime) -> bool {
         let world = runtime.engine.world().clone();
-        let Some(place) = self.runtimes.get(&world.name) else {
+        let running = RunningWorld::new(runtime);
+        let mut runtimes = self.runtimes.write();
+        let Some(place) = runtimes.get_mut(&world.name) else {
             return false;
         };
-        *place.write() = RunningWorld::new(runtime);
+        // A large cast takes long to free, so that is done without the lock.
+        let before = std::mem::replace(place, running);
+        drop(runtimes);
+        drop(before);
         self.worlds.replace(world);
         true
+    }
+
+    /// Runs one more world.
+    pub fn add_world(&self, runtime: WorldRuntime) {
+        let world = runtime.engine.world().clone();
+        let running = RunningWorld::new(runtime);
+        self.runtimes.write().insert(world.name.clone(), running);
+        self.worlds.add(world);
+    }
+
+    /// Stops running a world. End its roles first: its events are refused from now on.
+    pub fn remove_world(&self, world: &Slug) {
+        self.worlds.remove(world);
+        self.runtimes.write().remove(world);
     }
 
     /// Checks who has joined the cast of `world`. Returns false if that can't be determined right now.

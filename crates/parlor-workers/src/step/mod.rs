@@ -182,7 +182,7 @@ pub(crate) struct RunningWorld {
 
 /// Takes events through the step.
 pub struct StepRunner {
-    runtimes: foldhash::HashMap<Slug, RwLock<RunningWorld>>,
+    runtimes: RwLock<foldhash::HashMap<Slug, RunningWorld>>,
     /// The same worlds, for read-only users.
     worlds: Worlds,
     /// The models that decide where a world's characters go; in other worlds the rules decide.
@@ -259,9 +259,9 @@ impl StepRunner {
         let engines = runtimes.iter().map(|runtime| &runtime.engine);
         let worlds: Vec<_> = engines.map(Engine::world).cloned().collect();
         let names = worlds.iter().map(|world| world.name.clone());
-        let running = runtimes.into_iter().map(RunningWorld::new).map(RwLock::new);
+        let running = runtimes.into_iter().map(RunningWorld::new);
         Self {
-            runtimes: names.zip(running).collect(),
+            runtimes: RwLock::new(names.zip(running).collect()),
             worlds: worlds.into(),
             decision_models: OnceLock::new(),
             reservations: reservations::Reservations::default(),
@@ -292,7 +292,7 @@ impl StepRunner {
     }
 
     fn running(&self, world: &Slug) -> Option<RunningWorld> {
-        Some(self.runtimes.get(world)?.read().clone())
+        self.runtimes.read().get(world).cloned()
     }
 
     /// True when a world has a dialect, or a decision model, that is slow.

@@ -91,7 +91,7 @@ fn start_role(
         RoleName::Gateway => {
             // People delete their lines here, and the process that holds the session is notified.
             let chat = || server.start_chat(outside(server));
-            return server.start_gateway(listener, server.has_chat().then(chat), false);
+            return server.start_gateway(listener, server.has_chat().then(chat));
         }
         RoleName::Characters => return server.start_characters_api(listener),
         RoleName::Character => {

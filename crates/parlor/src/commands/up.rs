@@ -6,17 +6,18 @@ use crate::config::{Config, redact};
 use crate::output::say;
 use crate::render::Terminal;
 use crate::server::lifecycle::Lifecycle;
+use crate::server::opening::WorldOpener;
 use crate::server::process::Server;
 use crate::server::transcript::transcript;
 use crate::server::wiring::{self, ProcessKind, ServerParts};
-use crate::server::workers::Starts;
+use crate::server::workers::{Starts, WorldRoles};
 use crate::server::{faults, models};
 use crate::telemetry::traces;
 use parlor_dialect::llm::ProviderKeys;
 use parlor_model::World;
-use parlor_workers::StepRunner;
-use parlor_workers::worker::cast::CastFilter;
+use parlor_ports::bundled_worlds::BundledWorlds;
 use std::net::SocketAddr;
+use std::sync::Arc;
 
 /// Runs until stopped.
 pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitStatus> {
@@ -36,13 +37,8 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let mut server = Server { parts, lifecycle };
     faults::begin(&server);
     let starts = Starts::of(!args.no_start, args.keep_going);
-    banner(&server.parts, address, &config.keys()?, starts)?;
     let store = server.parts.store.clone();
-    if !args.quiet {
-        let from = store.latest_change().await?;
-        let printing = transcript(store.clone(), from, server.shutdown());
-        server.lifecycle.helper(printing);
-    }
+    let from = store.latest_change().await?;
     let ending = server.shutdown().cancelled_owned();
     server.lifecycle.helper(async move {
         ending.await;
@@ -51,39 +47,30 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     server.start("all", &[], None, None);
     record(&mut server).await?;
     server.start_upkeep();
-    let mut talk = None;
     if server.has_chat() {
         server.start_webhooks();
-        talk = Some(server.chat_parts(address.to_string(), None));
     }
-    let chat = talk.clone().map(|parts| server.start_chat(parts));
-    server.start_gateway(listener, chat, true)?;
-    for world in &server.parts.worlds {
-        if let (true, Some(parts)) = (world.has_chat(), &talk) {
-            server.start_responder(world, parts);
-            server.start_dispatcher(world, parts);
-            continue;
-        }
-        server.start_cast(world, CastFilter::All);
-        server.start_places(world, &[])?;
-        if world.has_bots() {
-            server.start_directory(world);
-            let usual = usual_bots(&server.parts.runner, world);
-            server.start_bots(world, &[], Some(args.bots.unwrap_or(usual)), None)?;
-        }
-        if !args.no_start {
-            server.start_jobs(world, starts);
-            server.start_schedule(world)?;
-        }
+    let roles = WorldRoles {
+        chat: server.chat_parts(address.to_string(), None),
+        bots: args.bots,
+        starts,
+    };
+    let chat = server.start_chat(roles.chat.clone());
+    let mut bundled: Option<Arc<dyn BundledWorlds>> = None;
+    // A recording is of one world.
+    if args.record.is_none() {
+        let opener = WorldOpener::new(&server, config, roles.clone());
+        opener.reopen().await;
+        bundled = Some(Arc::new(opener));
     }
+    banner(&server.parts, address, &config.keys()?, starts)?;
+    if !args.quiet {
+        let printing = transcript(server.parts.store.clone(), from, server.shutdown());
+        server.lifecycle.helper(printing);
+    }
+    server.start_whole_gateway(listener, chat, bundled)?;
+    server.start_worlds(&roles)?;
     server.finish().await
-}
-
-/// How many bots a world starts with.
-fn usual_bots(runner: &StepRunner, world: &World) -> u32 {
-    let runtime = runner.runtime(&world.name);
-    let bots = runtime.as_ref().and_then(|p| p.engine.bots());
-    bots.map_or(0, |bots| bots.count)
 }
 
 /// Records the run if that is wanted, starting where the recording ends, or from now.
@@ -109,7 +96,8 @@ fn banner(
     starts: Starts,
 ) -> anyhow::Result<()> {
     let terminal = Terminal::stdout();
-    let titles: Vec<_> = parts.worlds.iter().map(|w| w.title.as_str()).collect();
+    let worlds = parts.runner.worlds().all();
+    let titles: Vec<_> = worlds.iter().map(|w| w.title.as_str()).collect();
     say(&terminal.bold(&format!("Parlor · {}", titles.join(", "))))?;
     say(&format!("  address    http://{address}   (API: /docs)"))?;
     say(&format!(
@@ -123,7 +111,7 @@ fn banner(
             "  faults     {planned} planned; more by `parlor fault`, or at http://{address}/ops"
         ))?;
     }
-    let words = models::in_words(&parts.worlds, &parts.settings, keys);
+    let words = models::in_words(&worlds, &parts.settings, keys);
     say(&format!("  dialects   {words}"))?;
     let Some(world) = parts.worlds.first() else {
         return say("");

@@ -175,6 +175,7 @@ pub(crate) struct Tuning {
 type Environment = BTreeMap<String, (String, &'static str)>;
 
 /// Settings with the origin of each.
+#[derive(Clone)]
 pub(crate) struct Config {
     pub(crate) settings: Settings,
     figment: Figment,

@@ -219,6 +219,27 @@ impl CatalogueFollower {
         }
     }
 
+    /// Runs one more world, given as its file defines it, and follows its catalogue. Returns it with its whole cast.
+    pub(crate) async fn add(&self, file: Arc<World>) -> anyhow::Result<Arc<World>> {
+        let mut casts = self.casts.lock().await;
+        let mut added = Casts::of(vec![file.clone()]);
+        let mut grown = added.read(&*self.store, self.clock.now()).await?;
+        let mut world = grown.pop().unwrap_or_else(|| file.clone());
+        declare(&*self.bus, &mut world, &file).await?;
+        self.runner.add_world((self.recast)(world.clone())?);
+        casts.0.append(&mut added.0);
+        Ok(world)
+    }
+
+    /// Stops running the world of this name.
+    pub(crate) async fn remove(&self, name: &str) {
+        let mut casts = self.casts.lock().await;
+        let is_it = |known: &mut CatalogueState| known.world.name.as_str() == name;
+        for known in casts.0.extract_if(.., is_it) {
+            self.runner.remove_world(&known.world.name);
+        }
+    }
+
     /// Passes any changes to the runner. Returns false if that fails for `wanted`. Failures are logged and retried.
     async fn look(&self, wanted: Option<&Slug>) -> bool {
         let mut casts = self.casts.lock().await;
@@ -277,6 +298,25 @@ impl CatalogueFollower {
         }
         Ok(())
     }
+}
+
+/// Declares what a world needs on the bus. If the bus refuses that for the characters who joined its cast, the world
+/// continues with the cast in its `file`.
+pub(super) async fn declare(
+    bus: &dyn Bus,
+    world: &mut Arc<World>,
+    file: &Arc<World>,
+) -> anyhow::Result<()> {
+    match bus.declare(&world.topology()).await {
+        Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
+            tracing::warn!(world.name = %file.name, %error,
+                "the catalogue's characters are left out of the cast: remove those that the bus refuses from the catalogue");
+            bus.declare(&file.topology()).await?;
+            *world = file.clone();
+        }
+        declared => declared?,
+    }
+    Ok(())
 }
 
 /// Closes a departed character's conversations that began before `until`, so that nobody waits for their answer.

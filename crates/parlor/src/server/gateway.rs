@@ -4,6 +4,7 @@ use crate::args::OpsSetting;
 use crate::ids::random_id;
 use crate::server::process::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
+use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::chat::Chat;
 use parlor_workers::CompletionService;
 use std::net::SocketAddr;
@@ -11,32 +12,50 @@ use std::sync::Arc;
 use tokio::net::TcpListener;
 
 impl Server {
-    /// Starts the HTTP side. `chat` is the chat service, if any world has chat; with `chat_endpoint`, people connect to
-    /// it through this process.
+    /// Starts the HTTP side as a role of its own. `chat` is the chat service, if any world has chat.
     pub(crate) fn start_gateway(
         &self,
         listener: TcpListener,
         chat: Option<Arc<dyn Chat>>,
-        chat_endpoint: bool,
     ) -> anyhow::Result<()> {
         let options = GatewayOptions {
             chat,
-            chat_endpoint,
-            rooms: Some(self.start_rooms()),
             ..self.gateway_options()?
         };
+        self.serve_gateway(listener, options);
+        Ok(())
+    }
+
+    /// Starts the HTTP side of a process that has all roles.
+    pub(crate) fn start_whole_gateway(
+        &self,
+        listener: TcpListener,
+        chat: Arc<dyn Chat>,
+        bundled_worlds: Option<Arc<dyn BundledWorlds>>,
+    ) -> anyhow::Result<()> {
+        let options = GatewayOptions {
+            chat: Some(chat),
+            chat_endpoint: true,
+            bundled_worlds,
+            ..self.gateway_options()?
+        };
+        self.serve_gateway(listener, options);
+        Ok(())
+    }
+
+    fn serve_gateway(&self, listener: TcpListener, mut options: GatewayOptions) {
+        options.rooms = Some(self.start_rooms());
         if let Some(proxy) = options.upstreams.chat.clone() {
             self.lifecycle.helper(proxy.ended());
         }
         let gateway = Gateway::new(options);
         let router = gateway.router();
-        for world in self.parts.runner.worlds().all().iter() {
+        for world in &self.parts.worlds {
             if let Some(port) = world.trigger.port {
                 self.listen_too(port, &listener, &router);
             }
         }
         self.serve("gateway", listener, router);
-        Ok(())
     }
 
     /// Starts the HTTP side of the characters that people talk with.
@@ -56,6 +75,7 @@ impl Server {
         let (parts, settings) = (&self.parts, &self.parts.settings);
         Ok(GatewayOptions {
             worlds: parts.runner.worlds().clone(),
+            bundled_worlds: None,
             models: parts.models.clone(),
             store: parts.store.clone(),
             bus: parts.bus.clone(),

@@ -19,6 +19,8 @@ const GRACE_PERIOD: Duration = Duration::from_secs(8);
 pub(crate) struct Lifecycle {
     pub(crate) tasks: TaskTracker,
     pub(crate) shutdown: CancellationToken,
+    /// The tasks and the shutdown of the process, if these are those of a part of it.
+    whole: Option<(TaskTracker, CancellationToken)>,
     signals: Arc<Mutex<[Signal; 2]>>,
     /// Why the process is ending, if a vital task failed.
     failure: Arc<OnceLock<String>>,
@@ -32,9 +34,35 @@ impl Lifecycle {
         Ok(Self {
             tasks: TaskTracker::new(),
             shutdown: CancellationToken::new(),
+            whole: None,
             signals: Arc::new(Mutex::new([interrupt, terminate])),
             failure: Arc::default(),
         })
+    }
+
+    /// The lifecycle of some tasks that can be ended before the process ends.
+    pub(crate) fn part(&self) -> Self {
+        Self {
+            tasks: TaskTracker::new(),
+            shutdown: self.shutdown.child_token(),
+            whole: Some((self.tasks.clone(), self.shutdown.clone())),
+            ..self.clone()
+        }
+    }
+
+    /// Ends the tasks of a [part](Self::part), and waits for them.
+    pub(crate) async fn end_part(&self) {
+        self.shutdown.cancel();
+        self.tasks.close();
+        if tokio::time::timeout(GRACE_PERIOD, self.tasks.wait())
+            .await
+            .is_err()
+        {
+            tracing::warn!(
+                seconds = GRACE_PERIOD.as_secs(),
+                "some tasks did not end in time"
+            );
+        }
     }
 
     /// Spawns a task that the process can't do without: if it fails, the process ends.
@@ -48,22 +76,28 @@ impl Lifecycle {
 
     /// Takes a boxed task, so that this code is compiled once for all tasks.
     fn spawn_vital(&self, name: &'static str, task: BoxFuture<'static, Result<(), String>>) {
-        let (shutdown, failure) = (self.shutdown.clone(), self.failure.clone());
-        self.tasks.spawn(async move {
-            if let Err(error) = task.await {
-                tracing::error!(task = name, %error, "a vital task failed, stopping the server");
-                // A failure caused by the shutdown is not its reason.
-                if !shutdown.is_cancelled() {
-                    let _ = failure.set(format!("{name}: {error}"));
-                }
-                shutdown.cancel();
+        let lifecycle = self.clone();
+        self.helper(async move {
+            let Err(error) = task.await else { return };
+            // A failure caused by the shutdown is not its reason.
+            if lifecycle.shutdown.is_cancelled() {
+                tracing::error!(task = name, %error, "a vital task failed while it was ending");
+                return;
             }
+            tracing::error!(task = name, %error, "a vital task failed, stopping the server");
+            let _ = lifecycle.failure.set(format!("{name}: {error}"));
+            let whole = lifecycle.whole.map(|(_, shutdown)| shutdown);
+            whole.unwrap_or(lifecycle.shutdown).cancel();
         });
     }
 
     /// Spawns a task that ends by itself.
     pub(crate) fn helper(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.tasks.spawn(task.boxed());
+        let task = self.tasks.track_future(task.boxed());
+        match &self.whole {
+            Some((tasks, _)) => tasks.spawn(task),
+            None => tokio::spawn(task),
+        };
     }
 
     /// Waits for a signal or for a vital task to fail, then for every task to end.

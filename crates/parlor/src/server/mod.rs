@@ -9,6 +9,8 @@ pub(crate) mod gateway;
 pub(crate) mod gauges;
 pub(crate) mod lifecycle;
 pub(crate) mod models;
+pub(crate) mod opened_file;
+pub(crate) mod opening;
 pub(crate) mod ownership;
 pub(crate) mod presence;
 pub(crate) mod process;

@@ -47,7 +47,7 @@ impl Server {
         }
         let meter = self.parts.meter.clone();
         self.lifecycle.helper(meter.run(self.shutdown()));
-        if let Some(follower) = self.parts.follower.take() {
+        if let Some(follower) = self.parts.follower.clone() {
             self.lifecycle.helper(follower.run(self.shutdown()));
         }
     }

@@ -3,7 +3,7 @@
 use crate::config::{Config, Settings};
 use crate::ids::random_id;
 use crate::server::capabilities::fits;
-use crate::server::catalogue::{Casts, CatalogueFollower, Recast};
+use crate::server::catalogue::{Casts, CatalogueFollower, Recast, declare};
 use crate::server::models::{self, ModelUse};
 use crate::server::{ownership, recording, resolve};
 use crate::{data_dir, telemetry, worlds};
@@ -71,6 +71,32 @@ pub(crate) struct ServerParts {
     pub(crate) _lock: Option<File>,
 }
 
+impl ServerParts {
+    /// The same parts, without those that a process has only once.
+    pub(crate) fn handles(&self) -> Self {
+        Self {
+            settings: self.settings.clone(),
+            worlds: self.worlds.clone(),
+            seeds: self.seeds.clone(),
+            clock: self.clock.clone(),
+            store: self.store.clone(),
+            bus: self.bus.clone(),
+            cache: self.cache.clone(),
+            runner: self.runner.clone(),
+            relay: None,
+            relay_handle: self.relay_handle.clone(),
+            director: self.director.clone(),
+            authors: self.authors.clone(),
+            models: self.models.clone(),
+            meter: self.meter.clone(),
+            recorder: None,
+            follower: self.follower.clone(),
+            metrics: self.metrics.clone(),
+            _lock: None,
+        }
+    }
+}
+
 /// RabbitMQ's default address, for bots that are not given a bus.
 const USUAL_BROKER: &str = "amqp://guest:guest@localhost:5672";
 
@@ -117,20 +143,11 @@ pub(crate) async fn assemble(
     })
     .await?;
     migrate(&*store, purpose.no_migrate).await?;
-    if !store.keeps_lines() {
-        files
-            .iter()
-            .try_for_each(|world| check_needs_no_lines(world))?;
-    }
     let is_old_store = store.predates_guests().await?;
     for (world, name) in files.iter_mut().zip(purpose.worlds) {
         // An upgrade brings new bundled worlds, and must not admit guests on its own.
         let may_invite = !(is_old_store && worlds::is_bundled(name));
-        let world = Arc::make_mut(world);
-        let (visiting, trigger) = (&mut world.visiting, &mut world.trigger);
-        visiting.guests = settings.sign_up == SignUp::Open
-            && settings.guests.unwrap_or(visiting.guests && may_invite);
-        trigger.when_watched = settings.when_watched.unwrap_or(trigger.when_watched);
+        prepare(world, &settings, &*store, may_invite)?;
     }
     let mut casts = Casts::of(files.clone());
     let mut worlds = files.clone();
@@ -243,12 +260,7 @@ pub(crate) async fn assemble(
     if let Some(follower) = &follower {
         runner.ask_for_newcomers(follower.clone());
     }
-    let sweeps = if purpose.sweeps {
-        worlds.iter().map(|w| w.name.clone()).collect()
-    } else {
-        Vec::new()
-    };
-    let (relay, relay_handle) = Relay::new(runner.clone(), bus.clone(), sweeps);
+    let (relay, relay_handle) = Relay::new(runner.clone(), bus.clone(), purpose.sweeps);
     let director: Arc<dyn Director> =
         Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
     let models = models::of_worlds(&worlds, config)?;
@@ -274,18 +286,51 @@ pub(crate) async fn assemble(
     })
 }
 
-/// Declares what a world needs on the bus. If the bus refuses that for the characters who joined its cast, the world
-/// continues with the cast in its `file`.
-async fn declare(bus: &dyn Bus, world: &mut Arc<World>, file: &Arc<World>) -> anyhow::Result<()> {
-    match bus.declare(&world.topology()).await {
-        Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
-            tracing::warn!(world.name = %file.name, %error,
-                "the catalogue's characters are left out of the cast: remove those that the bus refuses from the catalogue");
-            bus.declare(&file.topology()).await?;
-            *world = file.clone();
-        }
-        declared => declared?,
+/// Adds a bundled world to a running process, under the rules of its start. Returns the parts for that world's roles.
+pub(crate) async fn add_world(
+    parts: &ServerParts,
+    config: &Config,
+    name: &str,
+) -> anyhow::Result<ServerParts> {
+    let follower = parts.follower.as_ref().context("this run is recorded")?;
+    let mut files = parts
+        .settings
+        .bus_prefix
+        .on(vec![worlds::load_bundled(name)?]);
+    let may_invite = !parts.store.predates_guests().await?;
+    for file in &mut files {
+        prepare(file, &parts.settings, &*parts.store, may_invite)?;
+        fits(file, parts.bus.capabilities())?;
     }
+    models::check_prices(&files, config)?;
+    ownership::claim(&*parts.bus, &*parts.store, &files).await?;
+    let mut worlds = Vec::new();
+    for file in files {
+        worlds.push(follower.add(file).await?);
+    }
+    Ok(ServerParts {
+        worlds,
+        ..parts.handles()
+    })
+}
+
+/// Checks that the store serves a world, and applies the settings that overrule its file. Without `may_invite` it
+/// admits guests only if a setting says so.
+fn prepare(
+    world: &mut Arc<World>,
+    settings: &Settings,
+    store: &dyn Store,
+    may_invite: bool,
+) -> anyhow::Result<()> {
+    if !store.keeps_lines() {
+        check_needs_no_lines(world)?;
+    }
+    let world = Arc::make_mut(world);
+    let guests = settings
+        .guests
+        .unwrap_or(world.visiting.guests && may_invite);
+    world.visiting.guests = settings.sign_up == SignUp::Open && guests;
+    world.trigger.when_watched = settings.when_watched.unwrap_or(world.trigger.when_watched);
     Ok(())
 }
 
@@ -298,9 +343,11 @@ fn recast(
 ) -> Recast {
     let names = worlds.iter().map(|world| world.name.clone());
     let seeds: HashMap<Slug, u64> = names.zip(seeds.iter().copied()).collect();
+    let seeds = parking_lot::Mutex::new(seeds);
     let settings = settings.clone();
     Box::new(move |world| {
-        let seed = seeds.get(&world.name).copied().unwrap_or_default();
+        let new = || seed_of(&settings, &world);
+        let seed = *seeds.lock().entry(world.name.clone()).or_insert_with(new);
         let pace = pace_of(&settings, &world);
         runtime(world, seed, pace, models.clone())
     })

@@ -9,6 +9,7 @@ use parlor_model::{Slug, World};
 use parlor_ports::bus::Bus;
 use parlor_workers::bots::directory::DirectoryRole;
 use parlor_workers::bots::{BotsOptions, BotsRole};
+use parlor_workers::chat::ChatParts;
 use parlor_workers::jobs::JobsRole;
 use parlor_workers::travel::PlaceWatch;
 use parlor_workers::worker::cast::{CastFilter, CastRole};
@@ -17,7 +18,46 @@ use parlor_workers::worker::place::place_role;
 use parlor_workers::{BotApiRole, BotService, RelayHandle, StepRunner};
 use std::sync::Arc;
 
+/// How a process that has all roles runs a world.
+#[derive(Clone)]
+pub(crate) struct WorldRoles {
+    pub(crate) chat: ChatParts,
+    /// How many bots are started, in place of what a world says.
+    pub(crate) bots: Option<u32>,
+    pub(crate) starts: Starts,
+}
+
 impl Server {
+    /// Starts all roles of these parts' worlds.
+    pub(crate) fn start_worlds(&self, roles: &WorldRoles) -> anyhow::Result<()> {
+        for world in &self.parts.worlds {
+            if world.has_chat() {
+                self.start_responder(world, &roles.chat);
+                self.start_dispatcher(world, &roles.chat);
+                continue;
+            }
+            self.start_cast(world, CastFilter::All);
+            self.start_places(world, &[])?;
+            if world.has_bots() {
+                self.start_directory(world);
+                let count = roles.bots.unwrap_or_else(|| self.usual_bots(world));
+                self.start_bots(world, &[], Some(count), None)?;
+            }
+            if roles.starts != Starts::None {
+                self.start_jobs(world, roles.starts);
+                self.start_schedule(world)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// How many bots a world starts with.
+    fn usual_bots(&self, world: &World) -> u32 {
+        let runtime = self.parts.runner.runtime(&world.name);
+        let bots = runtime.as_ref().and_then(|runtime| runtime.engine.bots());
+        bots.map_or(0, |bots| bots.count)
+    }
+
     /// What every role that runs steps is given.
     fn step_handles(&self) -> (Arc<StepRunner>, Arc<dyn Bus>, RelayHandle) {
         let relay = self.parts.relay_handle.clone();

@@ -1,6 +1,8 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { onMount } from 'svelte';
+  import { describe } from '../../lib/api/client';
+  import { bundled } from '../../lib/bundled.svelte';
   import { to } from '../../lib/route';
   import { copy } from '../../lib/talks/clipboard';
   import { gallery, type GalleryCharacter } from '../../lib/talks/gallery.svelte';
@@ -14,10 +16,24 @@
   /** Whose address was copied. */
   let copied = $state<string | null>(null);
 
+  let failure = $state<string | null>(null);
+
   const own = $derived(gallery().all?.filter((one) => one.own));
   const onclose = (): null => (opened = null);
 
   onMount(() => void gallery().load());
+
+  /** Characters live in a world with chat, so one is opened if there is none. */
+  async function make(): Promise<void> {
+    failure = null;
+    try {
+      if (bundled.forCharacters) await bundled.open(bundled.forCharacters.name);
+      await gallery().load();
+      opened = { what: 'write' };
+    } catch (error) {
+      failure = describe(error);
+    }
+  }
 
   async function share({ id }: GalleryCharacter): Promise<void> {
     copied = (await copy(location.origin + to.chatWith(id))) ? id : null;
@@ -45,7 +61,9 @@
     </li>
   {/each}
 </ul>
-<button type="button" class="button" onclick={() => (opened = { what: 'write' })}><Plus size={18} aria-hidden="true" /> Make a character</button>
+<button type="button" class="button" onclick={make}><Plus size={18} aria-hidden="true" /> Make a character</button>
+{#if bundled.forCharacters}<p class="soft">They live in the world {bundled.forCharacters.title}, which this opens.</p>{/if}
+{#if failure}<p role="alert">{failure}</p>{/if}
 
 {#if opened?.what === 'write'}
   <CharacterSheet character={opened.character} {onclose} />

@@ -277,7 +277,8 @@ fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
     let worlds = app.worlds.all();
     let mut open = worlds.iter().filter(|world| world.has_chat());
     let found = open.find(|world| name.is_none_or(|name| world.name.as_str() == name));
-    let detail = "there is no such world to make characters in";
+    let detail = "there is no such world to make characters in: the operator can open one on the page, \
+                  or start the server with 'parlor up companions'";
     let unknown = || Problem::not_found("unknown_world", detail);
     found.cloned().ok_or_else(unknown)
 }

@@ -30,7 +30,7 @@ pub(super) async fn answer<F: AnswerFormat>(
     let (world, character) = models::find(state, viewer, &talk.model)?;
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
-        if let Some(chat) = &options.chat {
+        if let Some(chat) = state.app.chat_in_use() {
             chat.count_line(account).await?;
         }
         if talk.person.is_none() {

@@ -1,0 +1,59 @@
+//! The file that remembers which bundled worlds were opened.
+//!
+//! One data directory serves many ways to start. So each list is kept under the worlds that the server was started
+//! with: `{"friends": ["hogwarts"]}` adds nothing to `parlor up marla.toml`.
+
+use crate::data_dir;
+use anyhow::Context;
+use parlor_model::World;
+use parlor_ports::private;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Write};
+use std::path::Path;
+use std::sync::Arc;
+
+const FILE: &str = "opened-worlds.json";
+
+/// The worlds that were opened beside those that a server was `started` with, in their order.
+pub(super) fn read(dir: &Path, started: &[Arc<World>]) -> Vec<String> {
+    read_all(dir).remove(&key(started)).unwrap_or_default()
+}
+
+pub(super) fn write(dir: &Path, started: &[Arc<World>], opened: Vec<String>) -> anyhow::Result<()> {
+    let mut all = read_all(dir);
+    all.insert(key(started), opened);
+    all.retain(|_, opened| !opened.is_empty());
+    data_dir::make(dir)?;
+    let path = dir.join(FILE);
+    replace(&path, &serde_json::to_vec_pretty(&all)?).with_context(|| {
+        format!(
+            "'{}' can't be written, so this would not last: make it writable, or set --data-dir",
+            path.display()
+        )
+    })
+}
+
+fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let draft = path.with_extension("new");
+    let mut file = private::create(&draft)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    std::fs::rename(draft, path)
+}
+
+fn read_all(dir: &Path) -> BTreeMap<String, Vec<String>> {
+    let path = dir.join(FILE);
+    let all = match std::fs::read(&path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return BTreeMap::new(),
+        bytes => bytes.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
+    };
+    all.unwrap_or_else(|error| {
+        tracing::warn!(path = %path.display(), %error, "the list of opened worlds can't be read: open them again");
+        BTreeMap::new()
+    })
+}
+
+fn key(started: &[Arc<World>]) -> String {
+    let names: BTreeSet<_> = started.iter().map(|world| world.name.as_str()).collect();
+    Vec::from_iter(names).join(" ")
+}
