@@ -36,6 +36,8 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
     let kills = repeats(15, 50);
     let _alone = ONE_AT_A_TIME.lock().await;
     let scratch = Scratch::new(Setting::Split).await;
+    // Every line takes the broker until a role falls behind; then it covers for the others.
+    scratch.configure("tuning.chain = 32");
     let server = Arc::new(scratch.up(&["--pace", "0", "--quiet"]).await);
     let mut dice = Dice::printed("kills of roles");
     let load = Load::on(&server, &scratch).await;
@@ -57,12 +59,13 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
     all_is_well("role kills", kills, &scratch, &started).await;
 }
 
-/// Workers say many lines in one commit and are soon done, so each kill follows a burst of conversations.
+/// With chains, workers say many lines in one commit and are soon done, so each kill follows a burst of conversations.
 #[tokio::test]
 async fn workers_killed_under_load_lose_and_repeat_nothing() {
     let kills = repeats(6, 30);
     let _alone = ONE_AT_A_TIME.lock().await;
     let scratch = Scratch::new(Setting::Split).await;
+    scratch.configure("tuning.chain = 32");
     let server = scratch.launch(&["--pace", "0", "--quiet", "--no-start", "--workers", "2"]);
     let workers = [1, 2].map(|n| format!("{}-{n}", scratch.world.name));
     let mut dice = Dice::printed("kills of workers");

@@ -18,6 +18,7 @@ mod companions;
 mod deploy;
 mod docs;
 mod doctor;
+mod exchange;
 mod experiments;
 mod farewell;
 mod faults;

@@ -178,6 +178,15 @@ impl Scratch {
         self.dir.path().to_path_buf()
     }
 
+    /// Writes the settings file that all commands of this place read.
+    ///
+    /// # Panics
+    /// The file can't be written.
+    pub fn configure(&self, settings: &str) {
+        std::fs::write(self.dir.path().join("parlor.toml"), settings)
+            .expect("a test can write into its directory");
+    }
+
     /// The broker.
     ///
     /// # Panics

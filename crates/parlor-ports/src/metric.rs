@@ -39,6 +39,8 @@ declare_metrics! {
     DELIVERIES = "parlor_deliveries_total", describe_counter;
     /// Deliveries that had been handled before.
     DELIVERIES_STALE = "parlor_deliveries_stale_total", describe_counter;
+    /// Lines that were stored without passing the broker, as `tuning.chain` allows.
+    LINES_SKIPPED_BROKER = "parlor_lines_skipped_broker_total", describe_counter;
     /// Messages that were dead-lettered.
     DEAD_LETTERS = "parlor_dead_letters_total", describe_counter;
     /// Lines spoken by a dialect other than the requested one.

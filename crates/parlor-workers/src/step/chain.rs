@@ -148,7 +148,7 @@ impl StepRunner {
             draft.add(effects);
         }
         if !matches!(link, Link::Send) {
-            sends.remove(at);
+            step.skips_bus |= is_said(&sends.remove(at).envelope.body);
         }
         link
     }

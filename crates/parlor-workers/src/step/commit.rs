@@ -98,7 +98,7 @@ impl StepRunner {
         let first = prepared.first().map(|first| first.trace);
         for step in prepared {
             batch.push(step.effects);
-            ends.push((step.becomes, step.world, step.spans));
+            ends.push((step.becomes, step.world, step.spans, step.skips_bus));
         }
         let begun = trace::tracer().map(|_| (self.clock.now(), Instant::now()));
         let outcomes = self.write(&mut batch, first).await;
@@ -110,8 +110,9 @@ impl StepRunner {
         let logs_activity = self.activity.is_wanted();
         let mut steps = Vec::with_capacity(batch.len());
         let written = batch.into_iter().zip(ends).zip(outcomes);
-        for ((effects, (becomes, world, spans)), outcome) in written {
+        for ((effects, (becomes, world, spans, skips_bus)), outcome) in written {
             counts.add(&effects, &outcome, world);
+            counts.skipped_bus += u64::from(skips_bus && outcome == CommitOutcome::Applied);
             if logs_activity && outcome == CommitOutcome::Applied {
                 self.activity.settled(&effects);
             }
@@ -119,6 +120,10 @@ impl StepRunner {
                 spans.end(&effects, &becomes, &outcome, commit);
             }
             steps.push((step_of(effects, becomes, &outcome), outcome));
+        }
+        if !self.outbox_is_the_durability() {
+            // Also by zero, so that the metric shows that nothing was skipped.
+            metrics::counter!(metric::LINES_SKIPPED_BROKER).increment(counts.skipped_bus);
         }
         counts.record(&self.traffic);
         steps
@@ -217,6 +222,7 @@ fn step_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) ->
 #[derive(Default)]
 struct BatchCounts {
     stale: u64,
+    skipped_bus: u64,
     /// Messages of each kind, as [`kind_of`] numbers them.
     said: [u64; KINDS.len()],
     fallbacks: u64,

@@ -138,6 +138,8 @@ pub struct PreparedStep {
     trace: Uuid,
     /// The step's spans, if its trace is sampled.
     spans: Option<Box<StepSpans>>,
+    /// True if a chain has handled the envelope of its line, which is therefore not sent.
+    skips_bus: bool,
 }
 
 /// The result that a step will have once it is written.
@@ -162,6 +164,7 @@ impl PreparedStep {
             world: None,
             trace,
             spans: None,
+            skips_bus: false,
         }
     }
 

@@ -45,6 +45,7 @@ impl StepRunner {
             world: Some(engine.world().clone()),
             trace: lines.delivered.trace_id(),
             spans: step.spans,
+            skips_bus: false,
         }
     }
 }

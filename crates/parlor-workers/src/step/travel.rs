@@ -328,6 +328,7 @@ impl StepRunner {
             world: Some(world.clone()),
             trace: event.trace_id(),
             spans: arrival.spans.clone(),
+            skips_bus: false,
             becomes: PendingResult::Arrived(Box::new(arrival)),
         })
     }

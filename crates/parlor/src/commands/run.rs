@@ -50,6 +50,12 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         "{name} ready on http://{}",
         listener.local_addr()?
     ))?;
+    // A supervisor has a banner of its own.
+    if !args.until_stdin_closes
+        && let Some(notice) = parts.settings.chain_notice()
+    {
+        say(&notice)?;
+    }
     if args.until_stdin_closes {
         // The supervisor shows the activity of all its roles.
         end_with_stdin(&lifecycle);

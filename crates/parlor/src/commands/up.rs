@@ -105,6 +105,9 @@ fn banner(
         redact(&parts.settings.bus),
         redact(&parts.settings.store)
     ))?;
+    if let Some(notice) = parts.settings.chain_notice() {
+        say(&format!("  chains     {notice}"))?;
+    }
     if let Some(switches) = parts.bus.faults() {
         let planned = switches.periods().len();
         say(&format!(

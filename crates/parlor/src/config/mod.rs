@@ -60,6 +60,9 @@ const PASSWORDS: [(&str, &str); 3] = [
 /// The value of `llm` that leaves the choice to the keys that are there.
 pub(crate) const AUTO: &str = "auto";
 
+/// The default number of lines in a chain on the embedded bus.
+const EMBEDDED_CHAIN: u16 = 32;
+
 /// The settings in force.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -165,7 +168,7 @@ pub(crate) struct Tuning {
     pub(crate) batch: usize,
     /// Concurrent steps per consumer.
     pub(crate) lanes: usize,
-    /// Lines of a conversation that one process may say in a row without the bus. `None`: as the bus suggests.
+    /// Lines of a conversation that one process may say in a row without the bus; see [`Settings::chain`].
     pub(crate) chain: Option<u16>,
     /// Connections to PostgreSQL per process.
     pub(crate) store_connections: u32,
@@ -261,7 +264,13 @@ impl Config {
             };
             (key, redact(&value), origin)
         };
-        Ok(self.values()?.into_iter().map(row).collect())
+        let mut values = self.values()?;
+        if self.settings.tuning.chain.is_none() {
+            let key = "tuning.chain".to_owned();
+            let at = values.partition_point(|(other, _)| *other < key);
+            values.insert(at, (key, self.settings.chain().to_string()));
+        }
+        Ok(values.into_iter().map(row).collect())
     }
 
     /// Every setting that has a value, by its dotted key.
@@ -313,6 +322,29 @@ impl Config {
 }
 
 impl Settings {
+    /// How many lines a chain may have. A broker carries every line unless `tuning.chain` says otherwise, because
+    /// other programs may listen there; nobody else can listen to the embedded bus.
+    pub(crate) fn chain(&self) -> u16 {
+        let usual = if self.has_broker() { 1 } else { EMBEDDED_CHAIN };
+        self.tuning.chain.unwrap_or(usual)
+    }
+
+    /// What a server's banner says if lines may skip its broker.
+    pub(crate) fn chain_notice(&self) -> Option<String> {
+        let lines = self.chain();
+        (self.has_broker() && lines > 1).then(|| {
+            format!(
+                "tuning.chain = {lines}: lines may skip the broker (1 sends them all); the process that says them \
+                 counts them in {}",
+                parlor_ports::metric::LINES_SKIPPED_BROKER
+            )
+        })
+    }
+
+    pub(crate) fn has_broker(&self) -> bool {
+        self.bus != "embedded"
+    }
+
     fn defaults(env: &Environment) -> Self {
         let var = |name: &str| env.get(name).map(|(value, _)| value.as_str());
         let data_dir = match (var("XDG_DATA_HOME"), var("HOME")) {

@@ -54,8 +54,6 @@ const NICE: u8 = 10;
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
 const APART_MAX: usize = 32;
 
-const CHAIN_VARIABLE: &str = "PARLOR_TUNING__CHAIN";
-
 /// Runs all roles until stopped.
 pub(crate) async fn run(
     config: &Config,
@@ -75,11 +73,6 @@ pub(crate) async fn run(
     let mut env = environment(settings, flags, &parts.worlds, seed);
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
-    // Characters always get chains. Bots would have them without being behind, so they get them only as workers.
-    let usual = args.workers.map(|_| wiring::CHAIN);
-    if let Some(chain) = settings.tuning.chain.or(usual) {
-        env.push((CHAIN_VARIABLE, chain.to_string()));
-    }
     let mut addresses = RoleAddresses::default();
     addresses.add(AUTH, settings.auth_addr.as_ref(), listen)?;
     if parts.worlds.iter().any(|world| world.has_chat()) {
@@ -115,6 +108,9 @@ pub(crate) async fn run(
     say(&format!("  address    http://{listen}   (API: /docs)"))?;
     let (bus, store) = (redact(&settings.bus), redact(&settings.store));
     say(&format!("  runs on    bus {bus} · store {store}"))?;
+    if let Some(notice) = settings.chain_notice() {
+        say(&format!("  chains     {notice}"))?;
+    }
     if let Some(world) = parts.worlds.first() {
         let starts = Starts::of(!args.no_start, args.keep_going);
         say(&format!("  next       {}", starts.in_words(world)))?;
@@ -189,6 +185,7 @@ fn environment(
     set("PARLOR_TUNING__PREFETCH", &tuning.prefetch);
     set("PARLOR_TUNING__BATCH", &tuning.batch);
     set("PARLOR_TUNING__LANES", &tuning.lanes);
+    set("PARLOR_TUNING__CHAIN", &settings.chain());
     set(
         "PARLOR_TUNING__STORE_CONNECTIONS",
         &tuning.store_connections,
@@ -273,10 +270,6 @@ impl RoleSpawner {
         if LOW_PRIORITY.contains(&plan.role) {
             plan.args.push(format!("--nice={NICE}"));
         }
-        let mut env = self.env.clone();
-        if plan.role == "character" && env.iter().all(|(name, _)| *name != CHAIN_VARIABLE) {
-            env.push((CHAIN_VARIABLE, wiring::CHAIN.to_string()));
-        }
         let id = random_id();
         plan.args.insert(0, "run".to_owned());
         plan.args.extend([
@@ -287,7 +280,7 @@ impl RoleSpawner {
         RoleProcess {
             id,
             program: self.program.clone(),
-            env,
+            env: self.env.clone(),
             restart: self.restart,
             report: presence::report(plan.role, &plan.cast(&self.worlds), now),
             args: plan.args,

@@ -37,9 +37,6 @@ use tokio::sync::Mutex;
 /// The default pause between lines: slow enough to follow.
 pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
 
-/// The default number of lines in a chain. Not used where somebody may expect to see every line on a broker.
-pub(crate) const CHAIN: u16 = 32;
-
 /// The models that write whole conversations, by dialect.
 pub(crate) type Authors = BTreeMap<String, Arc<dyn DecisionModel>>;
 
@@ -170,10 +167,8 @@ pub(crate) async fn assemble(
     let mut bus = resolve::waiting(wait, || resolve::bus(&settings, &store, clock.clone())).await?;
     if let Some(switches) = faults {
         bus = Arc::new(FaultyBus::new(bus, switches));
-    }
-    // Nobody else can listen to the embedded bus, but faults need every line on it.
-    if !bus.capabilities().shared && !purpose.has_faults {
-        settings.tuning.chain.get_or_insert(CHAIN);
+        // A fault can only strike a line that takes the bus.
+        settings.tuning.chain.get_or_insert(1);
     }
     if purpose.apart && !(bus.capabilities().shared && store.is_shared()) {
         bail!(
@@ -462,7 +457,7 @@ pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<TcpListener> {
 /// Locks the embedded default's directory, which one server at a time may use. Commands may use it alongside.
 pub(crate) fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
     let dir = &settings.data_dir;
-    if settings.bus != "embedded" {
+    if settings.has_broker() {
         data_dir::mend(dir);
         return Ok(None);
     }

@@ -75,7 +75,7 @@ impl Server {
             prefetch: settings.tuning.prefetch,
             batch_max: settings.tuning.batch,
             lanes: settings.tuning.lanes,
-            chain: settings.tuning.chain.unwrap_or(1),
+            chain: settings.chain(),
             // More concurrent calls would only queue at the provider, and time out there.
             slow_max: u16::try_from(settings.llm_concurrency_max).unwrap_or(u16::MAX),
             ..Concurrency::default()
