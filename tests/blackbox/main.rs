@@ -5,6 +5,7 @@
 
 mod access;
 mod accounts;
+mod apart;
 mod api;
 mod authors;
 mod backup;

@@ -75,7 +75,7 @@ pub(crate) fn not_operator() -> Problem {
 /// True for a request made on this machine. A proxied request also comes from here, and not every proxy adds a
 /// header. But such a request usually carries the server's public name, or uses HTTP/1.0, as nginx before 1.29.7
 /// does by default.
-async fn is_from_here(parts: &mut Parts) -> bool {
+pub(crate) async fn is_from_here(parts: &mut Parts) -> bool {
     let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &()).await;
     let is_near = peer.is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
     let is_proxied = |name: &HeaderName| {

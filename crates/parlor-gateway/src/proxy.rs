@@ -4,6 +4,7 @@
 
 use crate::auth::Proxies;
 use crate::middleware::request_span::TRACEPARENT;
+use crate::operator::is_from_here;
 use crate::problem::Problem;
 use axum::Router;
 use axum::body::{Body, HttpBody};
@@ -58,6 +59,8 @@ pub struct HttpProxy {
     /// The role's name, for messages.
     role: &'static str,
     proxies: Proxies,
+    /// See [`HttpProxy::on_own_machine`].
+    is_private: bool,
 }
 
 impl HttpProxy {
@@ -75,7 +78,15 @@ impl HttpProxy {
             base: base.into(),
             role,
             proxies,
+            is_private: false,
         })
+    }
+
+    /// Sets whether this process listens only on its own machine. If so, a request that was made here is not marked
+    /// as forwarded, and the role judges it as if it had been asked directly.
+    #[must_use]
+    pub fn on_own_machine(self, is_private: bool) -> Self {
+        Self { is_private, ..self }
     }
 
     /// A router that proxies the paths of these routes.
@@ -97,7 +108,11 @@ impl HttpProxy {
         more: HeaderMap,
     ) -> Result<reqwest::Response, Problem> {
         let (mut parts, body) = request.into_parts();
-        let address = self.proxies.origin(&mut parts).await;
+        let address = if self.is_private && is_from_here(&mut parts).await {
+            None
+        } else {
+            self.proxies.origin(&mut parts).await
+        };
         let path = parts.uri.path_and_query().map_or("/", |path| path.as_str());
         let url = format!("{}{path}", self.base);
         let mut headers = copied(&parts.headers, &REQUEST_HEADERS);

@@ -4,7 +4,7 @@ use crate::access::Viewer;
 use crate::auth::{Auth, Person};
 use crate::inboxes::{self, InboxAddress};
 use crate::json;
-use crate::limits::RequestLimits;
+use crate::limits::{ROLES_MAX, RequestLimits};
 use crate::live::LiveView;
 use crate::operator::Operator;
 use crate::options::{AuthMode, GatewayOptions};
@@ -24,9 +24,6 @@ use std::convert::Infallible;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-
-/// Maximum number of roles read from the store.
-pub(crate) const ROLES_MAX: u32 = 1_000;
 
 /// The cached inboxes, and the worlds they were listed from.
 type InboxCache = Option<(WorldList, Arc<[InboxAddress]>)>;

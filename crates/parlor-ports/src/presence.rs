@@ -35,6 +35,9 @@ pub struct RoleReport {
     /// Where it receives updates for the sessions that it holds, if it holds any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deliveries: Option<String>,
+    /// True if it listens where other machines may reach it.
+    #[serde(default)]
+    pub is_public: bool,
     /// Traffic per inbox, busiest first, at most [`INBOXES_MAX`]; quiet ones are left out.
     #[serde(default)]
     pub inboxes: Vec<InboxTraffic>,
@@ -49,6 +52,11 @@ impl RoleReport {
         matches!(self.role.as_str(), "place" | "all")
             && self.worlds.contains(world)
             && (self.names.is_empty() || self.names.contains(place))
+    }
+
+    /// True if people on other machines may sign in through this role.
+    pub fn admits_other_machines(&self) -> bool {
+        self.is_public && matches!(self.role.as_str(), "gateway" | "auth" | "all")
     }
 
     /// True when this role speaks for this character.

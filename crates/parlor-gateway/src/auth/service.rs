@@ -12,6 +12,7 @@ use super::throttle::{SignInAttempt, Throttle};
 use super::token::Signer;
 use super::{Auth, Person, SignUp, device, invalid_token, new_account, signed_out};
 use crate::ids::Ids;
+use crate::limits::ROLES_MAX;
 use crate::problem::Problem;
 use axum::extract::FromRef;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -20,6 +21,7 @@ use parking_lot::Mutex;
 use parlor_model::AccountId;
 use parlor_model::account::{Account, NAME_RULE, Username, is_person_name};
 use parlor_ports::accounts::{CreateResult, Grant, GrantKind, PasswordHash, RotateResult};
+use parlor_ports::presence::RoleStatus;
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -145,7 +147,7 @@ impl AuthService {
             return Err(Problem::refused("invalid_name", NAME_RULE));
         }
         if let Some(why) = objection(&password, username.as_str()) {
-            if !(self.is_private && request.is_here && has_usual_length(&password)) {
+            if !(request.is_here && has_usual_length(&password) && self.is_all_private().await?) {
                 return Err(Problem::refused("weak_password", why));
             }
             tracing::warn!(
@@ -173,6 +175,19 @@ impl AuthService {
                 "this username is taken: choose another one",
             )),
         }
+    }
+
+    /// True if no other machine can reach this process, nor another that signs people in to the same accounts.
+    async fn is_all_private(&self) -> Result<bool, Problem> {
+        if !self.is_private {
+            return Ok(false);
+        }
+        let now = self.auth.clock.now();
+        let roles = self.auth.store.roles(ROLES_MAX).await?;
+        let mut running = roles
+            .iter()
+            .filter(|role| matches!(role.status(now), RoleStatus::Up | RoleStatus::Late));
+        Ok(!running.any(|role| role.report.admits_other_machines()))
     }
 
     /// Signs somebody in by password. A wrong password and an unknown account get the same response, with the same

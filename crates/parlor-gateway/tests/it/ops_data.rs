@@ -56,6 +56,7 @@ pub(crate) fn role(role: &str, id: Uuid) -> RoleRecord {
             pid: Some(4711),
             host: "stage-2".to_owned(),
             deliveries: None,
+            is_public: false,
             started_at: noon(),
             inboxes: vec![InboxTraffic {
                 inbox: "q-Rachel".to_owned(),

@@ -16,13 +16,11 @@ impl Server {
         let proxies = proxies(settings)?;
         if let Some(address) = &settings.auth_addr {
             let proxy = HttpProxy::new("auth", address, proxies).map_err(anyhow::Error::msg)?;
-            return Ok(AuthMode::There(proxy));
+            return Ok(AuthMode::There(proxy.on_own_machine(!self.is_public())));
         }
         let key = SigningKey::load_or_make(&settings.data_dir);
         let key = key.or_else(|error| ephemeral_key(settings, error))?;
-        let service = self.auth_service_with(key)?;
-        let is_local = settings.listen.ip().is_loopback();
-        Ok(AuthMode::Here(service.on_own_machine(is_local)))
+        Ok(AuthMode::Here(self.auth_service_with(key)?))
     }
 
     /// Signs people in with the key of the data directory.
@@ -36,6 +34,7 @@ impl Server {
     fn auth_service_with(&self, key: SigningKey) -> anyhow::Result<AuthService> {
         let settings = &self.parts.settings;
         let service = AuthService::new(self.auth()?, key, Arc::new(random_id), proxies(settings)?);
+        let service = service.on_own_machine(!self.is_public());
         Ok(service.with_sign_up(settings.sign_up))
     }
 

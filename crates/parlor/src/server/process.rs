@@ -22,6 +22,11 @@ impl Server {
         self.lifecycle.shutdown.clone()
     }
 
+    /// True if this process listens where other machines may reach it.
+    pub(super) fn is_public(&self) -> bool {
+        !self.parts.settings.listen.ip().is_loopback()
+    }
+
     /// Announces this process to the others, and starts the tasks that every role needs. `names` are those that it
     /// acts for, `place` is a supervisor's id for it, and `deliveries` is where it receives updates from others.
     pub(crate) fn start(
@@ -36,6 +41,7 @@ impl Server {
         let report = RoleReport {
             pid: Some(std::process::id()),
             deliveries,
+            is_public: self.is_public(),
             ..presence::report(role, &RoleScope { worlds, names }, self.parts.clock.now())
         };
         let id = place.unwrap_or_else(random_id);

@@ -1,0 +1,103 @@
+//! Roles that run apart do what the same parts do in one process.
+
+use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, command, until};
+use reqwest::Method;
+use serde_json::json;
+
+/// Starts `parlor run` with these arguments alone: no `--listen` is added.
+async fn run(scratch: &Scratch, args: &[&str]) -> Server {
+    let mut run = command(&scratch.dir());
+    run.arg("run").args(args).args(scratch.flags());
+    run.args(["--world", &scratch.world.source]);
+    let mut server = Server::start(&format!("parlor run {}", args.join(" ")), run);
+    server.ready().await;
+    server
+}
+
+/// A client that reaches a listener by way of loopback.
+fn local(address: &str) -> Api {
+    Api::new(address.replace("0.0.0.0", "127.0.0.1"))
+}
+
+async fn gateway_before(scratch: &Scratch, auth: &Server, listen: &str) -> Server {
+    let auth = auth.address().await;
+    run(
+        scratch,
+        &["gateway", "--listen", listen, "--auth-addr", &auth],
+    )
+    .await
+}
+
+async fn sign_up_weakly(api: &Api, username: &str, header: Option<(&str, &str)>) -> Answer {
+    let wish = json!({"username": username, "name": "Test User", "password": "password123"});
+    let mut request = api.request(Method::POST, "/register").json(&wish);
+    if let Some((name, value)) = header {
+        request = request.header(name, value);
+    }
+    Api::send(request).await
+}
+
+async fn admits_a_common_password_from_here_alone(api: &Api, username: &str) {
+    for from_afar in [
+        ("x-forwarded-for", "192.0.2.7"),
+        ("x-forwarded-for", "127.0.0.1"),
+        ("via", "1.1 proxy"),
+    ] {
+        let refused = sign_up_weakly(api, username, Some(from_afar)).await;
+        assert_eq!(refused.json["code"], "weak_password", "{from_afar:?}");
+    }
+    sign_up_weakly(api, username, None).await.expect(201);
+    let login = api
+        .request(Method::POST, "/login")
+        .header("content-type", "application/x-www-form-urlencoded")
+        .body(format!("username={username}&password=password123"));
+    assert!(Api::send(login).await.expect(200)["access_token"].is_string());
+}
+
+async fn refuses_a_common_password(address: &str) {
+    let refused = sign_up_weakly(&local(address), "stranger", None).await;
+    assert_eq!(refused.json["code"], "weak_password", "{address}");
+}
+
+#[tokio::test]
+async fn roles_on_loopback_admit_a_common_password_until_a_gateway_lets_other_machines_in() {
+    let scratch = Scratch::new(Setting::Shared).await;
+    let auth = scratch.role("auth", &[]).await;
+    let private = gateway_before(&scratch, &auth, "127.0.0.1:0").await;
+    let api = private.api().await;
+    admits_a_common_password_from_here_alone(&api, "testuser").await;
+    admits_a_common_password_from_here_alone(&auth.api().await, "direct").await;
+
+    let public = gateway_before(&scratch, &auth, "0.0.0.0:0").await;
+    refuses_a_common_password(&public.address().await).await;
+    until("the second gateway has reported", || async {
+        let roles = api.get("/api/roles").await.expect(200);
+        let mut roles = roles["items"].as_array().unwrap().iter();
+        roles.any(|role| role["pid"] == public.pid())
+    })
+    .await;
+    refuses_a_common_password(&auth.address().await).await;
+    refuses_a_common_password(&api.base).await;
+}
+
+#[tokio::test]
+async fn a_split_server_admits_a_common_password_on_loopback_alone() {
+    for listen in ["127.0.0.1:0", "0.0.0.0:0"] {
+        let scratch = Scratch::new(Setting::Split).await;
+        let mut up = command(&scratch.dir());
+        up.args(["up", &scratch.world.source, "--split", "--workers=1"]);
+        up.args(["--no-start", "--listen", listen]);
+        up.args(scratch.flags());
+        let server = Server::start("parlor up --split", up);
+        server.roles_ready(&["gateway", "auth"]).await;
+        let roles = server.roles();
+        for role in ["gateway", "auth"] {
+            let address = roles[role].address.as_ref().unwrap();
+            if listen.starts_with("127.") {
+                admits_a_common_password_from_here_alone(&local(address), role).await;
+            } else {
+                refuses_a_common_password(address).await;
+            }
+        }
+    }
+}
