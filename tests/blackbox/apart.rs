@@ -1,8 +1,9 @@
 //! Roles that run apart do what the same parts do in one process.
 
-use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, command, until};
+use parlor_blackbox::{Answer, Api, Database, Scratch, Server, Setting, amqp_url, command, until};
 use reqwest::Method;
 use serde_json::json;
+use tokio::net::TcpSocket;
 
 /// Starts `parlor run` with these arguments alone: no `--listen` is added.
 async fn run(scratch: &Scratch, args: &[&str]) -> Server {
@@ -100,4 +101,35 @@ async fn a_split_server_admits_a_common_password_on_loopback_alone() {
             }
         }
     }
+}
+
+/// A port that nobody else is given while the socket lives, though a server can listen there.
+fn reserved_port() -> (u16, TcpSocket) {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.set_reuseaddr(true).unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    (socket.local_addr().unwrap().port(), socket)
+}
+
+#[tokio::test]
+async fn a_place_that_runs_alone_listens_at_its_port_unless_told_otherwise_or_that_is_taken() {
+    let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
+    let (port, _reserved) = reserved_port();
+    let file = &scratch.world.source;
+    let hut = "name = \"hut\"\n";
+    let world = std::fs::read_to_string(file).unwrap();
+    std::fs::write(file, world.replace(hut, &format!("{hut}port = {port}\n"))).unwrap();
+    let own = format!("http://127.0.0.1:{port}");
+
+    let told = scratch.role("place", &["--name=hut"]).await;
+    assert_ne!(told.address().await, own);
+    let first = run(&scratch, &["place", "--name=hut"]).await;
+    assert_eq!(first.address().await, own);
+    let health = first.api().await.get("/health").await.expect(200);
+    assert_eq!(health["role"], "place");
+
+    let second = run(&scratch, &["place", "--name=hut"]).await;
+    assert_ne!(second.address().await, own);
+    second.log_with("another port than its own").await;
+    second.api().await.get("/health").await.expect(200);
 }

@@ -17,6 +17,7 @@ use clap::ValueEnum;
 use parlor_gateway::{
     ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve_deliveries,
 };
+use parlor_model::{Place, World};
 use parlor_ports::store::Happening;
 use parlor_workers::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
@@ -35,7 +36,7 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         // Many roles run on one machine, so each has its own default port.
         listen.set_port(split::usual_port(&name));
     }
-    let listener = wiring::bind(listen).await?;
+    let mut listener = wiring::bind(listen).await?;
     let purpose = ProcessKind {
         worlds: &args.worlds,
         apart: true,
@@ -45,6 +46,13 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         ..ProcessKind::default()
     };
     let parts = wiring::assemble(config, purpose).await?;
+    if args.role == RoleName::Place
+        && !config.is_set("listen")
+        && let Some(place) = only_place(&parts.worlds, &args.names)
+        && let Some(own) = wiring::bind_place(place, listen.ip())
+    {
+        listener = own;
+    }
     let lifecycle = Lifecycle::new()?;
     say(&format!(
         "{name} ready on http://{}",
@@ -72,6 +80,15 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
     server.start(&name, &args.names, args.place, address);
     start_role(&server, &args, listener, deliveries)?;
     server.finish().await
+}
+
+/// The place that a process serves, if it serves just one.
+fn only_place<'w>(worlds: &'w [Arc<World>], names: &[String]) -> Option<&'w Arc<Place>> {
+    match (worlds, names) {
+        ([world], [name]) => world.find_place(name),
+        ([world], []) if world.places.len() == 1 => world.places.first(),
+        _ => None,
+    }
 }
 
 /// Prints what this process settles, as `parlor up` does, until the output is closed.

@@ -17,7 +17,7 @@ use crate::server::workers::Starts;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::world::InboxKind;
-use parlor_model::{Character, Clock, Origin, Slug, World};
+use parlor_model::{Character, Clock, Origin, Place, Slug, World};
 use parlor_workers::StepRunner;
 use std::fmt::{Debug, Display};
 use std::net::SocketAddr;
@@ -73,7 +73,11 @@ pub(crate) async fn run(
     let mut env = environment(settings, flags, &parts.worlds, seed);
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
-    let mut addresses = RoleAddresses::default();
+    let places = parts.worlds.iter().flat_map(|world| &world.places);
+    let mut addresses = RoleAddresses {
+        ports_of_places: places.filter_map(|place| place.port).collect(),
+        ..RoleAddresses::default()
+    };
     addresses.add(AUTH, settings.auth_addr.as_ref(), listen)?;
     if parts.worlds.iter().any(|world| world.has_chat()) {
         addresses.add(CHARACTERS, settings.characters_addr.as_ref(), listen)?;
@@ -211,6 +215,8 @@ struct RoleAddresses {
     env: Vec<(&'static str, String)>,
     /// Sockets that keep their ports reserved.
     reserved: Vec<Option<TcpSocket>>,
+    /// A role leaves its default port to a place whose world file names it.
+    ports_of_places: Vec<u16>,
 }
 
 impl RoleAddresses {
@@ -226,7 +232,7 @@ impl RoleAddresses {
             return Ok(());
         }
         // Use the role's default port if the gateway uses its own default, and otherwise any port.
-        let is_usual = gateway.port() == GATEWAY_PORT;
+        let is_usual = gateway.port() == GATEWAY_PORT && !self.ports_of_places.contains(&port);
         let port = if is_usual { port } else { 0 };
         let (at, reserved) = reserve(SocketAddr::new(gateway.ip(), port))?;
         self.here.push((role, at));
@@ -255,9 +261,13 @@ impl RoleSpawner {
     fn process(&mut self, mut plan: RolePlan, now: DateTime<Utc>) -> RoleProcess {
         let mut n = self.started;
         let listen = plan.listen.unwrap_or_else(|| {
-            let own = plan.port.filter(|_| self.requested.port() != 0);
-            if let Some(port) = own {
-                return SocketAddr::new(self.requested.ip(), port);
+            let place = plan.place.as_ref().filter(|_| self.requested.port() != 0);
+            let own = place.and_then(|place| wiring::bind_place(place, self.requested.ip()));
+            if let Some(own) = own.and_then(|listener| listener.local_addr().ok())
+                && !self.taken.contains(&own.port())
+            {
+                self.taken.push(own.port());
+                return own;
             }
             let mut at = address(self.requested, self.gateway, n);
             while at.port() != 0 && self.taken.contains(&at.port()) {
@@ -345,8 +355,8 @@ struct RolePlan {
     args: Vec<String>,
     /// Where the role listens, if others are told its address.
     listen: Option<SocketAddr>,
-    /// The port that its world file gives it.
-    port: Option<u16>,
+    /// The place that it serves, which may have a port of its own.
+    place: Option<Arc<Place>>,
 }
 
 impl RolePlan {
@@ -377,7 +387,7 @@ impl RolePlan {
                 plans.extend(Self::bots(n, file, count, args.workers.unwrap_or(1)));
             }
             plans.extend(world.places.iter().map(|place| Self {
-                port: place.port,
+                place: Some(place.clone()),
                 ..Self::of_one("place", n, file, &place.slug)
             }));
             if let Some(workers) = workers_of(args, world) {

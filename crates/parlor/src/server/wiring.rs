@@ -14,7 +14,7 @@ use parlor_dialect::registry;
 use parlor_engine::Engine;
 use parlor_gateway::auth::SignUp;
 use parlor_model::world::Pace;
-use parlor_model::{Clock, Slug, SystemClock, World};
+use parlor_model::{Clock, Place, Slug, SystemClock, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
 use parlor_ports::decision::DecisionModel;
@@ -27,7 +27,7 @@ use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime
 use prometheus_client::registry::Registry;
 use std::collections::{BTreeMap, HashMap};
 use std::fs::File;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -452,6 +452,22 @@ pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<TcpListener> {
             "can't listen on {address}: is a server running there? choose another with --listen"
         )
     })
+}
+
+/// Binds the port that its world file gives a place. `None` if it has none, or that is taken: travellers arrive by
+/// the bus, so the place does its work at any port.
+pub(crate) fn bind_place(place: &Place, ip: IpAddr) -> Option<TcpListener> {
+    let address = SocketAddr::new(ip, place.port?);
+    let bind = || {
+        let listener = std::net::TcpListener::bind(address)?;
+        listener.set_nonblocking(true)?;
+        TcpListener::from_std(listener)
+    };
+    let warn = |error: &std::io::Error| {
+        tracing::warn!(place.name = %place.slug, %address, %error,
+            "the place listens at another port than its own: stop what uses that, or change `port` in the world file");
+    };
+    bind().inspect_err(warn).ok()
 }
 
 /// Locks the embedded default's directory, which one server at a time may use. Commands may use it alongside.
