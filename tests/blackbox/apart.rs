@@ -123,7 +123,8 @@ async fn a_place_that_runs_alone_listens_at_its_port_unless_told_otherwise_or_th
 
     let told = scratch.role("place", &["--name=hut"]).await;
     assert_ne!(told.address().await, own);
-    let first = run(&scratch, &["place", "--name=hut"]).await;
+    // By its name alone, as the deployments call it.
+    let first = run(&scratch, &["hut"]).await;
     assert_eq!(first.address().await, own);
     let health = first.api().await.get("/health").await.expect(200);
     assert_eq!(health["role"], "place");

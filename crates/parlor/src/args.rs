@@ -1,8 +1,10 @@
 //! Arguments that the command line, its commands and the settings share.
 
 use crate::early_end::CallLimit;
+use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Args, Subcommand, ValueEnum};
 use serde::{Deserialize, Serialize};
+use std::ffi::OsStr;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -155,8 +157,9 @@ pub(crate) struct UpArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct RunArgs {
-    /// Which role
-    pub(crate) role: RoleName,
+    /// Which role; or, as in the deployments, the name of a place, a character or a dialect of bots
+    #[arg(value_parser = RoleOrMember)]
+    pub(crate) role: String,
     /// World files, or names of bundled worlds
     #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
     pub(crate) worlds: Vec<String>,
@@ -200,17 +203,22 @@ pub(crate) struct RunArgs {
 /// A part of a server that can run alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum RoleName {
-    /// The HTTP API
+    /// The HTTP API (also: master)
+    #[value(alias = "master")]
     Gateway,
     /// Signs people up, in and out
+    #[value(alias = "ai-companion-auth-service")]
     Auth,
     /// Characters of a world
     Character,
-    /// Lists, creates, changes and deletes the characters that people chat with
+    /// Lists, creates, changes and deletes the characters that people chat with (also: ai-character). In a world
+    /// without chat, the same as character
+    #[value(aliases = ["ai-character", "ai-character-service"])]
     Characters,
     /// Places of a world: who arrives, what happens there, who moves on
     Place,
-    /// Bots of a world, which name themselves and come and go
+    /// Bots of a world, which name themselves and come and go (also: bots)
+    #[value(alias = "bots")]
     Bot,
     /// Removes bots whose heartbeats have stopped
     Directory,
@@ -220,10 +228,42 @@ pub(crate) enum RoleName {
     Jobs,
     /// The WebSocket endpoint for people who chat with characters
     ChatWs,
-    /// Writes the characters' answers to people
+    /// Writes the characters' answers to people (also: ai-consumer)
+    #[value(alias = "ai-consumer")]
     Mind,
-    /// Stores what characters answer, and hands it to chat-ws
+    /// Stores what characters answer, and hands it to chat-ws (also: message-dispatcher)
+    #[value(alias = "message-dispatcher")]
     Dispatcher,
+}
+
+impl RoleName {
+    /// Its name in logs, metrics and the list of roles.
+    pub(crate) fn name(self) -> String {
+        let name = self.to_possible_value();
+        name.map_or_else(String::new, |name| name.get_name().to_owned())
+    }
+}
+
+/// Offers the roles in help and completions, but takes any word: only a world knows the names of its members.
+#[derive(Clone)]
+struct RoleOrMember;
+
+impl TypedValueParser for RoleOrMember {
+    type Value = String;
+
+    fn parse_ref(
+        &self,
+        command: &clap::Command,
+        argument: Option<&clap::Arg>,
+        word: &OsStr,
+    ) -> Result<String, clap::Error> {
+        StringValueParser::new().parse_ref(command, argument, word)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        let roles = RoleName::value_variants().iter();
+        Some(Box::new(roles.filter_map(ValueEnum::to_possible_value)))
+    }
 }
 
 #[derive(Debug, Args)]

@@ -26,6 +26,7 @@ pub(crate) mod play;
 pub(crate) mod prompt;
 pub(crate) mod ready;
 pub(crate) mod replay;
+mod role_names;
 pub(crate) mod run;
 pub(crate) mod seed;
 pub(crate) mod service;

@@ -1,5 +1,6 @@
 //! `parlor run`: one role as a process of its own; and how each role is put together.
 
+use super::role_names;
 use crate::ExitStatus;
 use crate::args::{LogFormat, RoleName, RunArgs};
 use crate::config::{Config, Settings};
@@ -13,7 +14,6 @@ use crate::server::wiring::{self, ProcessKind};
 use crate::server::workers::Starts;
 use crate::telemetry::traces;
 use anyhow::{Context, bail};
-use clap::ValueEnum;
 use parlor_gateway::{
     ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve_deliveries,
 };
@@ -28,8 +28,9 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 /// Runs the role until stopped.
-pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitStatus> {
-    let name = name_of(args.role);
+pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<ExitStatus> {
+    let role = role_names::resolve(&mut args)?;
+    let name = role.name();
     traces::install(&format!("parlor-{name}"), &config.settings.bus)?;
     let mut listen = config.settings.listen;
     if !config.is_set("listen") {
@@ -40,13 +41,13 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
     let purpose = ProcessKind {
         worlds: &args.worlds,
         apart: true,
-        tries_usual_broker: args.role == RoleName::Bot,
-        sweeps: args.role == RoleName::Relay,
+        tries_usual_broker: role == RoleName::Bot,
+        sweeps: role == RoleName::Relay,
         no_migrate: args.no_migrate,
         ..ProcessKind::default()
     };
     let parts = wiring::assemble(config, purpose).await?;
-    if args.role == RoleName::Place
+    if role == RoleName::Place
         && !config.is_set("listen")
         && let Some(place) = only_place(&parts.worlds, &args.names)
         && let Some(own) = wiring::bind_place(place, listen.ip())
@@ -72,13 +73,13 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         lifecycle.helper(show(settled, lifecycle.shutdown.clone()));
     }
     let mut server = Server { parts, lifecycle };
-    let deliveries = match args.role {
+    let deliveries = match role {
         RoleName::ChatWs => Some(deliveries(&server.parts.settings).await?),
         _ => None,
     };
     let address = deliveries.as_ref().map(|(_, address)| address.clone());
     server.start(&name, &args.names, args.place, address);
-    start_role(&server, &args, listener, deliveries)?;
+    start_role(&server, role, &args, listener, deliveries)?;
     server.finish().await
 }
 
@@ -103,6 +104,7 @@ async fn show(mut settled: mpsc::Receiver<Happening>, shutdown: CancellationToke
 
 fn start_role(
     server: &Server,
+    role: RoleName,
     args: &RunArgs,
     listener: TcpListener,
     deliveries: Option<(TcpListener, String)>,
@@ -110,7 +112,7 @@ fn start_role(
     let (parts, worlds) = (&server.parts, &server.parts.worlds);
     let chat_worlds = worlds.iter().filter(|world| world.has_chat());
     let (mut trigger, mut sign_in, mut chat_endpoint) = (None, None, None);
-    match args.role {
+    match role {
         RoleName::Gateway => {
             // People delete their lines here, and the process that holds the session is notified.
             let chat = || server.start_chat(outside(server));
@@ -171,7 +173,7 @@ fn start_role(
         RoleName::Relay => server.start_upkeep(),
     }
     let router = role_router(RoleListener {
-        role: name_of(args.role),
+        role: role.name(),
         store: parts.store.clone(),
         bus: parts.bus.clone(),
         metrics: parts.metrics.clone(),
@@ -182,11 +184,6 @@ fn start_role(
     });
     server.serve("listener", listener, router);
     Ok(())
-}
-
-fn name_of(role: RoleName) -> String {
-    let name = role.to_possible_value();
-    name.map_or_else(String::new, |name| name.get_name().to_owned())
 }
 
 /// The listener at which other processes push updates to a `chat-ws`, and the address that they use for it.

@@ -1,0 +1,142 @@
+//! What the word after `parlor run` stands for. Deployments name their services after a role, or after the place, the
+//! character or the bots' dialect that a service is for, and each of those names starts the same thing here.
+
+use crate::args::{RoleName, RunArgs};
+use crate::worlds;
+use anyhow::bail;
+use clap::ValueEnum;
+use parlor_model::World;
+use parlor_model::spelling::suggest;
+
+/// The role that `args` ask for. If they name it after a member of a world, that member is added to them.
+///
+/// # Errors
+/// The name is neither a role's nor known in any of the worlds, or a world can't be read.
+pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
+    let name = args.role.clone();
+    let role = RoleName::from_str(&name, false).ok();
+    if let Some(role) = role.filter(|role| *role != RoleName::Characters) {
+        return Ok(role);
+    }
+    let worlds = worlds::load_all(&args.worlds)?;
+    let any = |has: &dyn Fn(&World) -> bool| worlds.iter().any(|world| has(world));
+    if let Some(role) = role {
+        // Where nobody chats there is no gallery to serve, and `characters` are those who talk.
+        let is_cast = name == "characters" && !any(&World::has_chat);
+        return Ok(if is_cast { RoleName::Character } else { role });
+    }
+    if any(&|world| world.find_place(&name).is_some()) {
+        args.names.push(name);
+        Ok(RoleName::Place)
+    } else if any(&|world| world.find(&name).is_some()) {
+        args.names.push(name);
+        Ok(RoleName::Character)
+    } else if any(&|world| world.has_bots() && world.dialects.contains_key(&name)) {
+        args.dialect.get_or_insert(name);
+        Ok(RoleName::Bot)
+    } else {
+        let roles = RoleName::value_variants().iter().map(|role| role.name());
+        let roles: Vec<_> = roles.collect();
+        let hint = suggest(&name, "the roles", roles.iter().map(String::as_str));
+        bail!(
+            "'{name}' is no role, nor a place, a character or a dialect of bots in '{}' (--world names another); {}",
+            args.worlds.join("', '"),
+            hint.unwrap_or_default()
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cli::{Cli, Command};
+    use clap::Parser;
+    use std::path::{Path, PathBuf};
+
+    /// What a command line starts.
+    #[derive(Debug, PartialEq)]
+    struct Started {
+        role: RoleName,
+        names: Vec<String>,
+        dialect: Option<String>,
+    }
+
+    fn started(words: &[&str]) -> anyhow::Result<Started> {
+        let cli = Cli::try_parse_from([&["parlor", "run"], words].concat())?;
+        let Command::Run(mut args) = cli.command else {
+            bail!("not `parlor run`");
+        };
+        Ok(Started {
+            role: resolve(&mut args)?,
+            names: args.names.iter().map(|name| name.to_lowercase()).collect(),
+            dialect: args.dialect,
+        })
+    }
+
+    fn files_under(path: PathBuf) -> Vec<PathBuf> {
+        match std::fs::read_dir(&path) {
+            Ok(entries) => entries
+                .flat_map(|entry| files_under(entry.unwrap().path()))
+                .collect(),
+            Err(_) => vec![path],
+        }
+    }
+
+    /// The services of a Compose file, or the objects of a Kubernetes file, that lead up to a `parlor run`: each name
+    /// with the words after `run`.
+    fn services(text: &str) -> Vec<(&str, Vec<&str>)> {
+        let (mut found, mut names) = (Vec::new(), Vec::new());
+        let mut is_named_kind = false;
+        for line in text.lines() {
+            if let Some(kind) = line.strip_prefix("kind: ") {
+                is_named_kind = ["Service", "Deployment"].contains(&kind);
+            } else if let Some(name) = line.strip_prefix("  name: ") {
+                names.extend(is_named_kind.then_some(name));
+            } else if let Some((_, words)) = line.split_once(": [run, ") {
+                let words: Vec<_> = words.trim_end_matches(']').split(", ").collect();
+                found.extend(names.drain(..).map(|name| (name, words.clone())));
+            } else if !text.contains("apiVersion:")
+                && let Some(key) = line
+                    .strip_prefix("  ")
+                    .and_then(|key| key.strip_suffix(':'))
+                && !key.starts_with([' ', '#'])
+            {
+                names = vec![key];
+            }
+        }
+        found
+    }
+
+    #[test]
+    fn the_name_of_every_service_of_a_deployment_starts_what_that_service_runs() {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let files = ["compose.yaml", "deploy/compose", "deploy/kubernetes"].map(|at| root.join(at));
+        let mut tried = Vec::new();
+        for file in files.into_iter().flat_map(files_under) {
+            let text = std::fs::read_to_string(&file).unwrap();
+            // Kubernetes' files get their world from their folder; the common ones serve any.
+            let folder = file.parent().unwrap().file_name().unwrap_or_default();
+            let folder = folder.to_str().filter(|name| worlds::load(name).is_ok());
+            let usual = format!("--world={}", folder.unwrap_or("friends"));
+            for (name, mut words) in services(&text) {
+                let own = words.iter().position(|word| word.starts_with("--world="));
+                let world = own.map_or(usual.as_str(), |at| words.remove(at));
+                words.push(world);
+                let at = format!("'{name}' in {}", file.display());
+                let by_name = started(&[name, world]).expect(&at);
+                assert_eq!(by_name, started(&words).unwrap(), "{at}");
+                tried.push(name.to_owned());
+            }
+        }
+        for name in ["master", "ross", "markov", "ai-character-service"] {
+            assert!(tried.iter().any(|tried| tried == name), "{tried:?}");
+        }
+    }
+
+    #[test]
+    fn an_unknown_name_is_refused_with_a_remedy() {
+        let refusal = |name| started(&[name]).unwrap_err().to_string();
+        assert!(refusal("gatway").ends_with("did you mean 'gateway'?"));
+        assert!(refusal("gryffindor").contains("in 'friends' (--world names another)"));
+    }
+}
