@@ -1,6 +1,8 @@
 //! Companions that talk: runs that are killed, resumed or shared end the same as an undisturbed one.
 
+use chrono::Timelike;
 use parlor_blackbox::{Answer, Api, Database, Server, command, ended, until};
+use parlor_model::{Clock, SystemClock};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -373,6 +375,29 @@ async fn a_person_sees_their_own_companions_and_nobody_elses_cl49_to_cl54() {
         moods["companions"][1]["name"].as_str().unwrap(),
     )
     .await;
+}
+
+#[tokio::test]
+async fn who_chooses_a_companion_hears_its_first_talk_at_any_hour() {
+    for hour in [1, 4, 10, 22] {
+        // A zone in which it is that hour now. The sign in these names is that of POSIX: west is plus.
+        let east = (hour + 36 - i64::from(SystemClock.now().hour())) % 24 - 12;
+        let zone = format!("zone = \"Etc/GMT{:+}\"", -east);
+        let town = Town::without_people("sqlite".to_owned());
+        let world = town.changed_world(&[("zone = \"Europe/Berlin\"", &zone)]);
+        let up = town.parlor(&["up", &world, "--quiet", "--listen=127.0.0.1:0"]);
+        let mut server = Server::start("chatlings", up);
+        let api = server.ready().await.api().await;
+        let marla = Asks {
+            token: signed_in(&api, "marla").await,
+            api: &api,
+        };
+        choose(&marla).await;
+        until(&format!("newcomers talk at {hour} o'clock"), || async {
+            marla.get("/api/chatroom/unread").await["unread"] == 1
+        })
+        .await;
+    }
 }
 
 /// Somebody runs away at will, and it is easy to win them back at first.

@@ -50,6 +50,8 @@ pub enum Skip {
     NoTopics,
     /// The rollout has not reached the person.
     NotRolledOut,
+    /// The first talk of new companions took this one's place.
+    HadFirstTalk,
 }
 
 impl Skip {
@@ -59,6 +61,7 @@ impl Skip {
             Self::Meditating => "meditating",
             Self::NoTopics => "no_topics",
             Self::NotRolledOut => "not_rolled_out",
+            Self::HadFirstTalk => "had_first_talk",
         }
     }
 }

@@ -41,6 +41,11 @@ impl Generation for House {
         })
     }
 
+    async fn newcomers_who_talked(&self, _: &Slug, _: DateTime<Utc>) -> PortResult<Vec<AccountId>> {
+        self.ask()?;
+        Ok(Vec::new())
+    }
+
     async fn runs(&self, _: &Slug, _: u32) -> PortResult<Vec<GenerationRun>> {
         self.ask()?;
         Ok(Vec::new())

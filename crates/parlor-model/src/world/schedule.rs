@@ -1,6 +1,6 @@
 //! The times at which a world starts by itself.
 
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, TimeDelta, Utc};
 use chrono_tz::Tz;
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
@@ -54,14 +54,19 @@ impl Schedule {
         next.min().map(|next| next.to_utc())
     }
 
-    /// How many scheduled times remain on the day of `now` in the schedule's zone, counted up to `most`.
-    pub fn left_today(&self, now: DateTime<Utc>, most: usize) -> usize {
-        let day = |time: DateTime<Utc>| time.with_timezone(&self.zone).date_naive();
-        let later = std::iter::successors(self.next_after(now), |time| self.next_after(*time));
-        later
-            .take(most)
-            .take_while(|time| day(*time) == day(now))
-            .count()
+    /// When the day of `due_at` began in the schedule's zone, provided that `due_at` is the first of several
+    /// scheduled times of that day.
+    pub fn day_opened_by(&self, due_at: DateTime<Utc>) -> Option<DateTime<Utc>> {
+        let day_of = |time: DateTime<Utc>| time.with_timezone(&self.zone).date_naive();
+        let day = day_of(due_at);
+        // In some zones daylight saving skips midnight.
+        let began = (0..24).find_map(|hour| {
+            let time = day.and_hms_opt(hour, 0, 0)?;
+            Some(time.and_local_timezone(self.zone).earliest()?.to_utc())
+        })?;
+        let is_first = self.next_after(began - TimeDelta::seconds(1)) == Some(due_at);
+        let has_more = self.next_after(due_at).map(day_of) == Some(day);
+        (is_first && has_more).then_some(began)
     }
 
     pub fn zone(&self) -> &'static str {
@@ -110,18 +115,25 @@ mod tests {
     }
 
     #[test]
-    fn what_is_left_of_a_day_is_counted_where_the_clock_hangs() {
-        let schedule = schedule(&["0 6 * * *", "0 18 * * *"], "Europe/Berlin");
-        let left = |now, most| schedule.left_today(utc(now), most);
-        assert_eq!(left("2026-01-10T04:59:59Z", 9), 2);
-        assert_eq!(left("2026-01-10T05:00:00Z", 9), 1);
-        assert_eq!(left("2026-01-10T17:00:00Z", 9), 0);
+    fn the_first_of_several_times_opens_the_day_where_the_clock_hangs() {
+        let twice = ["0 6 * * *", "0 18 * * *"];
+        let began = |times: &[&str], zone, due_at| schedule(times, zone).day_opened_by(utc(due_at));
+        let midnight = Some(utc("2026-01-09T23:00:00Z"));
         assert_eq!(
-            left("2026-01-10T23:00:00Z", 9),
-            2,
-            "it is the next day there"
+            began(&twice, "Europe/Berlin", "2026-01-10T05:00:00Z"),
+            midnight
         );
-        assert_eq!(left("2026-01-10T23:00:00Z", 1), 1);
+        assert_eq!(began(&twice, "Europe/Berlin", "2026-01-10T17:00:00Z"), None);
+        assert_eq!(
+            began(&twice[..1], "Europe/Berlin", "2026-01-10T05:00:00Z"),
+            None
+        );
+        // On this day the clocks there go from 0:00 to 1:00.
+        let one = Some(utc("2026-09-06T04:00:00Z"));
+        assert_eq!(
+            began(&twice, "America/Santiago", "2026-09-06T09:00:00Z"),
+            one
+        );
     }
 
     #[test]

@@ -226,6 +226,13 @@ pub trait Generation: Send + Sync {
     /// that one; likewise an unfinished run, if `unless_running` is set.
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun>;
 
+    /// The people who got a companion at `since` or later, and whose companions have talked since then too.
+    async fn newcomers_who_talked(
+        &self,
+        world: &Slug,
+        since: DateTime<Utc>,
+    ) -> PortResult<Vec<AccountId>>;
+
     /// The latest runs of a world, newest first.
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>>;
 

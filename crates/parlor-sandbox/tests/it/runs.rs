@@ -2,8 +2,9 @@
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
-use parlor_model::{Clock, ManualClock, Slug};
-use parlor_ports::companions::{Generation, NewCompanionRun, RunStatus};
+use parlor_model::world::Schedule;
+use parlor_model::{AccountId, Clock, ManualClock, Mood, Slug, World};
+use parlor_ports::companions::{Companions, Generation, NewCompanion, NewCompanionRun, RunStatus};
 use parlor_ports::store::Upkeep;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
@@ -12,7 +13,7 @@ use parlor_workers::companions::{GenerationOptions, Producer};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Nobody has companions, so a run is done as soon as somebody works on it.
+/// Until somebody has companions, a run is done as soon as somebody works on it.
 struct House {
     store: Arc<SqliteStore>,
     role: ScheduleRole,
@@ -23,12 +24,15 @@ struct House {
 
 impl House {
     async fn open() -> Self {
-        let begun = DateTime::from_timestamp(1_790_000_000, 0).unwrap();
+        let world = Scenario::bundled("chatlings").unwrap().world().unwrap();
+        Self::of(world, DateTime::from_timestamp(1_790_000_000, 0).unwrap()).await
+    }
+
+    async fn of(world: Arc<World>, begun: DateTime<Utc>) -> Self {
         let clock: Arc<dyn Clock> = Arc::new(ManualClock::new(begun));
         let store = SqliteStore::open(SqliteOptions::memory(), clock.clone()).await;
         let store = Arc::new(store.unwrap());
         store.migrate().await.unwrap();
-        let world = Scenario::bundled("chatlings").unwrap().world().unwrap();
         let books = registry::phrasing(&world).unwrap();
         let schedule = world.schedule.clone().unwrap();
         let due_at = schedule.next_after(begun).unwrap();
@@ -65,6 +69,28 @@ impl House {
         self.store.begin_run(&run).await.unwrap();
     }
 
+    /// Gives somebody as many companions as running away can't part in a few days.
+    async fn moves_in(&self, owner: AccountId, at: DateTime<Utc>) {
+        let cast = self.role.producer.world().cast.iter().take(6);
+        let companions = cast.map(|character| NewCompanion {
+            character: character.slug.clone(),
+            name: character.name.to_string(),
+            mood: Mood::Neutral,
+            unhappy_count: 0,
+            team_slot: None,
+        });
+        let people = [(owner, companions.collect())];
+        let made = self.store.seed_households(&self.world, &people, at);
+        made.await.unwrap();
+    }
+
+    /// When somebody's companions talked, the earliest first.
+    async fn talks(&self, owner: AccountId) -> Vec<DateTime<Utc>> {
+        let talks = self.store.talks(&self.world, owner, None, 20).await;
+        let talks = talks.unwrap().items.into_iter().rev();
+        talks.map(|talk| talk.conversation.created_at).collect()
+    }
+
     /// How far its runs are, the oldest first.
     async fn runs(&self) -> Vec<RunStatus> {
         let runs = self.store.runs(&self.world, 10).await.unwrap();
@@ -96,5 +122,47 @@ async fn a_run_is_begun_though_who_led_was_killed_just_before() {
         let (after, now) = (at(seconds - 1), at(seconds));
         house.role.look(after, now).await.unwrap();
         assert_eq!(house.runs().await, [RunStatus::Done]);
+    }
+}
+
+#[tokio::test]
+async fn a_first_talk_at_night_takes_the_place_of_the_mornings() {
+    let [newcomer, neighbour, silent] = [1, 2, 3].map(|n| AccountId(Uuid::from_u128(n)));
+    for (zone, midnight) in [
+        ("Europe/Berlin", "2026-07-01T00:00:00+02:00"),
+        ("America/Los_Angeles", "2026-01-10T00:00:00-08:00"),
+        ("Asia/Kathmandu", "2026-01-10T00:00:00+05:45"),
+    ] {
+        let midnight = DateTime::parse_from_rfc3339(midnight).unwrap().to_utc();
+        let at = |minutes| midnight + TimeDelta::minutes(minutes);
+        let runs = [6, 18, 30, 42].map(|hour| at(hour * 60));
+        // When they choose, and the first scheduled run in which they talk after that.
+        for (minute, next) in [(-1, 0), (0, 1), (77, 1), (359, 1), (630, 1), (1_320, 2)] {
+            let mut world = Scenario::bundled("chatlings").unwrap().world().unwrap();
+            let times = ["0 6 * * *", "0 18 * * *"].map(str::to_owned);
+            Arc::make_mut(&mut world).schedule = Some(Schedule::new(&times, zone, 100).unwrap());
+            let house = House::of(world.clone(), at(-60)).await;
+            let chosen = at(minute);
+            house.moves_in(neighbour, at(-60)).await;
+            // Somebody whose first talk never came to be.
+            house.moves_in(silent, at(1)).await;
+            let mut times = [&runs[..], &[chosen]].concat();
+            times.sort();
+            for now in times {
+                if now == chosen {
+                    house.moves_in(newcomer, now).await;
+                    let first = NewCompanionRun {
+                        only: Some(newcomer),
+                        ..NewCompanionRun::of(&world, 7, now)
+                    };
+                    house.store.begin_run(&first).await.unwrap();
+                }
+                house.role.look(now, now).await.unwrap();
+            }
+            let expected = [&[chosen], &runs[next..]].concat();
+            assert_eq!(house.talks(newcomer).await, expected, "{zone}, {minute}");
+            assert_eq!(house.talks(neighbour).await, runs, "{zone}, {minute}");
+            assert_eq!(house.talks(silent).await, runs, "{zone}, {minute}");
+        }
     }
 }

@@ -8,8 +8,8 @@ use crate::row::{count, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::Slug;
 use parlor_model::world::Topic;
+use parlor_model::{AccountId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanionRun, PoolState,
@@ -57,6 +57,12 @@ SELECT id FROM generation_runs WHERE world = $1 AND status = 'running' AND plann
     SELECT count(*) FROM (SELECT FROM households
         WHERE world = $1 AND ($3::uuid IS NULL OR owner = $3) LIMIT $2) people
 ) ORDER BY ordinal LIMIT 1";
+/// $1 world, $2 since. The `LIMIT` keeps each owner an index lookup: a join might read all conversations.
+const NEWCOMERS_WHO_TALKED_SQL: &str = "
+SELECT n.owner FROM (SELECT DISTINCT owner FROM companions WHERE world = $1 AND added_at >= $2) n, LATERAL (
+    SELECT FROM conversations c WHERE c.owner = n.owner AND c.created_at >= $2 AND c.world = $1
+    ORDER BY c.owner, c.created_at DESC LIMIT 1
+) talked";
 const TALLIES_SQL: &str = "
 SELECT tally, tries FROM generation_batches WHERE run_id = $1";
 const CLAIM_SQL: &str = "
@@ -105,6 +111,22 @@ impl Generation for PostgresStore {
             .await?;
         self.with_connection(WHAT, |mut connection| async move {
             one(&mut connection, id).await?.ok_or(Error::RowNotFound)
+        })
+        .await
+    }
+
+    async fn newcomers_who_talked(
+        &self,
+        world: &Slug,
+        since: DateTime<Utc>,
+    ) -> PortResult<Vec<AccountId>> {
+        const WHAT: &str = "can't look for newcomers";
+        self.with_connection(WHAT, |mut connection| async move {
+            let find = query!(NEWCOMERS_WHO_TALKED_SQL, world, since);
+            let rows = find.fetch_all(connection.patient()).await?;
+            rows.iter()
+                .map(|row| row.try_get(0).map(AccountId))
+                .collect()
         })
         .await
     }

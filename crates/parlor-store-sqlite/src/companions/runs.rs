@@ -38,6 +38,10 @@ const BATCH: &str = "INSERT INTO generation_batches (run, number, first_owner, l
      VALUES (?1, ?2, ?3, ?4)";
 const RUN: &str = "SELECT r.id, w.name, r.ordinal, r.seed, r.at, r.due_at, r.ended_at, r.percent, \
      r.planned, r.status FROM generation_runs AS r JOIN worlds AS w ON w.id = r.world ";
+const NEWCOMERS_WHO_TALKED: &str = "SELECT n.owner \
+     FROM (SELECT DISTINCT owner FROM companions WHERE world = ?1 AND added_at >= ?2) AS n \
+     WHERE EXISTS (SELECT 1 FROM conversations AS c INDEXED BY conversations_of_owner \
+        WHERE c.owner = n.owner AND c.created_at >= ?2 AND c.world = ?1)";
 const TALLIES: &str = "SELECT tally, tries FROM generation_batches WHERE run = ?1";
 pub(crate) const FREE: &str = "SELECT number, first_owner, last_owner FROM generation_batches \
      WHERE run = ?1 AND tally IS NULL AND (claimed_until IS NULL OR claimed_until < ?2) \
@@ -84,6 +88,17 @@ impl Generation for SqliteStore {
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun> {
         let run = run.clone();
         self.write("begin a run", move |tx| begin(tx, &run)).await
+    }
+
+    async fn newcomers_who_talked(
+        &self,
+        world: &Slug,
+        since: DateTime<Utc>,
+    ) -> PortResult<Vec<AccountId>> {
+        self.read_in(world, "look for newcomers", move |conn, world| {
+            conn.rows(NEWCOMERS_WHO_TALKED, params![world, since], decode)
+        })
+        .await
     }
 
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>> {

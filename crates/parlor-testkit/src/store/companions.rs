@@ -195,6 +195,23 @@ async fn run_through(store: &dyn Store, seconds: i64) -> GenerationRun {
     done.expect("it is finished").expect("it is there")
 }
 
+/// Both must lie at or after the time that is asked for: a companion's arrival, and a conversation.
+pub async fn newcomers_who_talked_are_found(store: Arc<dyn Store>) {
+    let found = async |seconds| {
+        let found = store.newcomers_who_talked(&world(), at(seconds)).await;
+        let mut found = found.expect("they are looked for");
+        found.sort_by_key(|owner| owner.0);
+        found
+    };
+    assert_eq!(found(0).await, []);
+    people(&*store, 2).await;
+    assert_eq!(found(0).await, [], "nobody has talked");
+    run_through(&*store, 10).await;
+    people(&*store, 3).await;
+    assert_eq!(found(0).await, [owner(1), owner(2)]);
+    assert_eq!(found(1).await, [], "they came earlier");
+}
+
 /// Each batch has one claimant at a time. Batches are claimed in owner order, and claims expire.
 pub async fn batches_are_claimed_once_until_the_claim_ends(store: Arc<dyn Store>) {
     people(&*store, 5).await;

@@ -18,12 +18,14 @@ use parlor_engine::EngineError;
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
 use parlor_model::world::Topic;
 use parlor_model::{AccountId, ConversationId, Dice, Difficulty, Household, World};
+use parlor_ports::PortResult;
 use parlor_ports::companions::{
     BatchResult, BulkTalk, ClaimedBatch, CompanionChange, GenerationRun, HouseholdResult,
     NewRunaway, Notice, RunTotals, TalkDetails, TalkParticipant,
 };
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::Phrasing;
+use parlor_ports::store::Store;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -130,18 +132,39 @@ impl Producer {
         Agenda::new(&self.generator, &topics, now.date_naive())
     }
 
-    /// Decides the outcome of a batch.
+    /// The people who sit a run out. Whoever gets companions before the first of a day's scheduled runs hears them
+    /// talk at once, in place of that run, so that their day has no more conversations than anybody else's.
+    async fn had_first_talk(
+        &self,
+        store: &dyn Store,
+        run: &GenerationRun,
+    ) -> PortResult<HashSet<AccountId>> {
+        let scheduled = self.world.schedule.as_ref().zip(run.due_at);
+        let Some(since) = scheduled.and_then(|(schedule, due_at)| schedule.day_opened_by(due_at))
+        else {
+            return Ok(HashSet::new());
+        };
+        let people = store.newcomers_who_talked(&run.world, since).await?;
+        Ok(people.into_iter().collect())
+    }
+
+    /// Decides the outcome of a batch. Nothing happens to those in `had_first_talk`.
     pub fn decide(
         &self,
         run: &GenerationRun,
         agenda: &Agenda,
         batch: &ClaimedBatch,
+        had_first_talk: &HashSet<AccountId>,
     ) -> BatchResult {
         let mut tally = RunTotals::default();
         let households = batch.households.iter().map(|household| {
             tally.accounts += 1;
             if !is_rolled_out(household.owner, run.percent) {
                 skip(&mut tally, Skip::NotRolledOut);
+                return nothing(household.owner);
+            }
+            if had_first_talk.contains(&household.owner) {
+                skip(&mut tally, Skip::HadFirstTalk);
                 return nothing(household.owner);
             }
             let event = Uuid::new_v5(&run.id, household.owner.0.as_bytes());

@@ -5,13 +5,13 @@ use chrono::{DateTime, TimeDelta, Utc};
 use metrics::{counter, histogram};
 use parlor_engine::companions::Agenda;
 use parlor_model::world::DEFAULT_BATCH;
-use parlor_model::{Clock, Slug};
+use parlor_model::{AccountId, Clock, Slug};
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, GenerationRun, RunStatus, RunTotals,
 };
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult, metric};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -52,6 +52,7 @@ pub async fn work(
         store: Arc::clone(store),
         clock: Arc::clone(clock),
         agenda: Arc::new(producer.agenda(&pooled, run.at)),
+        had_first_talk: Arc::new(producer.had_first_talk(&**store, run).await?),
         run: run.clone(),
         options,
         unclaimed: AtomicU64::new(run.planned.saturating_sub(run.tally.accounts)),
@@ -75,6 +76,7 @@ struct RunWork {
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
     agenda: Arc<Agenda>,
+    had_first_talk: Arc<HashSet<AccountId>>,
     run: GenerationRun,
     options: GenerationOptions,
     /// People not yet claimed, assuming that no other process works on the run.
@@ -147,8 +149,10 @@ impl RunWork {
         }
         let (producer, agenda) = (Arc::clone(&self.producer), Arc::clone(&self.agenda));
         let run = self.run.clone();
+        let had_first_talk = Arc::clone(&self.had_first_talk);
         let decision = tokio::task::spawn_blocking(move || {
-            let decide = |batch: &ClaimedBatch| producer.decide(&run, &agenda, batch);
+            let decide =
+                |batch: &ClaimedBatch| producer.decide(&run, &agenda, batch, &had_first_talk);
             batches.iter().map(decide).collect::<Vec<BatchResult>>()
         });
         let decided = self.timed("decide", decision).await;

@@ -17,6 +17,7 @@ use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTot
 use parlor_ports::presence::RoleStatus;
 use parlor_ports::store::Store;
 use parlor_workers::companions::{GenerationOptions, Producer, TopicSource, work};
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::mpsc;
@@ -249,7 +250,11 @@ async fn dry_run(
             number: 0,
             households,
         };
-        tally.add(&producer.decide(&run, &agenda, &batch).tally);
+        tally.add(
+            &producer
+                .decide(&run, &agenda, &batch, &HashSet::new())
+                .tally,
+        );
     }
     Ok(GenerationRun { tally, ..run })
 }

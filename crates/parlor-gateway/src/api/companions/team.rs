@@ -23,9 +23,6 @@ use std::collections::BTreeSet;
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-/// Maximum number of conversations per day for one person's companions.
-const TALKS_A_DAY: usize = 2;
-
 /// A character who could become a companion.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Candidate {
@@ -148,17 +145,11 @@ pub(crate) async fn choose_first(
     Ok((StatusCode::CREATED, Json(moods)))
 }
 
-/// Starts a run for this person alone, so they need not wait for the next general run. Skipped if their companions
-/// would then talk too often today.
+/// Starts a run for this person alone, so they need not wait for the next general run.
 async fn begin_first_talk(app: &AppState, world: &CompanionWorld, owner: AccountId) {
-    let now = app.clock.now();
-    let schedule = world.definition.schedule.as_ref();
-    if schedule.is_some_and(|schedule| schedule.left_today(now, TALKS_A_DAY) >= TALKS_A_DAY) {
-        return;
-    }
     let run = NewCompanionRun {
         only: Some(owner),
-        ..world.new_run(app, now)
+        ..world.new_run(app, app.clock.now())
     };
     if let Err(error) = app.store.begin_run(&run).await {
         tracing::warn!(world.name = %world.name(), %error, "the first talk of new companions was not started; they will talk in the next run");
