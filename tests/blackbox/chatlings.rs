@@ -305,9 +305,11 @@ async fn a_person_sees_their_own_companions_and_nobody_elses_cl49_to_cl54() {
         store: "sqlite".to_owned(),
         _database: None,
     };
-    // Nobody runs away by chance, and the others talk once a year.
+    // Nobody runs away or finds anything rare by chance, and the others talk once a year. The seed can't see to
+    // that: the dice also depend on the account's id.
     let world = town.changed_world(&[
         ("chance = 0.10", "chance = 0.0"),
+        ("chance = 0.05", "chance = 0.0"),
         (r#"["0 6 * * *", "0 18 * * *"]"#, r#"["0 0 1 1 *"]"#),
     ]);
     let mut up = town.parlor(&["up", &world, "--quiet", "--listen=127.0.0.1:0"]);
@@ -420,6 +422,7 @@ async fn run_away(town: &Town, world: &str, marla: &Asks<'_>, name: &str) {
         (&json!(10), &json!(0.8))
     );
     let notes = marla.get("/api/notifications").await["items"].clone();
+    assert_eq!(notes.as_array().unwrap().len(), 1, "{notes}");
     assert_eq!(notes[0]["kind"], "runaway");
     let unknown = generate("Nobody").await;
     let said = "marla has no companion 'Nobody': there are";

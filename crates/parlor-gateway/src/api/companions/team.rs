@@ -140,9 +140,10 @@ pub(crate) async fn choose_first(
         .welcome_companions(world.name(), person.account, &newcomers, now)
         .await?
         .ok_or_else(has_companions)?;
+    // Read first: the answer shows them as they moved in, whenever their talk is written.
+    let moods = moods_of(&app, &world, person.account).await;
     begin_first_talk(&app, &world, person.account).await;
-    let moods = moods_of(&app, &world, person.account).await?;
-    Ok((StatusCode::CREATED, Json(moods)))
+    Ok((StatusCode::CREATED, Json(moods?)))
 }
 
 /// Starts a run for this person alone, so they need not wait for the next general run.
