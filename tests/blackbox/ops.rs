@@ -115,10 +115,11 @@ async fn deliveries(address: &str) -> usize {
 }
 
 #[tokio::test]
-async fn a_character_that_is_behind_answers_for_those_who_run_and_for_nobody_else() {
+async fn with_chains_a_character_that_is_behind_answers_for_those_who_run_and_for_nobody_else() {
     const WAITING: usize = 700;
     const PATIENCE: Duration = Duration::from_mins(3);
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
+    scratch.configure("tuning.chain = 32");
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
     let (api, world) = (server.api().await, scratch.world.name.as_str());
     let wish = ross_to_rachel();
