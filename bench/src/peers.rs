@@ -40,15 +40,16 @@ impl Place {
         match self {
             Self::Process => "Parlor, one process, not stored",
             Self::Stored => "Parlor, one process, stored in SQLite",
-            Self::Across => "Parlor, --split on RabbitMQ, stored in PostgreSQL",
+            Self::Across => "Parlor, --split with chains on RabbitMQ, stored in PostgreSQL",
         }
     }
 
-    /// How far ahead Parlor is meant to be. The peers across processes store nothing.
-    fn ahead(self) -> f64 {
+    /// How far ahead Parlor is meant to be. Across processes there is no target: the broker sets the pace, and chains
+    /// only gain by skipping it.
+    fn ahead(self) -> Option<Target> {
         match self {
-            Self::Process | Self::Stored => 10.0,
-            Self::Across => 3.0,
+            Self::Process | Self::Stored => Some(Target::AtLeast(10.0)),
+            Self::Across => None,
         }
     }
 
@@ -57,7 +58,7 @@ impl Place {
             Self::Process => bots::without_pauses(setting, BOTS, "memory").await,
             Self::Stored => bots::without_pauses(setting, BOTS, "sqlite").await,
             Self::Across => {
-                throughput::across_processes(setting, House::Split, CONVERSATIONS).await
+                throughput::across_processes(setting, House::SplitWithChains, CONVERSATIONS).await
             }
         }
     }
@@ -189,7 +190,10 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             report.add(Figure::new(peer.name, "messages/s", spread(theirs)));
             let name = format!("{} ÷ {}", place.name(), peer.name);
             let ratio = Figure::new(name, "", spread(ratios));
-            report.add(ratio.target(Target::AtLeast(place.ahead())));
+            report.add(match place.ahead() {
+                Some(target) => ratio.target(target),
+                None => ratio,
+            });
         }
     }
     Ok(())

@@ -32,7 +32,10 @@ impl Job {
             Self::Day => ("characters in a simulated day", day::CHARACTERS / 10),
             Self::Companions => ("people with companions", 10_000),
             Self::Sqlite => ("conversations stored in SQLite", 10_000),
-            Self::Postgres => ("conversations of two workers, stored in PostgreSQL", 5_000),
+            Self::Postgres => (
+                "conversations of two workers with chains, stored in PostgreSQL",
+                5_000,
+            ),
         }
     }
 
@@ -57,7 +60,8 @@ impl Job {
                 (1.0 / embedded::run(setting, &play, count).await?.0, None)
             }
             Self::Postgres => {
-                let per_s = throughput::across_processes(setting, House::Workers, count).await?;
+                let per_s =
+                    throughput::across_processes(setting, House::WorkersWithChains, count).await?;
                 (1.0 / per_s, None)
             }
         })

@@ -71,8 +71,10 @@ pub(crate) enum House {
     OneProcess,
     /// `parlor up --split`
     Split,
-    /// `parlor up --split --workers 2`
-    Workers,
+    /// The same with chains: lines skip the broker while a role is behind.
+    SplitWithChains,
+    /// `parlor up --split --workers 2` with chains: hardly a line passes the broker.
+    WorkersWithChains,
 }
 
 impl House {
@@ -80,7 +82,23 @@ impl House {
         match self {
             Self::OneProcess => "one process",
             Self::Split => "--split",
-            Self::Workers => "--split --workers 2",
+            Self::SplitWithChains => "--split with chains",
+            Self::WorkersWithChains => "--split --workers 2 with chains",
+        }
+    }
+
+    fn flags(self) -> &'static [&'static str] {
+        match self {
+            Self::OneProcess => &[],
+            Self::Split | Self::SplitWithChains => &["--split"],
+            Self::WorkersWithChains => &["--split", "--workers", "2"],
+        }
+    }
+
+    fn variables(self) -> &'static [(&'static str, &'static str)] {
+        match self {
+            Self::OneProcess | Self::Split => &[],
+            Self::SplitWithChains | Self::WorkersWithChains => &[("PARLOR_TUNING__CHAIN", "32")],
         }
     }
 }
@@ -158,17 +176,16 @@ impl Setting {
         args.extend(["--store".into(), servers.postgres_url.clone()]);
         let lines = match house {
             House::OneProcess => 1,
-            House::Split => ROLES,
-            House::Workers => ROLES_WITH_WORKERS,
+            House::Split | House::SplitWithChains => ROLES,
+            House::WorkersWithChains => ROLES_WITH_WORKERS,
         };
-        if house != House::OneProcess {
-            args.extend(house.name().split(' ').map(str::to_owned));
-        }
-        let mut server = ServerProcess::start(&self.program, &args, play.dir.path())?;
+        args.extend(house.flags().iter().map(|flag| (*flag).to_owned()));
+        let dir = play.dir.path();
+        let mut server = ServerProcess::start_with(&self.program, &args, dir, house.variables())?;
         for _ in 0..lines {
             match house {
                 House::OneProcess => server.line(|line| address_in(line).is_some()).await?,
-                House::Split | House::Workers => {
+                House::Split | House::SplitWithChains | House::WorkersWithChains => {
                     server
                         .line(|line| line.contains(" ready on http://"))
                         .await?

@@ -56,13 +56,18 @@ pub(crate) async fn measure(
         ),
         variant("gossip and asides off, --split", House::Split, true),
         variant(
+            "gossip and asides off, --split with chains",
+            House::SplitWithChains,
+            true,
+        ),
+        variant(
             "gossip and asides on, one process",
             House::OneProcess,
             false,
         ),
         variant(
-            "gossip and asides on, --split --workers 2",
-            House::Workers,
+            "gossip and asides on, --split --workers 2 with chains",
+            House::WorkersWithChains,
             false,
         ),
     ];
@@ -111,7 +116,7 @@ fn tell(
     conversations: u32,
     body_bytes: usize,
     bare: Vec<f64>,
-    variants: [Variant; 4],
+    variants: [Variant; 5],
 ) {
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = format!("bare client: publish, confirm, consume, acknowledge ({body_bytes} B)");

@@ -25,6 +25,7 @@ mod farewell;
 mod faults;
 mod feeds;
 mod figures;
+mod headlines;
 mod home;
 mod journeys;
 mod knows;
