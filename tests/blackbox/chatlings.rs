@@ -121,6 +121,8 @@ impl Town {
                 "odds = { easy = 1.0, normal = 0.0, hard = 1.0 }",
             ),
             ("hard = 50 }", "hard = 40 }"),
+            // They talk when a test says so, even if it runs at six.
+            (r#"["0 6 * * *", "0 18 * * *"]"#, r#"["0 0 1 1 *"]"#),
             ("chance = 0.05", "chance = 0.0"),
         ])
     }

@@ -84,9 +84,11 @@ async fn bots_name_themselves_find_each_other_and_talk_rc2_rc3_rc23_rc24() {
     })
     .await;
     assert!(spoke.lock().unwrap().is_subset(&there));
-    let busy = directory(&api).await;
-    let busy = busy.iter().filter(|bot| bot["busy"].as_u64() > Some(0));
-    assert!(busy.count() > 0);
+    until("somebody is in a conversation", || async {
+        let bots = directory(&api).await;
+        bots.iter().any(|bot| bot["busy"].as_u64() > Some(0))
+    })
+    .await;
     until("somebody has had enough", || async {
         let page = api
             .get("/api/conversations?status=CLOSED")

@@ -10,7 +10,9 @@ let talk;
 before(async () => {
   server = await Server.start(['friends'], ['--pace', '0'], QUIET);
   browser = await openBrowser();
-  for (let i = 0; i < 6; i += 1) talk = (await server.start()).conversationId;
+  for (let i = 0; i < 5; i += 1) await server.start();
+  // Whatever the dice say, Ross has lines to quote, and there is a word to search for.
+  talk = (await server.start({ from: 'ross', message: 'Sandwich first, questions later.' })).conversationId;
   await until('the end of a conversation', async () => (await server.get(`/api/conversations/${talk}`)).status === 'CLOSED');
 });
 after(async () => {
@@ -64,7 +66,7 @@ for (const scheme of SCHEMES) {
 test('one finds what was said by its words, and comes to the line', async () => {
   const page = await visit(browser, server.url);
   const { items } = await server.get(`/api/conversations/${talk}/messages?limit=1`);
-  const word = items[0].text.match(/[A-Za-z]{5,}/)?.[0] ?? 'the';
+  const word = items[0].text.match(/^\w+/)[0];
   await page.goto(`${server.url}/conversations`);
   await until('the index', async () => {
     await page.getByRole('searchbox').fill('');
