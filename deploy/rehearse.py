@@ -24,6 +24,7 @@ from websocket import WebSocket
 SECRETS = pathlib.Path("/run/secrets")
 # A service that is not healthy by then won't be.
 HEALTHY_WITHIN = 240
+SEED = os.environ.get("PARLOR_TEST_SEED", "7")
 
 
 def sh(*args, **kw):
@@ -134,6 +135,7 @@ class Installation:
             words = [str(word) for word in service["command"]]
             # Each listens at its own address, since they share a network here.
             env = {**self.image, **self.environment(name), "PARLOR_LISTEN": f"{self.addresses[name]}:{check.PORT}"}
+            env["PARLOR_SEED"] = SEED
             places = [place.partition(":") for place in service.get("tmpfs", [])]
             mounts = [f"mount -t tmpfs -o {options or 'rw'} {name} {self.root}{path}" for path, _, options in places]
             enter = " && ".join([*mounts, f'exec chroot --userspec=65532:65532 {self.root} "$@"'])
@@ -365,6 +367,7 @@ def whole(installation):
 def main():
     name, scratch = sys.argv[1], pathlib.Path(sys.argv[2])
     since = time.monotonic()
+    print(f"deploy/rehearse: {name}: the same dice again: PARLOR_TEST_SEED={SEED}", flush=True)
     installation = Installation(name, scratch)
     installation.start()
     started = time.monotonic() - since

@@ -1,6 +1,6 @@
 //! A server that starts with the machine.
 
-use parlor_blackbox::{Server, amqp_url, command, ended, fresh_name, until};
+use parlor_blackbox::{Server, amqp_url, command, ended, fresh_name, printed_seed, until};
 use serde_json::json;
 use std::process::Command;
 use tokio::net::{TcpListener, TcpStream};
@@ -55,6 +55,7 @@ async fn a_service_waits_for_its_broker_has_a_log_of_its_own_and_writes_nothing_
         .args(words)
         .arg("--pace=0")
         .env_clear()
+        .env("PARLOR_SEED", printed_seed().to_string())
         .current_dir(values(&unit, "WorkingDirectory=").next().unwrap());
     start.envs(values(&unit, "Environment=").map(|pair| pair.split_once('=').unwrap()));
     let mut server = Server::start("service", start);

@@ -26,7 +26,9 @@ def main() -> int:
         parser.error(f"no part's name begins with {' or '.join(given.part)}")
     # So that the running parts are stopped too.
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
-    print(f"tests/run: {len(chosen)} parts, PROPTEST_RNG_SEED={parts.SEED}", flush=True)
+    os.environ["PARLOR_TEST_SEED"] = parts.DICE_SEED
+    seeds = f"PROPTEST_RNG_SEED={parts.SEED} PARLOR_TEST_SEED={parts.DICE_SEED}"
+    print(f"tests/run: {len(chosen)} parts, {seeds}", flush=True)
     summary = Summary()
     with schedule.Schedule(chosen, given.at_once) as running:
         for ended in running:

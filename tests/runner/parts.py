@@ -12,6 +12,8 @@ ROOT = Path(__file__).resolve().parents[2]
 IS_LONG = os.environ.get("PARLOR_TEST_LONG", "0") != "0"
 # Property tests try the same cases in every everyday run, as with `cargo test`, and others in each long one.
 SEED = os.environ.get("PROPTEST_RNG_SEED", str(secrets.randbits(32)) if IS_LONG else "7")
+# Likewise the dice of the worlds that tests run, and of their accidents.
+DICE_SEED = os.environ.get("PARLOR_TEST_SEED", str(secrets.randbits(32)) if IS_LONG else "7")
 # Each takes a minute or more.
 LONGEST_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing", "model", "chatter", "upgrade")
 # They start servers and many processes of their own, in bursts that no look at idle time foresees.

@@ -1,5 +1,6 @@
 //! The binary under test.
 
+use crate::dice::printed_seed;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
@@ -28,7 +29,8 @@ fn program() -> PathBuf {
     path
 }
 
-/// A command for the binary that ignores this machine's settings and runs in `dir`.
+/// A command for the binary that ignores this machine's settings and runs in `dir`. Its worlds have the test's seed,
+/// unless `--seed` is given.
 pub fn command(dir: &Path) -> Command {
     let mut command = Command::new(program());
     command
@@ -36,6 +38,7 @@ pub fn command(dir: &Path) -> Command {
         .env_clear()
         .env("HOME", dir)
         .env("RUST_BACKTRACE", "1")
+        .env("PARLOR_SEED", printed_seed().to_string())
         .stdin(Stdio::null());
     command
 }

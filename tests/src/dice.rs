@@ -2,6 +2,23 @@
 
 use std::time::Duration;
 
+/// The seed of every run that names no other.
+const USUAL_SEED: u64 = 7;
+
+/// The seed of a test's own dice and of the worlds that it runs: `PARLOR_TEST_SEED`, or the usual one. It is printed,
+/// and so is in the report if the test fails.
+///
+/// # Panics
+/// The variable is not a number.
+pub fn printed_seed() -> u64 {
+    let given = std::env::var("PARLOR_TEST_SEED");
+    let seed = given.map_or(USUAL_SEED, |text| {
+        text.parse().expect("PARLOR_TEST_SEED is a number")
+    });
+    println!("the same dice again: PARLOR_TEST_SEED={seed}");
+    seed
+}
+
 /// Splitmix64 (Steele, Lea and Flood 2014): enough to choose victims and moments.
 #[derive(Debug, Clone)]
 pub struct Dice {
@@ -9,15 +26,12 @@ pub struct Dice {
 }
 
 impl Dice {
-    /// Dice with the seed that `PARLOR_TEST_SEED` names, or a new one; prints it.
+    /// Dice for `what`, with the seed of [`printed_seed`].
     pub fn printed(what: &str) -> Self {
-        let given = std::env::var("PARLOR_TEST_SEED")
-            .ok()
-            .and_then(|text| text.parse().ok());
-        let seed = given
-            .unwrap_or_else(|| u64::from_str_radix(&crate::fresh_name(), 16).unwrap_or_default());
-        println!("{what}: PARLOR_TEST_SEED={seed}");
-        Self { state: seed }
+        print!("{what}, ");
+        Self {
+            state: printed_seed(),
+        }
     }
 
     fn next(&mut self) -> u64 {

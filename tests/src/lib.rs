@@ -38,7 +38,7 @@ pub use binary::{Ended, command, ended};
 pub use broker::{Mail, Plain};
 pub use chat::{Code, Signed, Socket};
 pub use collector::{Collector, Told};
-pub use dice::Dice;
+pub use dice::{Dice, printed_seed};
 pub use dry_run::DryRun;
 pub use events::{Event, Events};
 pub use exercise::{Reader, Step, StepKind, agrees, steps};

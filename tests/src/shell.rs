@@ -86,6 +86,7 @@ impl Shell {
             .env_clear()
             .env("HOME", home)
             .env("PATH", path)
+            .env("PARLOR_SEED", crate::printed_seed().to_string())
             .env("TERM", "dumb")
             .env("PS1", "")
             .env("PS2", "")

@@ -39,6 +39,7 @@ impl Terminal {
             .current_dir(dir)
             .env_clear()
             .env("HOME", dir)
+            .env("PARLOR_SEED", crate::printed_seed().to_string())
             .env("TERM", "xterm-256color")
             .spawn(seat)
             .expect("the binary can be started");

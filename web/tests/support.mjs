@@ -19,6 +19,11 @@ const LEAN_BROWSER = '/usr/bin/chromium-headless-shell';
 const isLong = (process.env.PARLOR_TEST_LONG ?? '0') !== '0';
 /** Where screenshots go, for people to look at. An everyday run takes none. */
 const pictures = process.env.WEB_TEST_PICTURES ?? (isLong ? join(target, 'web-pictures') : undefined);
+/** The seed of every server's worlds, unless a test gives `--seed`. */
+const seed = process.env.PARLOR_TEST_SEED ?? '7';
+process.on('exit', (code) => {
+  if (code !== 0) console.error(`the same dice again: PARLOR_TEST_SEED=${seed}`);
+});
 
 export const SIZES = [
   { width: 360, height: 740 },
@@ -65,7 +70,7 @@ export class Server {
     server.folder = await mkdtemp(join(tmpdir(), 'parlor-web-'));
     server.port = await freePort();
     server.args = ['up', ...worlds, '--quiet', ...args];
-    server.env = { ...process.env, ...env };
+    server.env = { ...process.env, PARLOR_SEED: seed, ...env };
     await server.run();
     return server;
   }

@@ -5,15 +5,19 @@ use std::path::Path;
 use std::process::{Command, Output};
 use tempfile::TempDir;
 
-/// Runs the binary in `dir` without any of this machine's settings.
+/// The binary, to be run in `dir` without any of this machine's settings. Its worlds have the seed that is printed,
+/// unless `--seed` is given.
+pub(crate) fn command(dir: &Path) -> Command {
+    let seed = std::env::var("PARLOR_TEST_SEED").unwrap_or_else(|_| "7".to_owned());
+    println!("the same dice again: PARLOR_TEST_SEED={seed}");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_parlor"));
+    command.current_dir(dir).env_clear();
+    command.env("HOME", dir).env("PARLOR_SEED", seed);
+    command
+}
+
 pub(crate) fn parlor(dir: &Path, args: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_parlor"))
-        .args(args)
-        .current_dir(dir)
-        .env_clear()
-        .env("HOME", dir)
-        .output()
-        .unwrap()
+    command(dir).args(args).output().unwrap()
 }
 
 pub(crate) fn text(bytes: &[u8]) -> String {
@@ -339,11 +343,8 @@ max = 4
 
 /// Runs the binary with one more variable.
 fn parlor_with(dir: &Path, variable: (&str, &str), args: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_parlor"))
+    command(dir)
         .args(args)
-        .current_dir(dir)
-        .env_clear()
-        .env("HOME", dir)
         .env(variable.0, variable.1)
         .output()
         .unwrap()

@@ -1,10 +1,11 @@
 //! A running server, for testing commands that work alongside one.
 
+use crate::cli::command;
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Lines, Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdout, Stdio};
 use std::time::Duration;
 
 /// Long enough for a server or a conversation, even on a slow machine.
@@ -21,14 +22,11 @@ pub(crate) struct Server {
 impl Server {
     /// `parlor up` with these arguments, in a directory of its own.
     pub(crate) fn start(dir: &Path, args: &[&str]) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_parlor"))
+        let mut child = command(dir)
             .arg("up")
             .args(args)
             .args(["--no-start", "--quiet", "--no-web", "--pace=0"])
-            .args(["--seed=7", "--listen=127.0.0.1:0"])
-            .current_dir(dir)
-            .env_clear()
-            .env("HOME", dir)
+            .arg("--listen=127.0.0.1:0")
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
