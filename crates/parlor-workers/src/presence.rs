@@ -1,4 +1,5 @@
-//! Announces this process to the others: once a second it reports what it is and its traffic.
+//! Announces this process to the others: once a second it reports what it is and its traffic. The
+//! heartbeat is also how the process knows that it is in touch with the store ([`crate::lease`]).
 
 use crate::step::StepRunner;
 use parlor_ports::presence::{BEAT_EVERY, RoleReport};
@@ -35,5 +36,8 @@ async fn keep_reporting(runner: &StepRunner, id: Uuid, mut report: RoleReport) {
             tracing::warn!(%error, "this process's heartbeat can't be recorded");
         }
         was_recorded = recorded.is_ok();
+        if was_recorded {
+            runner.contact.reached(runner.clock().now());
+        }
     }
 }

@@ -29,6 +29,7 @@ use self::speak::DialectMeters;
 use self::timing::EventTimer;
 use self::travel::{ArrivalStep, PendingDecision};
 use crate::activity::ActivityLog;
+use crate::lease::StoreContact;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
 use futures::future::join_all;
@@ -216,6 +217,8 @@ pub struct StepRunner {
     pub local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
+    /// When this process reached the store, which decides whose lease it may take for expired.
+    pub contact: Arc<StoreContact>,
 }
 
 /// An event on its way through a batch.
@@ -278,6 +281,7 @@ impl StepRunner {
             sent: Mutex::new(Vec::new()),
             cleared_by_commit: AtomicBool::new(false),
             sweeping: tokio::sync::Mutex::new(()),
+            contact: Arc::default(),
             traffic: Traffic::default(),
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),

@@ -46,6 +46,9 @@ impl Server {
         };
         let id = place.unwrap_or_else(random_id);
         let runner = self.parts.runner.clone();
+        if self.parts.store.is_shared() {
+            runner.contact.joined(self.parts.clock.now());
+        }
         let reporting = parlor_workers::presence::run(runner, id, report, self.shutdown());
         self.lifecycle.helper(reporting);
         if let Some(relay) = self.parts.relay.take() {

@@ -1,0 +1,233 @@
+//! The lease: how one process shows the others that it is alive, and when they may conclude that it is not.
+//!
+//! A holder writes into the store until when it is to be taken for alive, and renews that ([`HeldLease`]). A lease also
+//! runs out when the store is away, or when the one who looks at it was frozen, so nobody compares it with the time of
+//! day. They compare it with [`StoreContact::expired_before`], which stands still while this process is out of touch
+//! with the store, and afterwards for as long as the others need to renew.
+//!
+//! A holder can still be taken for dead, if it alone was frozen or cut off. Its next renewal tells it so
+//! ([`LeaseRenewal::has_lapsed`]), and it makes up for what happened meanwhile.
+
+use chrono::{DateTime, Utc};
+use parking_lot::Mutex;
+use parlor_model::Clock;
+use parlor_ports::PortResult;
+use parlor_ports::presence::{BEAT_EVERY, LATE_AFTER};
+use std::collections::VecDeque;
+use std::time::Duration;
+use tokio::time::{Instant, sleep_until};
+
+/// How long a process may need to notice that the store is back, and to connect to it again.
+const RECONNECTING: Duration = Duration::from_secs(15);
+/// A process reaches the store once a second, so a silence of up to this length is no outage.
+const SILENCE_USUAL: Duration = Duration::from_millis(2_500);
+/// Most outages remembered; beyond that the two oldest count as one.
+const OUTAGES_MAX: usize = 32;
+/// A renewal that failed is tried again this soon.
+const RENEW_AGAIN_AFTER: Duration = Duration::from_secs(1);
+
+/// How long a kind of lease lasts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LeaseTerm {
+    pub(crate) length: Duration,
+    pub(crate) renew_every: Duration,
+    /// True if its expiry destroys something. A process that has just started then waits before it judges, since the
+    /// store may have been away until a moment ago.
+    is_destructive: bool,
+}
+
+impl LeaseTerm {
+    /// Of a process, for all its connections to rooms.
+    pub(crate) const ROOM_HOST: Self = Self::of_seconds(25).renewed_every(Duration::from_secs(5));
+    /// Of a chat session that somebody is connected to.
+    pub(crate) const SESSION: Self = Self::of_seconds(45)
+        .renewed_every(Duration::from_secs(15))
+        .destructive();
+    /// Of a process that serves a place; its heartbeat renews it.
+    pub(crate) const PLACE: Self =
+        Self::of_seconds(LATE_AFTER.num_seconds().unsigned_abs()).renewed_every(BEAT_EVERY);
+    /// Of the process that begins a world's scheduled runs.
+    pub(crate) const RUN_LEADER: Self = Self::of_seconds(15).renewed_every(Duration::from_secs(1));
+    /// Of a worker, for the part of a run that it has claimed.
+    pub(crate) const RUN_PART: Self = Self::of_seconds(30);
+    /// The same where models write the part, which takes much longer.
+    pub(crate) const RUN_PART_WITH_MODELS: Self = Self::of_seconds(1_800);
+
+    /// Of a host of bots, as long as their world says.
+    pub(crate) const fn of_bots(seconds: u32) -> Self {
+        Self::of_seconds(seconds as u64).destructive()
+    }
+
+    const fn of_seconds(seconds: u64) -> Self {
+        Self {
+            length: Duration::from_secs(seconds),
+            renew_every: Duration::from_millis(seconds * 250),
+            is_destructive: false,
+        }
+    }
+
+    pub(crate) const fn renewed_every(self, renew_every: Duration) -> Self {
+        Self {
+            renew_every,
+            ..self
+        }
+    }
+
+    const fn destructive(self) -> Self {
+        Self {
+            is_destructive: true,
+            ..self
+        }
+    }
+
+    /// The end of a lease that is taken or renewed `now`.
+    pub(crate) fn until(self, now: DateTime<Utc>) -> DateTime<Utc> {
+        now + self.length
+    }
+}
+
+/// A time in which this process did not reach the store.
+#[derive(Debug, Clone, Copy)]
+struct StoreOutage {
+    from: DateTime<Utc>,
+    to: DateTime<Utc>,
+}
+
+impl StoreOutage {
+    fn is_longer_than(self, time: Duration) -> bool {
+        self.to > self.from + time
+    }
+}
+
+/// When a process was in touch with the store. Until it has reached the store once, it knows of no outage.
+#[derive(Debug, Default)]
+pub struct StoreContact(Mutex<ContactHistory>);
+
+#[derive(Debug, Default)]
+struct ContactHistory {
+    /// When the process joined others that share its store.
+    joined_at: Option<DateTime<Utc>>,
+    reached_at: Option<DateTime<Utc>>,
+    /// Oldest first.
+    outages: VecDeque<StoreOutage>,
+}
+
+impl StoreContact {
+    /// Records that the process has started on a store that others use too, and knows nothing of the time before.
+    pub fn joined(&self, now: DateTime<Utc>) {
+        self.0.lock().joined_at = Some(now);
+        self.reached(now);
+    }
+
+    /// Records that the store has just answered.
+    pub(crate) fn reached(&self, now: DateTime<Utc>) {
+        let mut history = self.0.lock();
+        let from = history.reached_at.replace(now).unwrap_or(now);
+        let outage = StoreOutage { from, to: now };
+        if !outage.is_longer_than(SILENCE_USUAL) {
+            return;
+        }
+        history.outages.push_back(outage);
+        if history.outages.len() > OUTAGES_MAX
+            && let Some(oldest) = history.outages.pop_front()
+        {
+            history.outages[0].from = oldest.from;
+        }
+    }
+
+    /// The holder of a lease that ended before the time returned is dead. That is `now`, except during and soon after
+    /// an outage: then it is the time at which the outage began.
+    pub(crate) fn expired_before(&self, term: LeaseTerm, now: DateTime<Utc>) -> DateTime<Utc> {
+        let history = self.0.lock();
+        // A holder that renews on time has more than half of its lease left at any moment.
+        let harmless = SILENCE_USUAL.max(term.length / 2);
+        let grace = RECONNECTING.max(term.length);
+        let current = history.reached_at.map(|from| StoreOutage { from, to: now });
+        let mut before = now;
+        for outage in current.iter().chain(history.outages.iter().rev()) {
+            if outage.is_longer_than(harmless) && before < outage.to + grace {
+                before = before.min(outage.from);
+            }
+        }
+        let is_new = |joined_at| before < joined_at + RECONNECTING;
+        if term.is_destructive && history.joined_at.is_some_and(is_new) {
+            return DateTime::UNIX_EPOCH;
+        }
+        before
+    }
+}
+
+/// A lease as its holder knows it.
+#[derive(Debug)]
+pub(crate) struct HeldLease {
+    term: LeaseTerm,
+    /// When the latest renewal that succeeded began; `None` while nothing is held.
+    renewed_at: Mutex<Option<DateTime<Utc>>>,
+}
+
+/// What a holder is to write into the store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct LeaseRenewal {
+    pub(crate) until: DateTime<Utc>,
+    /// True if the lease has run out since the last renewal, so that others may have taken the holder for dead.
+    pub(crate) has_lapsed: bool,
+}
+
+impl HeldLease {
+    pub(crate) fn new(term: LeaseTerm) -> Self {
+        Self {
+            term,
+            renewed_at: Mutex::default(),
+        }
+    }
+
+    /// True if it is time to renew it, or nothing is held.
+    pub(crate) fn is_due(&self, now: DateTime<Utc>) -> bool {
+        let renewed_at = *self.renewed_at.lock();
+        renewed_at.is_none_or(|at| now >= at + self.term.renew_every)
+    }
+
+    /// True if it has run out, or nothing is held.
+    pub(crate) fn has_lapsed(&self, now: DateTime<Utc>) -> bool {
+        let renewed_at = *self.renewed_at.lock();
+        renewed_at.is_none_or(|at| now > self.term.until(at))
+    }
+
+    /// Records the outcome of a renewal that began at `began`: whether the holder has anything under the lease.
+    pub(crate) fn note_renewal(&self, began: DateTime<Utc>, is_held: bool) {
+        *self.renewed_at.lock() = is_held.then_some(began);
+    }
+
+    /// Renews it in time, until the future is dropped. `write` stores a renewal, and returns whether the holder has
+    /// anything under the lease.
+    pub(crate) async fn keep<F>(&self, clock: &dyn Clock, mut write: impl FnMut(LeaseRenewal) -> F)
+    where
+        F: Future<Output = PortResult<bool>>,
+    {
+        let mut was_written = true;
+        loop {
+            let began = Instant::now();
+            let now = clock.now();
+            let renewal = LeaseRenewal {
+                until: self.term.until(now),
+                has_lapsed: self.has_lapsed(now),
+            };
+            let written = write(renewal).await;
+            let mut pause = self.term.renew_every;
+            match &written {
+                Ok(is_held) => self.note_renewal(now, *is_held),
+                Err(error) => {
+                    if was_written {
+                        tracing::warn!(%error, "a lease can't be renewed yet");
+                    }
+                    pause = pause.min(RENEW_AGAIN_AFTER);
+                }
+            }
+            was_written = written.is_ok();
+            sleep_until(began + pause).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
