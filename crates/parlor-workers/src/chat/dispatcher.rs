@@ -5,6 +5,7 @@ use super::check_ins;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
 use super::writer::{cache_lines, push_to_holders};
+use crate::lease::LeaseTerm;
 use crate::step::spans::{CommitTiming, StepSpans};
 use crate::worker::character::{Concurrency, Lane, envelope_of};
 use futures::FutureExt;
@@ -109,9 +110,15 @@ impl DispatcherRole {
     }
 
     async fn close_ended(&self) {
-        let now = self.parts.runner.clock().now();
-        let store = self.parts.runner.store();
-        match store.close_ended_sessions(now, CLOSE_MAX).await {
+        let runner = &self.parts.runner;
+        let expired_before = runner
+            .contact
+            .expired_before(LeaseTerm::SESSION, runner.clock().now());
+        match runner
+            .store()
+            .close_ended_sessions(expired_before, CLOSE_MAX)
+            .await
+        {
             Ok(0) => {}
             Ok(sessions) => tracing::info!(sessions, "closed sessions whose lease expired"),
             Err(error) => tracing::warn!(%error, "sessions can't be closed yet"),

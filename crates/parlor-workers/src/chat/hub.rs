@@ -1,6 +1,7 @@
 //! Tracks which of this process's clients are in which session, and what each has been sent.
 
 use super::limits::{ConnectionCounter, ConnectionPermit};
+use crate::answer_wait::AnswerWait;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::crisis::HelpThrottle;
@@ -32,8 +33,7 @@ struct OpenSession {
     lines: u32,
     /// Since when a person's line has been waiting for an answer.
     unanswered_since: Option<Instant>,
-    /// Since when a waiting client has seen no progress on the answer.
-    quiet_since: Option<Instant>,
+    wait: AnswerWait,
     /// The line being regenerated or continued, and its revision until that finishes.
     rewriting: Option<(MessageId, u32)>,
     /// True if some client has not been sent all lines.
@@ -77,13 +77,16 @@ impl Hub {
             subscribers: Vec::new(),
             lines: known,
             unanswered_since: waits.then(Instant::now),
-            quiet_since: waits.then(Instant::now),
+            wait: AnswerWait::default(),
             rewriting: None,
             is_behind: false,
             early: Vec::new(),
             help_shown: HelpThrottle::default(),
         });
         let is_first = open.subscribers.is_empty();
+        if is_first {
+            open.wait.restart_if(waits);
+        }
         open.lines = open.lines.max(known);
         open.is_behind |= open.lines > known;
         open.subscribers.push(Subscriber {
@@ -149,7 +152,7 @@ impl Hub {
                 let (answers, text) = (*answers, text.clone());
                 let piece = SessionUpdate::Piece { answers, text };
                 open.broadcast(&piece, |client| client.pieces);
-                open.quiet_since = open.unanswered_since.map(|_| Instant::now());
+                open.wait.restart_if(open.unanswered_since.is_some());
             }
             SessionPush::Notice(_, notice) => open.notify(notice),
             SessionPush::Gone(_) => {
@@ -185,8 +188,7 @@ impl Hub {
     ) -> Vec<(ConversationId, MessageId, u32)> {
         let (now, mut rewriting) = (Instant::now(), Vec::new());
         for (id, open) in self.sessions.lock().iter_mut() {
-            let is_slow = |since: &mut Instant| now - *since >= slow_after;
-            if open.quiet_since.take_if(is_slow).is_some() {
+            if open.wait.has_become_slow(slow_after, now) {
                 open.broadcast(&status(AnswerState::Slow), |_| true);
             }
             rewriting.extend(open.rewriting.map(|(line, revision)| (*id, line, revision)));
@@ -217,26 +219,29 @@ fn status(state: AnswerState) -> SessionUpdate {
 
 impl OpenSession {
     fn notify(&mut self, notice: &SessionNotice) {
-        let now = Some(Instant::now());
         match notice {
             SessionNotice::Changed(line) => {
                 let is_done = |(id, revision): &mut (MessageId, u32)| {
                     *id == line.id && *revision < line.changes.revision
                 };
                 if self.rewriting.take_if(is_done).is_some() {
-                    self.quiet_since = None;
+                    self.wait.end();
                 }
             }
             SessionNotice::Rewriting { line, revision, .. } => {
-                (self.rewriting, self.quiet_since) = (Some((*line, *revision)), now);
+                self.rewriting = Some((*line, *revision));
+                self.wait.restart_if(true);
             }
-            SessionNotice::RewritePiece { .. } => self.quiet_since = self.rewriting.and(now),
+            SessionNotice::RewritePiece { .. } => self.wait.restart_if(self.rewriting.is_some()),
             SessionNotice::Status { state, .. } if *state == AnswerState::Writing => {
-                (self.unanswered_since, self.quiet_since) = (now, now);
+                self.unanswered_since = Some(Instant::now());
+                self.wait.restart_if(true);
             }
-            SessionNotice::Status { is_over: false, .. } => self.quiet_since = None,
+            SessionNotice::Status { is_over: false, .. } => self.wait.end(),
             SessionNotice::Status { is_over: true, .. } => {
-                (self.unanswered_since, self.quiet_since, self.rewriting) = (None, None, None);
+                self.unanswered_since = None;
+                self.rewriting = None;
+                self.wait.end();
             }
         }
         let is_piece = matches!(notice, SessionNotice::RewritePiece { .. });
@@ -271,7 +276,7 @@ impl OpenSession {
                 SpeakerRole::User => Some(Instant::now()),
                 SpeakerRole::Ai => None,
             };
-            self.quiet_since = self.unanswered_since;
+            self.wait.restart_if(self.unanswered_since.is_some());
         }
         let sent = self.last_sent_to_all();
         self.is_behind = sent.is_some_and(|sent| sent < self.lines);

@@ -8,6 +8,8 @@ use super::limits::ChatOptions;
 use super::parts::ChatParts;
 use super::quota::LineQuota;
 use super::writer::{MessageWriter, WriterHandle};
+use crate::answer_wait::SLOW_AFTER;
+use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use crate::step::root_span::RootSpan;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -30,10 +32,6 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How long a session stays active without renewal.
-const LEASE: Duration = Duration::from_secs(45);
-/// How often the lease of each session is renewed.
-const RENEW_EVERY: Duration = Duration::from_secs(15);
 /// Sessions are renewed in this many groups, in turn: a line waits while its session's lease is written, and larger
 /// writes take longer.
 const RENEW_TURNS: u32 = 30;
@@ -43,8 +41,6 @@ const RENEW_MAX: usize = 200;
 const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
 /// An answer that has not arrived after this long may have been missed.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// After this long without progress, clients are told that the answer is slow.
-const SLOW_AFTER: Duration = Duration::from_secs(6);
 /// Maximum number of sessions in one call to a port.
 const CALL_MAX: usize = 1_000;
 /// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
@@ -76,17 +72,22 @@ impl ChatService {
 
     /// Renews this process's sessions and sends clients what they missed, until cancelled.
     pub async fn watch(self: Arc<Self>, cancel: CancellationToken) {
+        let watching = async { tokio::join!(self.keep_leases(), self.keep_catching_up()) };
+        cancel.run_until_cancelled(watching).await;
+    }
+
+    async fn keep_leases(&self) {
+        let term = LeaseTerm::SESSION;
+        let lease = HeldLease::new(term.renewed_every(term.renew_every / RENEW_TURNS));
         let mut turns = (0..RENEW_TURNS).cycle();
-        let mut renew = tokio::time::interval(RENEW_EVERY / RENEW_TURNS);
-        renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut catch_up = tokio::time::interval(CATCH_UP_EVERY);
-        catch_up.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let write = |renewal| self.renew(turns.next().unwrap_or_default(), renewal);
+        lease.keep(&**self.parts.runner.clock(), write).await;
+    }
+
+    async fn keep_catching_up(&self) {
         loop {
-            tokio::select! {
-                () = cancel.cancelled() => return,
-                _ = renew.tick() => self.renew(turns.next().unwrap_or_default()).await,
-                _ = catch_up.tick() => self.catch_up().await,
-            }
+            tokio::time::sleep(CATCH_UP_EVERY).await;
+            self.catch_up().await;
         }
     }
 
@@ -96,24 +97,34 @@ impl ChatService {
 
     /// The time at which a lease that begins now ends.
     fn lease_until(&self) -> DateTime<Utc> {
-        self.parts.runner.clock().now() + LEASE
+        LeaseTerm::SESSION.until(self.parts.runner.clock().now())
     }
 
-    /// Renews the leases of the sessions whose turn it is.
-    async fn renew(&self, turn: u32) {
+    /// Renews the leases of the sessions whose turn it is. After a lapse all are renewed at once, which opens those
+    /// again that were closed, and shows which lines were missed.
+    async fn renew(&self, turn: u32, renewal: LeaseRenewal) -> PortResult<bool> {
         let mut held = self.parts.hub.session_ids();
-        held.retain(|id| id.0.as_u128() % u128::from(RENEW_TURNS) == u128::from(turn));
-        for chunk in held.chunks(RENEW_MAX) {
-            match self.store().renew_sessions(chunk, self.lease_until()).await {
-                Ok(counts) => {
-                    self.parts.hub.update_line_counts(&counts);
-                    self.drop_deleted(chunk, &counts);
-                }
-                Err(error) => tracing::warn!(%error, "sessions can't be renewed yet"),
-            }
-            // An unavailable cache logs its own error.
-            let _ = self.parts.cache.hold(&self.parts.here, chunk, LEASE).await;
+        if !renewal.has_lapsed {
+            held.retain(|id| id.0.as_u128() % u128::from(RENEW_TURNS) == u128::from(turn));
         }
+        for chunk in held.chunks(RENEW_MAX) {
+            self.hold(chunk).await;
+            let counts = self.store().renew_sessions(chunk, renewal.until).await?;
+            self.parts.hub.update_line_counts(&counts);
+            self.drop_deleted(chunk, &counts);
+        }
+        Ok(true)
+    }
+
+    /// Tells the cache that answers in these sessions are to be pushed here. If that fails, which the cache logs, they
+    /// come through the store until the next renewal.
+    async fn hold(&self, sessions: &[ConversationId]) {
+        let length = LeaseTerm::SESSION.length;
+        let _ = self
+            .parts
+            .cache
+            .hold(&self.parts.here, sessions, length)
+            .await;
     }
 
     /// Drops the clients of sessions that were deleted.
@@ -266,9 +277,7 @@ impl Chat for ChatService {
         };
         let (slot, updates, is_first) = hub.subscribe(permit, &session, waits, join.pieces);
         if is_first {
-            // If this fails, answers come through the store until the lease is next renewed.
-            let held = [session.id];
-            let _ = self.parts.cache.hold(&self.parts.here, &held, LEASE).await;
+            self.hold(&[session.id]).await;
         }
         Ok(JoinResult {
             slot,
