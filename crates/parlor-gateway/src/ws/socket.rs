@@ -70,7 +70,9 @@ pub(crate) struct TimedSocket {
     socket: WebSocket,
     limits: ChatLimits,
     ping: Interval,
-    received_at: Instant,
+    /// How long the client has been silent, counted in pings: the time in which this process was frozen, or waited for
+    /// the store, is not the client's.
+    silence: Duration,
     active_at: Instant,
     malformed: u32,
 }
@@ -91,7 +93,7 @@ impl TimedSocket {
             socket,
             limits,
             ping,
-            received_at: now,
+            silence: Duration::ZERO,
             active_at: now,
             malformed: 0,
         }
@@ -104,7 +106,7 @@ impl TimedSocket {
                 message = self.socket.recv() => message,
                 _ = self.ping.tick() => return Ok(Incoming::PingDue),
             };
-            self.received_at = Instant::now();
+            self.silence = Duration::ZERO;
             match message {
                 None | Some(Ok(Message::Close(_))) => return Err(None),
                 Some(Err(error)) => return Err(close_reason_for(&error)),
@@ -124,7 +126,8 @@ impl TimedSocket {
     }
 
     pub(crate) async fn ping(&mut self) -> Result<(), Ending> {
-        if self.received_at.elapsed() > self.limits.silence_max {
+        self.silence += self.limits.ping_every;
+        if self.silence > self.limits.silence_max {
             return Err(None);
         }
         if self.active_at.elapsed() > self.limits.idle_max {
