@@ -1,16 +1,17 @@
 //! Keeps journeys going when places run as separate processes: nobody travels to a place that is down, and a group
 //! whose move is waiting for one continues from elsewhere. The waiting characters arrive when the place is back.
 //!
-//! A process is alive while it keeps sending heartbeats. That is judged by this process's clock alone, so other
-//! machines' clocks may differ.
+//! A process is alive while it keeps sending heartbeats, which are its [lease](crate::lease). That is judged by this
+//! process's clock alone, so other machines' clocks may differ.
 
+use crate::lease::LeaseTerm;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use chrono::{DateTime, Utc};
 use parlor_engine::travel;
 use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
-use parlor_ports::presence::{BEAT_EVERY, LATE_AFTER, RoleRecord};
+use parlor_ports::presence::{BEAT_EVERY, RoleRecord};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -76,12 +77,16 @@ impl PlaceWatch {
         let now = self.runner.clock().now();
         let living: Vec<_> = self.living(&roles, now);
         // A watcher that has just started has not seen any heartbeats yet.
-        if now - self.since <= LATE_AFTER {
+        if now <= LeaseTerm::PLACE.until(self.since) {
             return Ok(());
         }
+        // Soon after an outage a place may come back, but none goes down: even its row may have been forgotten.
+        let may_judge = self.runner.contact.expired_before(LeaseTerm::PLACE, now) == now;
+        let were_down = self.runner.places_down(&self.world);
         let is_down = |place: &&Slug| {
             let mut living = living.iter();
-            !living.any(|role| role.report.serves(&self.world, place))
+            (may_judge || were_down.contains(place))
+                && !living.any(|role| role.report.serves(&self.world, place))
         };
         let places = world.places.iter().map(|place| &place.slug);
         let down: Arc<[Slug]> = places.filter(is_down).cloned().collect();
@@ -102,7 +107,7 @@ impl PlaceWatch {
             let heard = heard.filter(|(beat_at, _)| *beat_at == role.seen_at);
             let (beat_at, new_at) = heard.unwrap_or((role.seen_at, now));
             self.heard.insert(role.id, (beat_at, new_at));
-            if !role.ended && now - new_at <= LATE_AFTER {
+            if !role.ended && now <= LeaseTerm::PLACE.until(new_at) {
                 living.push(role);
             }
         }

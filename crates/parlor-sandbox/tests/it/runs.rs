@@ -45,6 +45,7 @@ impl House {
             producer: Arc::new(Producer::new(world.clone(), &books).unwrap()),
             store: store.clone(),
             clock,
+            contact: Arc::default(),
         };
         Self {
             role,

@@ -82,6 +82,7 @@ impl House {
             producer: producer.clone(),
             store: store.clone(),
             clock,
+            contact: Arc::default(),
         };
         Self {
             feed,

@@ -3,6 +3,7 @@
 //! unavailable or returns something else, the drafts are used.
 
 use super::{GenerationOptions, Producer};
+use crate::lease::LeaseTerm;
 use futures::StreamExt;
 use parlor_engine::sentiment;
 use parlor_model::Character;
@@ -11,7 +12,6 @@ use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::sync::Arc;
-use std::time::Duration;
 
 /// Conversations that a worker writes concurrently; each model limits its own calls.
 const AT_ONCE: usize = 16;
@@ -19,8 +19,6 @@ const AT_ONCE: usize = 16;
 const LINE_CHARS_MAX: usize = 400;
 /// Most characters of a persona that are sent to the model.
 const PERSONA_CHARS_MAX: usize = 600;
-/// A part of a run takes longer with models, and no other worker should take it over meanwhile.
-const LEASE: Duration = Duration::from_secs(1_800);
 /// An opinion at least this strong counts as for or against a topic.
 const FIRM: f64 = 0.1;
 
@@ -37,7 +35,7 @@ impl Producer {
         }
         GenerationOptions {
             batches: 1,
-            lease: options.lease.max(LEASE),
+            lease: LeaseTerm::RUN_PART_WITH_MODELS,
             ..options
         }
     }

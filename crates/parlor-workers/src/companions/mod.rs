@@ -13,6 +13,7 @@ mod work;
 pub use topic_cache::TopicSource;
 pub use work::work;
 
+use crate::lease::LeaseTerm;
 use chrono::{DateTime, Utc};
 use parlor_engine::EngineError;
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
@@ -40,7 +41,7 @@ pub struct GenerationOptions {
     /// Batches that a worker claims at a time.
     pub batches: u32,
     /// How long a claimed batch is reserved for its worker.
-    pub lease: Duration,
+    pub lease: LeaseTerm,
     /// How long an unavailable store is retried.
     pub patience: Duration,
 }
@@ -50,7 +51,7 @@ impl Default for GenerationOptions {
         Self {
             workers: 2,
             batches: 8,
-            lease: Duration::from_secs(30),
+            lease: LeaseTerm::RUN_PART,
             patience: Duration::from_secs(120),
         }
     }

@@ -6,24 +6,20 @@
 //! after that.
 
 use crate::companions::{GenerationOptions, Producer, TopicSource, work};
-use chrono::{DateTime, TimeDelta, Utc};
+use crate::lease::{LeaseTerm, StoreContact};
+use chrono::{DateTime, Utc};
 use parlor_model::world::Schedule;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{GenerationRun, NewCompanionRun};
 use parlor_ports::store::Store;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How often to poll for work.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Most runs processed before the clock is checked again.
 const RUNS_AT_ONCE: usize = 20;
-/// How long a process stays the leader unless it renews its lease.
-const LEASE: TimeDelta = TimeDelta::seconds(15);
 
 pub struct ScheduleRole {
     /// When runs begin. With `None`, only the topics are maintained.
@@ -36,6 +32,7 @@ pub struct ScheduleRole {
     pub producer: Arc<Producer>,
     pub store: Arc<dyn Store>,
     pub clock: Arc<dyn Clock>,
+    pub contact: Arc<StoreContact>,
 }
 
 impl ScheduleRole {
@@ -53,27 +50,40 @@ impl ScheduleRole {
         let mut looked_at = self.clock.now();
         loop {
             let now = self.clock.now();
+            // A time that falls due while it is unknown whether the leader lives is left to whoever leads afterwards.
+            let settled_until = self.expired_before(looked_at, now);
             match self.look(looked_at, now).await {
-                Ok(()) => looked_at = now,
+                Ok(()) => looked_at = settled_until,
                 Err(error) => {
                     tracing::warn!(world = %self.world(), %error, "can't begin or resume a run");
                 }
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(LeaseTerm::RUN_LEADER.renew_every).await;
         }
+    }
+
+    /// The leader is dead if its lease ended before the time returned, which is never earlier than at the last poll.
+    fn expired_before(&self, looked_at: DateTime<Utc>, now: DateTime<Utc>) -> DateTime<Utc> {
+        let before = self.contact.expired_before(LeaseTerm::RUN_LEADER, now);
+        before.max(looked_at).min(now)
     }
 
     /// Does the work that fell due between two polls.
     pub async fn look(&self, after: DateTime<Utc>, now: DateTime<Utc>) -> PortResult<()> {
         let lease = format!("generation {}", self.world());
-        let (store, until) = (&*self.store, now + LEASE);
-        if store.take_lease(&lease, self.holder, now, until).await? {
+        let store = &*self.store;
+        let term = LeaseTerm::RUN_LEADER;
+        let expired_before = self.expired_before(after, now);
+        if store
+            .take_lease(&lease, self.holder, expired_before, term.until(now))
+            .await?
+        {
             self.producer.publish_topics(store, now).await?;
             if let Some(source) = &self.source {
                 self.producer.refresh_pool(store, &**source, now).await?;
             }
             // The previous leader may have been killed just before a scheduled time, which then had no leader.
-            let after = after.min(now - LEASE * 2);
+            let after = after.min(now - term.length * 2);
             self.begin_due(after, now).await?;
         }
         // Each newcomer has a run of their own, which should not wait for the next poll.

@@ -1,7 +1,8 @@
 //! This process's workers, which share a run with each other and with other processes.
 
 use super::{GenerationOptions, Producer};
-use chrono::{DateTime, TimeDelta, Utc};
+use crate::lease::StoreContact;
+use chrono::{DateTime, Utc};
 use metrics::{counter, histogram};
 use parlor_engine::companions::Agenda;
 use parlor_model::world::DEFAULT_BATCH;
@@ -57,6 +58,7 @@ pub async fn work(
         options,
         unclaimed: AtomicU64::new(run.planned.saturating_sub(run.tally.accounts)),
         done: Notify::new(),
+        contact: StoreContact::default(),
         progress,
     });
     // The last worker to end drops `progress`, which ends the reports.
@@ -83,6 +85,8 @@ struct RunWork {
     unclaimed: AtomicU64,
     /// Wakes the workers that are waiting for the run to end.
     done: Notify,
+    /// Kept up by the claims, since a command that works on a run has no heartbeat.
+    contact: StoreContact,
     progress: mpsc::Sender<RunTotals>,
 }
 
@@ -126,11 +130,13 @@ impl RunWork {
     /// Claims, decides and writes one part. Returns true when the run is done.
     async fn part(&self) -> PortResult<bool> {
         let now = self.clock.now();
-        let lease = TimeDelta::from_std(self.options.lease).unwrap_or(TimeDelta::MAX);
-        let claim = self
-            .store
-            .claim_batches(&self.run, now, now + lease, self.batches());
+        let term = self.options.lease;
+        let expired_before = self.contact.expired_before(term, now);
+        let claim =
+            self.store
+                .claim_batches(&self.run, expired_before, term.until(now), self.batches());
         let batches = self.timed("claim", claim).await?;
+        self.contact.reached(self.clock.now());
         let people: usize = batches.iter().map(|batch| batch.households.len()).sum();
         let less = |left: u64| Some(left.saturating_sub(people as u64));
         // Can't fail: the closure always returns `Some`.
@@ -163,7 +169,7 @@ impl RunWork {
             .iter()
             .map(|batch| (batch.number, batch.tally.clone()))
             .collect();
-        let commit = self.store.commit_batches(&self.run, decided);
+        let commit = self.commit(decided);
         match self.timed("write", commit).await? {
             BulkOutcome::Applied(numbers) => {
                 tallies.retain(|number, _| numbers.contains(number));
@@ -177,6 +183,24 @@ impl RunWork {
             BulkOutcome::Stale => tokio::time::sleep(AGAIN).await,
         }
         Ok(false)
+    }
+
+    /// Writes a part. What models wrote is kept through an outage: it was paid for, and nobody else may claim it for
+    /// a long time. Any other part is cheaper to decide again than to copy.
+    async fn commit(&self, decided: Vec<BatchResult>) -> PortResult<BulkOutcome> {
+        if (self.producer.authors)().is_empty() {
+            return self.store.commit_batches(&self.run, decided).await;
+        }
+        let give_up_at = self.clock.now() + self.options.patience;
+        loop {
+            match self.store.commit_batches(&self.run, decided.clone()).await {
+                Err(error) if error.is_retryable() && self.clock.now() < give_up_at => {
+                    tracing::warn!(%error, run.id = %self.run.id, "a part of the run can't be written yet");
+                    tokio::time::sleep(PAUSE_MAX).await;
+                }
+                outcome => return outcome,
+            }
+        }
     }
 
     /// Records how long a part took.

@@ -94,6 +94,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
         producer: producer.clone(),
         store: store.clone(),
         clock: clock.clone(),
+        contact: Arc::default(),
     };
     simulate(&schedule, &role, &clock, begun..until, &people).await?;
     let report = YearReport::of(&*store, &world.name, &people.ids, begun).await?;

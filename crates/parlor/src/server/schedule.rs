@@ -38,6 +38,7 @@ impl Server {
             producer: Arc::new(producer(world)?.with_authors(authors)),
             store: parts.store.clone(),
             clock: parts.clock.clone(),
+            contact: parts.runner.contact.clone(),
         };
         self.lifecycle.helper(role.run(self.shutdown()));
         Ok(())
