@@ -1,8 +1,9 @@
 //! Bots on WebSockets lose no line when their connection drops.
 
-use parlor_blackbox::{Api, Scratch, Server, Setting, Socket};
+use parlor_blackbox::{Api, Database, Plain, Scratch, Server, Setting, Socket, amqp_url, until};
 use reqwest::Method;
 use serde_json::{Value, json};
+use sqlx::{Connection, PgConnection};
 
 async fn connect(server: &Server, key: &str) -> Socket {
     let path = format!("/api/bots/connect?key={key}");
@@ -57,4 +58,56 @@ async fn a_line_comes_again_until_its_answer_is_stored() {
         answer(&mut owl, &heard, "three").await;
         assert_eq!(lark.until("heard").await["text"], "three");
     }
+}
+
+#[tokio::test]
+async fn an_opening_line_is_checked_as_any_other_and_opens_nothing_if_refused() {
+    let scratch = Scratch::of_bots(Setting::Embedded, "").await;
+    let server = scratch.up(&["--bots", "0"]).await;
+    let api = server.api().await;
+    let (mut owl, key) = join(&server, "owl").await;
+    let (mut lark, _) = join(&server, "lark").await;
+    for text in ["é".repeat(5_001), " ".to_owned()] {
+        let request = json!({"type": "open", "key": key, "to": "lark", "text": text});
+        let over_http = Api::send(api.request(Method::POST, "/api/bots").json(&request)).await;
+        assert_eq!(over_http.expect(400)["code"], "invalid_text");
+        owl.send(request.to_string()).await.unwrap();
+        assert_eq!(owl.next().await.unwrap()["code"], "invalid_text");
+    }
+    let opened = api.get("/api/conversations").await.expect(200);
+    assert_eq!(opened["items"], json!([]));
+    let longest = "é".repeat(5_000);
+    open(&mut owl, "lark", &longest).await;
+    assert_eq!(lark.until("heard").await["text"], longest);
+}
+
+#[tokio::test]
+async fn what_an_expired_bot_leaves_behind_goes_though_a_clean_up_fails() {
+    let rules = "lease_seconds = 4\npatience_seconds = 600";
+    let scratch =
+        Scratch::of_such_bots(Setting::Embedded, "queue = \"{world}.{slug}\"", rules).await;
+    let database = Database::fresh().await;
+    let mut store = PgConnection::connect(&database.url).await.unwrap();
+    let scratch = scratch.on_bus(amqp_url()).on_store(database);
+    let server = scratch.up(&["--bots", "0"]).await;
+    let api = server.api().await;
+    let (mut owl, _) = join(&server, "owl").await;
+    let (_lark, _) = join(&server, "lark").await;
+    open(&mut owl, "lark", "one").await;
+    let refuse = "ALTER TABLE conversations ADD CONSTRAINT stay_open CHECK (status = 'ACTIVE')";
+    sqlx::raw_sql(refuse).execute(&mut store).await.unwrap();
+    let broker = Plain::connect(scratch.amqp()).await;
+    let has_inbox = async || broker.depth(&scratch.world.queue("owl")).await.is_some();
+    let is_talking = async || {
+        let active = api.get("/api/conversations?status=ACTIVE").await;
+        active.expect(200)["items"] != json!([])
+    };
+    assert!(has_inbox().await);
+
+    drop(owl);
+    until("its inbox goes", || async { !has_inbox().await }).await;
+    assert!(is_talking().await);
+    let allow = "ALTER TABLE conversations DROP CONSTRAINT stay_open";
+    sqlx::raw_sql(allow).execute(&mut store).await.unwrap();
+    until("its conversation ends", || async { !is_talking().await }).await;
 }

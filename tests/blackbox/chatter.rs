@@ -5,6 +5,7 @@ use lapin::options::{BasicAckOptions, BasicConsumeOptions, BasicPublishOptions};
 use lapin::types::FieldTable;
 use lapin::{BasicProperties, Connection, ConnectionProperties, Consumer};
 use parlor_blackbox::{Api, Plain, SOON, Scratch, Setting, TestWorld, until, within};
+use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -165,23 +166,49 @@ async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
 #[tokio::test]
 async fn bots_that_were_silent_for_too_long_come_again_rc21() {
     let routing = "queue = \"{world}.{slug}\"";
-    let scratch = Scratch::of_such_bots(Setting::Embedded, routing, "lease_seconds = 2").await;
-    let mut server = scratch.up(&["--bots", "60"]).await;
+    let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 2").await;
+    let server = scratch.up(&["--bots", "0"]).await;
     let api = server.api().await;
-    let there = until_count(&api, 60).await;
-    until("their lease has expired twice", || async {
-        server.sleep_for(Duration::from_secs(3)).await;
-        api.get("/api/directory?limit=1").await.expect(200);
-        server.log().matches("they will rejoin").count() >= 2
-    })
-    .await;
-    assert!(server.runs());
+    let mut host = scratch.role("bot", &["--count", "20"]).await;
+    let there = until_count(&api, 20).await;
+    for _ in 0..2 {
+        host.freeze();
+        until_count(&api, 0).await;
+        host.thaw();
+        until_count(&api, 20).await;
+    }
+    host.log_with("they will rejoin").await;
+    assert!(host.runs());
     until("somebody listens to each of them", || async {
         let inboxes = api.all("/api/bus/inboxes?limit=200", "cursor").await;
         let heard = inboxes.iter().filter(|inbox| inbox["consumers"] == 1);
-        heard.count() == 60 && names(&api).await == there
+        heard.count() == 20 && names(&api).await == there
     })
     .await;
+}
+
+#[tokio::test]
+async fn a_server_that_was_frozen_takes_none_of_its_bots_for_dead() {
+    let scratch = Scratch::of_bots(Setting::Embedded, "queue = \"{world}.{slug}\"").await;
+    let server = scratch.up(&["--bots", "10"]).await;
+    let api = server.api().await;
+    let register = api.request(Method::POST, "/api/bots");
+    let registered = Api::send(register.json(&json!({"type": "register"}))).await;
+    let renew = json!({"type": "renew", "key": registered.expect(200)["key"]});
+    let renewed = async || {
+        let request = api.request(Method::POST, "/api/bots");
+        Api::send(request.json(&renew)).await.expect(200);
+    };
+    until("all are there", || async {
+        renewed().await;
+        names(&api).await.len() == 11
+    })
+    .await;
+    let there = names(&api).await;
+    server.sleep_for(Duration::from_secs(5)).await;
+    assert_eq!(names(&api).await, there);
+    renewed().await;
+    assert!(!server.printed("bots disappeared"));
 }
 
 #[tokio::test]
@@ -497,6 +524,10 @@ async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
         (
             json!({"type": "open", "key": key, "to": "nobody-at-all"}),
             "unknown_bot",
+        ),
+        (
+            json!({"type": "open", "key": key, "to": to, "text": "x".repeat(10_001)}),
+            "invalid_text",
         ),
         (json!({"type": "sing"}), "invalid_request"),
     ] {

@@ -124,6 +124,13 @@ impl Scratch {
         self
     }
 
+    /// The same place, with another database.
+    #[must_use]
+    pub fn on_store(mut self, database: Database) -> Self {
+        self.database = Some(database);
+        self
+    }
+
     /// A place on the given servers.
     pub async fn on(setting: Setting, amqp: String, database: Database) -> Self {
         let dir = directory();

@@ -162,8 +162,18 @@ impl Server {
 
     /// Suspends it for this long, as when a machine sleeps.
     pub async fn sleep_for(&self, time: Duration) {
-        signal(self.child.id(), "STOP");
+        self.freeze();
         tokio::time::sleep(time).await;
+        self.thaw();
+    }
+
+    /// Suspends it until [`Server::thaw`].
+    pub fn freeze(&self) {
+        signal(self.child.id(), "STOP");
+    }
+
+    /// Lets it go on.
+    pub fn thaw(&self) {
         signal(self.child.id(), "CONT");
     }
 

@@ -146,6 +146,16 @@ impl Instance {
         self.tell(words).await;
     }
 
+    /// Kills all its servers, until [`Instance::start`].
+    pub async fn kill(&self) {
+        self.tell(&["stop", "--kill"]).await;
+    }
+
+    /// Starts all its servers again.
+    pub async fn start(&self) {
+        self.tell(&["start"]).await;
+    }
+
     /// What a server's own tool prints (`psql`, `rabbitmqctl`, ..).
     ///
     /// # Panics

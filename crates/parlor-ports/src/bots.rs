@@ -416,4 +416,7 @@ pub trait BotApi: Send + Sync {
     /// # Errors
     /// `unknown_key` if the key does not belong to a current bot.
     async fn holder(&self, key: &str) -> Result<KeyHolder, BotError>;
+
+    /// A bot is gone if its lease ended before the time returned: `now`, or earlier after an outage of the store.
+    fn expired_before(&self, now: DateTime<Utc>) -> DateTime<Utc>;
 }

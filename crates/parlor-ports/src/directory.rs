@@ -23,6 +23,8 @@ pub struct Lease {
     pub now: DateTime<Utc>,
     /// Its bots are gone after this, unless it is renewed.
     pub until: DateTime<Utc>,
+    /// It may take over the names of hosts whose lease ended before this.
+    pub expired_before: DateTime<Utc>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

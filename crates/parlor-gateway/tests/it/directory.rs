@@ -132,6 +132,10 @@ impl BotApi for House {
         }
     }
 
+    fn expired_before(&self, now: DateTime<Utc>) -> DateTime<Utc> {
+        now
+    }
+
     async fn holder(&self, _: &str) -> Result<KeyHolder, BotError> {
         self.ask()?;
         Err(BotError::refused(

@@ -25,7 +25,7 @@ UPDATE bot_hosts SET seen_at = $2, until = $3 WHERE id = $1
 AND EXISTS (SELECT 1 FROM bots WHERE host = $1)";
 /// A name is free if nobody has it or its host's lease has expired. Rows are inserted in name order, so two
 /// transactions that register the same names can't deadlock. $1 world, $2 host, $3 now, $4 names, $5 dialects, $6
-/// key digests.
+/// key digests, $7 expired before.
 const TAKE_IN_SQL: &str = "
 INSERT INTO bots (world, name, host, since, dialect, key_digest)
 SELECT $1, u.name, $2, $3, u.dialect, u.key_digest
@@ -35,7 +35,7 @@ ON CONFLICT (world, name) DO UPDATE SET
     since = CASE WHEN bots.host = $2 THEN bots.since ELSE $3 END,
     host = $2, dialect = excluded.dialect, key_digest = excluded.key_digest
 WHERE bots.host = $2
-   OR NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = bots.host AND h.until >= $3)
+   OR NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = bots.host AND h.until >= $7)
 RETURNING name";
 /// Also serves as the lock for changes to a world's directory.
 const ADVANCE_SQL: &str = "
@@ -99,11 +99,25 @@ decode_fields! {
 impl Directory for PostgresStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
         const WHAT: &str = "can't register bots";
-        let Lease { host, now, until } = lease;
+        let Lease {
+            host,
+            now,
+            until,
+            expired_before,
+        } = lease;
         let names = array(bots.iter().map(|bot| &bot.name));
         let dialects = array(bots.iter().map(|bot| bot.dialect.as_deref()));
         let keys = array(bots.iter().map(|bot| bot.key_digest.as_deref()));
-        let take_in = query!(TAKE_IN_SQL, world, host, now, names, dialects, keys);
+        let take_in = query!(
+            TAKE_IN_SQL,
+            world,
+            host,
+            now,
+            names,
+            dialects,
+            keys,
+            expired_before
+        );
         let taken: Vec<String> = self
             .with_transaction(WHAT, |mut transaction| async move {
                 advance(&mut transaction, world).await?;

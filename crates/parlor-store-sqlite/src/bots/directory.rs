@@ -26,7 +26,7 @@ const TAKE_IN: &str = "INSERT INTO bots (world, name, host, since, dialect, key_
      ON CONFLICT (world, name) DO UPDATE SET
          since = iif(host = ?3, since, ?4), host = ?3, dialect = ?5, key_digest = ?6
      WHERE host = ?3
-        OR NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = bots.host AND h.until >= ?4)";
+        OR NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = bots.host AND h.until >= ?7)";
 const LET_GO: &str = "DELETE FROM bots WHERE world = ?1 AND name = ?2 AND host = ?3";
 const FORGET_HOST: &str =
     "DELETE FROM bot_hosts WHERE id = ?1 AND NOT EXISTS (SELECT 1 FROM bots WHERE host = ?1)";
@@ -86,6 +86,7 @@ impl Directory for SqliteStore {
                     lease.now,
                     bot.dialect,
                     bot.key_digest,
+                    lease.expired_before,
                 ];
                 Ok(take_in.execute(values)? > 0)
             });

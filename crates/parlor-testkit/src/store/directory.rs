@@ -14,6 +14,7 @@ fn lease(host: u128, minute: i64) -> Lease {
         host: Uuid::from_u128(host),
         now: at(minute * 60),
         until: at((minute + 10) * 60),
+        expired_before: at(minute * 60),
     }
 }
 
@@ -120,6 +121,11 @@ pub async fn a_bot_is_gone_when_its_lease_ends(store: Arc<dyn Store>) {
     assert_eq!(count, Ok(1));
     let gone = store.bot(&slug("chatter"), &slug("abc123"), at(601)).await;
     assert_eq!(gone, Ok(None));
+    let after_an_outage = Lease {
+        expired_before: at(600),
+        ..lease(4, 11)
+    };
+    assert_eq!(join(&store, after_an_outage, &["abc123"]).await, [false]);
     assert_eq!(join(&store, lease(4, 11), &["abc123"]).await, [true]);
     assert_eq!(names(&store, at(661)).await, ["abc123", "def456"]);
 }

@@ -2,11 +2,13 @@
 //! world is enough; several do no harm.
 
 use super::pages::{CONVERSATIONS_AT_ONCE, ConversationPages};
+use crate::lease::LeaseTerm;
 use crate::step::StepRunner;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::InboxKind;
 use parlor_model::{Conversation, ConversationKind, ConversationStatus, Slug, World};
 use parlor_ports::bus::Bus;
+use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::Store;
 use parlor_ports::{PortResult, metric};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -29,6 +31,8 @@ pub struct DirectoryRole {
     bus: Arc<dyn Bus>,
     /// When the world was last seen paused. Initially the role's start time, as it may have been paused until then.
     paused_at: DateTime<Utc>,
+    /// By world, the bots that are out of the directory while their inboxes or conversations may remain.
+    swept: BTreeMap<Slug, Vec<Slug>>,
 }
 
 impl DirectoryRole {
@@ -40,6 +44,7 @@ impl DirectoryRole {
             runner,
             bus,
             paused_at,
+            swept: BTreeMap::new(),
         }
     }
 
@@ -64,31 +69,71 @@ impl DirectoryRole {
 
     /// Removes expired bots and, if `for_silence` is set, closes silent conversations.
     pub async fn look(&mut self, for_silence: bool) -> PortResult<()> {
-        let store = self.runner.store();
-        let now = self.runner.clock().now();
+        let runner = self.runner.clone();
+        let store = runner.store();
+        let now = runner.clock().now();
+        let expired_before = super::expired_before(&runner, now);
+        let sweeping = runner.sweeping.lock().await;
+        self.forget_returned().await?;
         let mut gone: BTreeMap<Slug, Vec<Slug>> = BTreeMap::new();
-        let sweeping = self.runner.sweeping.lock().await;
-        for (world, bot) in store.sweep_directory(now).await? {
+        for (world, bot) in store.sweep_directory(expired_before).await? {
             gone.entry(world).or_default().push(bot.name);
         }
         for (name, bots) in gone {
             metrics::counter!(metric::BOTS_LOST).increment(bots.len() as u64);
             tracing::info!(world.name = %name, bots = bots.len(), "bots disappeared without leaving");
-            if let Some(world) = self.runner.worlds().get(&name) {
-                let ended = clean_up_after(&world, &bots, store, &self.bus, now).await?;
-                let inboxes = orphaned_inboxes(&world, &bots, ended, store, now).await?;
-                if !inboxes.is_empty() {
-                    self.bus.remove(&world.name, &inboxes).await?;
-                }
+            self.swept.entry(name).or_default().extend(bots);
+        }
+        for (name, bots) in std::mem::take(&mut self.swept) {
+            if let Err(error) = self.see_off(&name, &bots, now).await {
+                tracing::warn!(world.name = %name, %error, "what expired bots left behind can't be removed yet");
+                self.swept.insert(name, bots);
             }
         }
         drop(sweeping);
-        for (name, messages) in store.count_lost(now).await? {
+        for (name, messages) in store.count_lost(expired_before).await? {
             metrics::counter!(metric::MESSAGES_LOST).increment(messages);
             tracing::warn!(world.name = %name, messages, "messages were lost with the process that held them");
         }
         if for_silence {
             self.end_silent(now).await?;
+        }
+        Ok(())
+    }
+
+    /// Leaves alone what belongs to a bot that has taken the name of a swept one.
+    async fn forget_returned(&mut self) -> PortResult<()> {
+        let store = self.runner.store();
+        for (world, swept) in &mut self.swept {
+            let mut after = None;
+            loop {
+                let page = store.bots(
+                    world,
+                    DateTime::UNIX_EPOCH,
+                    after.as_ref(),
+                    BOTS_AT_ONCE_MAX,
+                );
+                let listed: BTreeSet<_> = page.await?.into_iter().map(|bot| bot.name).collect();
+                swept.retain(|name| !listed.contains(name));
+                after = listed.last().cloned();
+                if after.is_none() {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes what these swept bots have left behind.
+    async fn see_off(&self, world: &Slug, bots: &[Slug], now: DateTime<Utc>) -> PortResult<()> {
+        let Some(world) = self.runner.worlds().get(world) else {
+            return Ok(());
+        };
+        let store = self.runner.store();
+        let ended = clean_up_after(&world, bots, store, &self.bus, now).await?;
+        let inboxes = orphaned_inboxes(&world, bots, ended, store, now).await?;
+        if !inboxes.is_empty() {
+            self.bus.remove(&world.name, &inboxes).await?;
         }
         Ok(())
     }
@@ -104,7 +149,9 @@ impl DirectoryRole {
         if store.is_paused(&self.world).await? {
             self.paused_at = now;
         }
-        let before = now - TimeDelta::seconds(bots.patience_seconds.into());
+        // A line renews a conversation as a heartbeat does a lease, and nobody can speak in an outage either.
+        let patience = LeaseTerm::of_bots(bots.patience_seconds);
+        let before = self.runner.contact.expired_before(patience, now) - patience.length;
         if before < self.paused_at {
             return Ok(());
         }
@@ -150,12 +197,27 @@ async fn orphaned_inboxes(
     Ok(inboxes.collect::<BTreeSet<_>>().into_iter().collect())
 }
 
-/// Closes these bots' conversations and removes their inboxes. Returns the closed conversations.
+/// Closes these bots' conversations and removes their inboxes, each even if the other fails. Returns the closed
+/// conversations.
 pub(crate) async fn clean_up_after(
     world: &World,
     bots: &[Slug],
     store: &Arc<dyn Store>,
     bus: &Arc<dyn Bus>,
+    now: DateTime<Utc>,
+) -> PortResult<Vec<Conversation>> {
+    let ended = close_conversations(world, bots, store, now).await;
+    let inboxes = world.inboxes_of_bots(bots);
+    if !inboxes.is_empty() {
+        bus.remove(&world.name, &inboxes).await?;
+    }
+    ended
+}
+
+async fn close_conversations(
+    world: &World,
+    bots: &[Slug],
+    store: &Arc<dyn Store>,
     now: DateTime<Utc>,
 ) -> PortResult<Vec<Conversation>> {
     let mut ended = Vec::new();
@@ -171,10 +233,6 @@ pub(crate) async fn clean_up_after(
                 ended.push(conversation);
             }
         }
-    }
-    let inboxes = world.inboxes_of_bots(bots);
-    if !inboxes.is_empty() {
-        bus.remove(&world.name, &inboxes).await?;
     }
     Ok(ended)
 }

@@ -134,10 +134,8 @@ impl BotsRole {
         let Some(world) = self.runner.worlds().get(name) else {
             return Err(PortError::terminal("no such world", name));
         };
-        let _kept = self.keep_lease();
         let topology = world.topology_of_bots(&self.arriving);
         self.bus.declare(&topology).await?;
-        self.runner.store().renew_lease(self.lease()).await?;
         self.runner.look_for_newcomers(name).await;
         metrics::counter!(metric::BOTS_CAME).increment(self.arriving.len() as u64);
         let arrived = std::mem::take(&mut self.arriving);
@@ -165,18 +163,16 @@ impl BotsRole {
         Ok(())
     }
 
-    /// Renews the lease until the handle is dropped: setting up a crowd may take longer than a lease lasts.
-    fn keep_lease(&self) -> AbortOnDropHandle<()> {
-        let (runner, host) = (self.runner.clone(), self.options.host);
+    /// Renews the lease until the handle is dropped. On a task of its own, because a turn that sets up a crowd may
+    /// take longer than a lease lasts.
+    pub(super) fn keep_lease(&self) -> AbortOnDropHandle<()> {
+        let runner = self.runner.clone();
+        let held_lease = self.held_lease.clone();
+        let host = self.options.host;
         let seconds = self.rules.lease_seconds;
         let keep = async move {
-            loop {
-                tokio::time::sleep(Duration::from_secs(seconds.into()) / 4).await;
-                let renewed = lease(&runner, host, seconds);
-                if let Err(error) = runner.store().renew_lease(renewed).await {
-                    tracing::debug!(%error, "the lease of bots is not renewed yet");
-                }
-            }
+            let write = |_| runner.store().renew_lease(lease(&runner, host, seconds));
+            held_lease.keep(&**runner.clock(), write).await;
         };
         AbortOnDropHandle::new(tokio::spawn(keep))
     }

@@ -13,11 +13,12 @@ pub(crate) mod pair_queues;
 use crate::bots::consumer_groups::ConsumerGroups;
 use crate::bots::feeds::Habits;
 use crate::bots::pair_queues::Listeners;
+use crate::lease::{HeldLease, LeaseTerm};
 use crate::relay::RelayHandle;
 use crate::retry::Backoff;
 use crate::step::StepRunner;
 use crate::worker::character::{AckMode, Concurrency, Handling, RoleFactory};
-use chrono::TimeDelta;
+use chrono::{DateTime, Utc};
 use futures::StreamExt;
 use parlor_engine::mechanics::bots::{Acknowledge, Bots};
 use parlor_model::dice::Roll;
@@ -76,6 +77,8 @@ pub struct BotsRole {
     bus: Arc<dyn Bus>,
     factory: RoleFactory,
     director: Arc<dyn Director>,
+    /// Covers all hosted bots.
+    held_lease: Arc<HeldLease>,
     /// The hosted bots.
     held: Vec<Slug>,
     /// The hosted bots that no role acts for yet.
@@ -139,6 +142,7 @@ impl BotsRole {
             roll: Dice::new(runtime.engine.seed(), options.host).roll("bots"),
             habits: Habits::new(runner.clone(), options.world.clone(), options.keys.clone()),
             listeners: Listeners::new(factory.clone()),
+            held_lease: Arc::new(HeldLease::new(LeaseTerm::of_bots(rules.lease_seconds))),
             options,
             rules,
             runner,
@@ -190,7 +194,8 @@ impl BotsRole {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut backoff = Backoff::new(self.options.host);
-        let (mut renewed_at, mut acted_at) = (Instant::now(), Instant::now());
+        let mut acted_at = Instant::now();
+        let _kept = self.keep_lease();
         self.stop_acting = cancel.child_token();
         loop {
             tokio::select! {
@@ -201,7 +206,7 @@ impl BotsRole {
                     continue;
                 }
             }
-            let turn = self.turn(&mut renewed_at, &mut acted_at, cancel);
+            let turn = self.turn(&mut acted_at, cancel);
             match cancel.run_until_cancelled(turn).await {
                 None => return Ok(()),
                 Some(Ok(())) => backoff = Backoff::new(self.options.host),
@@ -217,19 +222,14 @@ impl BotsRole {
         }
     }
 
-    /// One turn: renews the lease if due, adds missing bots, and lets each bot act.
-    async fn turn(
-        &mut self,
-        renewed_at: &mut Instant,
-        acted_at: &mut Instant,
-        cancel: &CancellationToken,
-    ) -> PortResult<()> {
+    /// One turn: makes up for a lapse of the lease, adds missing bots, and lets each bot act.
+    async fn turn(&mut self, acted_at: &mut Instant, cancel: &CancellationToken) -> PortResult<()> {
         let wanted = usize::try_from(self.options.count).unwrap_or(usize::MAX);
-        let lease = Duration::from_secs(self.rules.lease_seconds.into());
-        if renewed_at.elapsed() >= lease / 4 && !self.held.is_empty() {
-            let kept = self.runner.store().renew_lease(self.lease()).await?;
-            *renewed_at = Instant::now();
-            if !kept {
+        let lease = self.lease();
+        if !self.held.is_empty() && self.held_lease.has_lapsed(lease.now) {
+            let is_held = self.runner.store().renew_lease(lease).await?;
+            self.held_lease.note_renewal(lease.now, is_held);
+            if !is_held {
                 self.handle_lost_lease(cancel);
             }
         }
@@ -240,7 +240,6 @@ impl BotsRole {
         self.let_go().await?;
         if self.held.len() < wanted {
             self.add_missing(wanted).await?;
-            *renewed_at = Instant::now();
         }
         let span = acted_at.elapsed();
         *acted_at = Instant::now();
@@ -375,11 +374,28 @@ impl BotsRole {
 /// A lease for this host, starting now.
 fn lease(runner: &StepRunner, host: Uuid, seconds: u32) -> Lease {
     let now = runner.clock().now();
+    let term = LeaseTerm::of_bots(seconds);
     Lease {
         host,
         now,
-        until: now + TimeDelta::seconds(seconds.into()),
+        until: term.until(now),
+        expired_before: runner.contact.expired_before(term, now),
     }
+}
+
+/// A bot of one of the runner's worlds is gone if its lease ended before the time returned. One time serves all
+/// worlds, because they share one sweep.
+pub fn expired_before(runner: &StepRunner, now: DateTime<Utc>) -> DateTime<Utc> {
+    let of_world = |world: &Arc<World>| {
+        let seconds = runner.runtime(&world.name)?.engine.bots()?.lease_seconds;
+        Some(
+            runner
+                .contact
+                .expired_before(LeaseTerm::of_bots(seconds), now),
+        )
+    };
+    let worlds = runner.worlds().all();
+    worlds.iter().filter_map(of_world).min().unwrap_or(now)
 }
 
 /// An error that may pass if the bot asks again.

@@ -10,7 +10,7 @@ use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::{ConversationFilter, Store};
-use parlor_workers::{Casting, StepRunner, WorldRuntime};
+use parlor_workers::{Casting, StepRunner, WorldRuntime, bots};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -243,7 +243,8 @@ impl CatalogueFollower {
     /// Passes any changes to the runner. Returns false if that fails for `wanted`. Failures are logged and retried.
     async fn look(&self, wanted: Option<&Slug>) -> bool {
         let mut casts = self.casts.lock().await;
-        let changed = match casts.read(&*self.store, self.clock.now()).await {
+        let expired_before = bots::expired_before(&self.runner, self.clock.now());
+        let changed = match casts.read(&*self.store, expired_before).await {
             Ok(changed) => changed,
             Err(error) => {
                 // Only a debug message: the parts that need the store report its outage.
@@ -406,6 +407,7 @@ mod tests {
             host: Uuid::from_u128(1),
             now,
             until: now + TimeDelta::seconds(2),
+            expired_before: now,
         };
         let name = Slug::new("sleepy").unwrap();
         let bots = [NewBot {

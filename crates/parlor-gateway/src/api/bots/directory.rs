@@ -51,15 +51,19 @@ pub(crate) async fn directory(
     let world = bot_world(&viewer, &app, query.world.as_deref())?;
     let (limit, slug) = (limit(query.limit)?, &world.name);
     let after = query.cursor.as_deref().map(after).transpose()?;
-    let now = app.clock.now();
+    let expired_before = app.bots.expired_before(app.clock.now());
     let store = &app.store;
     let mut bots = match query.name.as_deref() {
         Some(name) if !name.is_empty() => {
-            with_prefix(store.as_ref(), slug, now, name, after, limit + 1).await?
+            with_prefix(store.as_ref(), slug, expired_before, name, after, limit + 1).await?
         }
-        _ => store.bots(slug, now, after.as_ref(), limit + 1).await?,
+        _ => {
+            store
+                .bots(slug, expired_before, after.as_ref(), limit + 1)
+                .await?
+        }
     };
-    let count = store.bots_count(slug, now).await?;
+    let count = store.bots_count(slug, expired_before).await?;
     let busy = store.busy(slug).await?;
     let more = bots.len() > limit as usize;
     bots.truncate(limit as usize);
@@ -80,7 +84,7 @@ pub(crate) async fn directory(
 async fn with_prefix(
     store: &dyn Store,
     world: &Slug,
-    now: DateTime<Utc>,
+    expired_before: DateTime<Utc>,
     prefix: &str,
     after: Option<Slug>,
     limit: u32,
@@ -92,10 +96,14 @@ async fn with_prefix(
     };
     let mut bots = Vec::new();
     if after.as_ref().is_none_or(|after| *after < first) {
-        bots.extend(store.bot(world, &first, now).await?);
+        bots.extend(store.bot(world, &first, expired_before).await?);
     }
     let after = after.map_or(first.clone(), |after| after.max(first));
-    bots.extend(store.bots(world, now, Some(&after), limit).await?);
+    bots.extend(
+        store
+            .bots(world, expired_before, Some(&after), limit)
+            .await?,
+    );
     bots.retain(|bot| bot.name.as_str().starts_with(&prefix));
     Ok(bots)
 }

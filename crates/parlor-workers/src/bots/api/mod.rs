@@ -5,10 +5,12 @@ mod posts;
 
 pub use self::bus::BotApiRole;
 use crate::bots::feeds::FeedService;
-use crate::bots::{directory, lease, try_later};
+use crate::bots::{directory, expired_before, lease, try_later};
+use crate::lease::LeaseTerm;
 use crate::relay::RelayHandle;
 use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
+use chrono::{DateTime, Utc};
 use parlor_engine::mechanics::bots::Bots;
 use parlor_model::{
     Character, Conversation, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
@@ -55,9 +57,9 @@ impl BotService {
 
     async fn register(&self, world: &Slug, name: Option<String>) -> Result<BotReply, BotError> {
         let (world, bots) = self.world(world)?;
-        let now = self.runner.clock().now();
+        let expired_before = self.expired_before(self.runner.clock().now());
         let store = self.runner.store();
-        if store.bots_count(&world.name, now).await? >= FOREIGN_MAX {
+        if store.bots_count(&world.name, expired_before).await? >= FOREIGN_MAX {
             return Err(BotError::refused("full", "the directory is full"));
         }
         let wanted = name.as_deref().map(slug).transpose()?;
@@ -109,8 +111,8 @@ impl BotService {
         let (world, name) = (slug()?, slug()?);
         let (world, bots) = self.world(&world)?;
         let store = self.runner.store();
-        let now = self.runner.clock().now();
-        let bot = store.bot(&world.name, &name, now).await?;
+        let expired_before = self.expired_before(self.runner.clock().now());
+        let bot = store.bot(&world.name, &name, expired_before).await?;
         let has_key = |bot: &BotRecord| {
             let kept = bot.key_digest.as_deref();
             kept.is_some_and(|kept| is_same_digest(kept, &digest(key)))
@@ -130,10 +132,10 @@ impl BotService {
         let (world, _) = self.world(world)?;
         let after = after.as_deref().map(slug).transpose()?;
         let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
-        let now = self.runner.clock().now();
+        let expired_before = self.expired_before(self.runner.clock().now());
         let store = self.runner.store();
         let mut bots = store
-            .bots(&world.name, now, after.as_ref(), limit + 1)
+            .bots(&world.name, expired_before, after.as_ref(), limit + 1)
             .await?;
         let more = bots.len() > limit as usize;
         bots.truncate(limit as usize);
@@ -149,6 +151,9 @@ impl BotService {
         text: Option<String>,
     ) -> Result<BotReply, BotError> {
         let (world, bots, bot) = self.bot_of(key).await?;
+        if let Some(text) = &text {
+            check_length("line", text)?;
+        }
         self.runner.look_for_newcomers(&world.name).await;
         let world = self.runner.worlds().get(&world.name).unwrap_or(world);
         let to = match to {
@@ -354,12 +359,19 @@ impl BotApi for BotService {
         let character = world.foreign_bot(&bot.name);
         let inbox = world.inbox_of(&character);
         self.bus.declare(&world.topology_of(character)).await?;
+        let renew_every = LeaseTerm::of_bots(bots.lease_seconds).renew_every;
         Ok(KeyHolder {
             inbox,
             world: world.name.clone(),
             name: bot.name,
-            renew_seconds: (bots.lease_seconds / 4).max(1),
+            renew_seconds: u32::try_from(renew_every.as_secs())
+                .unwrap_or(u32::MAX)
+                .max(1),
         })
+    }
+
+    fn expired_before(&self, now: DateTime<Utc>) -> DateTime<Utc> {
+        expired_before(&self.runner, now)
     }
 }
 

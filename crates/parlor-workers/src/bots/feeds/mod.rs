@@ -263,9 +263,12 @@ impl FeedService {
     /// Fails unless the name belongs to a current character or bot, or has posts or follows.
     async fn check_known(&self, name: &Slug) -> Result<(), BotError> {
         let (store, world) = (self.runner.store(), self.runtime.engine.world());
-        let now = self.runner.clock().now();
+        let expired_before = super::expired_before(&self.runner, self.runner.clock().now());
         let known = world.character(name).is_some()
-            || store.bot(&world.name, name, now).await?.is_some()
+            || store
+                .bot(&world.name, name, expired_before)
+                .await?
+                .is_some()
             || store.standing(&world.name, name).await? != Default::default();
         if known {
             return Ok(());
