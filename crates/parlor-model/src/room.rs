@@ -10,6 +10,7 @@ use crate::session::{LineChanges, LineEdit};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 /// Identifies a member within one room. Never reused.
@@ -63,6 +64,23 @@ pub struct RoomState {
     pub changes: u32,
     /// The most recently edited lines, oldest first; other processes use them to find what to announce.
     pub changed: Vec<MessageId>,
+    /// The connections that were given up, but may still be open.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lapses: Vec<RoomLapse>,
+    /// How often somebody was added to the audience of earlier lines; an edit that began before starts over.
+    pub admissions: u32,
+}
+
+/// What a person has missed since the process that holds their connection was taken for dead.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomLapse {
+    pub seat: SeatNumber,
+    pub host: Uuid,
+    pub since: DateTime<Utc>,
+    /// The orders of the lines that they would have heard.
+    pub lines: Vec<RangeInclusive<u32>>,
+    /// The pending turns that follow from those lines.
+    pub turns: Vec<MessageId>,
 }
 
 /// Identifies a character in a room.
@@ -241,6 +259,12 @@ impl Room {
     /// Everybody who is at the table.
     pub fn present(&self) -> impl Iterator<Item = &RoomMember> {
         self.members.iter().filter(|member| member.is_present())
+    }
+
+    /// What this seat has missed at this host.
+    pub fn lapse(&self, seat: SeatNumber, host: Uuid) -> Option<&RoomLapse> {
+        let mut lapses = self.state.lapses.iter();
+        lapses.find(|lapse| lapse.seat == seat && lapse.host == host)
     }
 
     pub fn name_of(&self, seat: SeatNumber) -> Name {

@@ -8,6 +8,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
+use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -95,4 +96,13 @@ pub trait RoomStore: Send + Sync {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>>;
+
+    /// Adds a seat to the audience of the lines with these orders, where it is missing. Audiences stay sorted, and the
+    /// room's revision stays as it is.
+    async fn add_to_audience(
+        &self,
+        room: ConversationId,
+        seat: SeatNumber,
+        orders: RangeInclusive<u32>,
+    ) -> PortResult<()>;
 }

@@ -108,7 +108,10 @@ pub struct RoomSlot {
 /// What a connection is told. Lines come in their order, each once, and only those that its person heard.
 #[derive(Debug, Clone, PartialEq)]
 pub enum RoomUpdate {
-    Line(Arc<NamedRoomLine>),
+    /// New lines, oldest first. However many a process finds at once, they take one place in the connection's queue.
+    Lines(Vec<Arc<NamedRoomLine>>),
+    /// The room had given this connection up. No line follows until [`RoomApi::confirm`] is called.
+    Withheld,
     /// A line has changed to this.
     Changed(Arc<NamedRoomLine>),
     /// A character writes another version of this line.
@@ -231,6 +234,13 @@ pub trait RoomApi: Send + Sync {
         slot: RoomSlot,
         line: SentRoomLine,
     ) -> Result<Option<NamedRoomLine>, RoomError>;
+
+    /// Confirms, after [`RoomUpdate::Withheld`], that a connection is still open and that all that its client has sent
+    /// is handled. Its person joins the audience of the lines that they would have heard, and is sent them.
+    ///
+    /// # Errors
+    /// [`RoomError`]; lines are then still withheld, so call it again.
+    async fn confirm(&self, slot: RoomSlot) -> Result<(), RoomError>;
 
     /// Ends a connection. A person leaves the table when their last connection ends.
     async fn disconnect(&self, slot: RoomSlot);

@@ -6,6 +6,7 @@
 mod addressing;
 mod changes;
 mod gossip;
+mod lapses;
 mod seating;
 mod stake;
 

@@ -4,6 +4,7 @@
 
 mod cards;
 mod generation;
+mod lapses;
 mod mechanics;
 mod posting;
 mod rooms;

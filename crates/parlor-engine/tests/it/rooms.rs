@@ -23,14 +23,14 @@ const CAST: [&str; 8] = [
 /// The last two stay outside.
 const SEATED: usize = 6;
 
-struct Table {
-    engine: Engine,
-    room: Room,
+pub(crate) struct Table {
+    pub(crate) engine: Engine,
+    pub(crate) room: Room,
     said: u128,
 }
 
 impl Table {
-    fn new(settings: &Value, people: &[&str], seed: u64) -> Self {
+    pub(crate) fn new(settings: &Value, people: &[&str], seed: u64) -> Self {
         let character = |(n, name): (usize, &&str)| Character {
             dialect: "d".into(),
             likes: if *name == "Ross" {
@@ -78,7 +78,7 @@ impl Table {
         }
     }
 
-    fn seat(&self, name: &str) -> u32 {
+    pub(crate) fn seat(&self, name: &str) -> u32 {
         self.engine
             .rooms()
             .unwrap()
@@ -86,7 +86,7 @@ impl Table {
             .unwrap()
     }
 
-    fn say(&mut self, who: &str, text: &str, whisper: &[&str]) -> RoomLine {
+    pub(crate) fn say(&mut self, who: &str, text: &str, whisper: &[&str]) -> RoomLine {
         self.said += 1;
         let line = PersonLine {
             id: MessageId(Uuid::from_u128(self.said)),

@@ -4,12 +4,13 @@ use crate::house::House;
 use crate::usage::not_here;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
 use parlor_ports::witnesses::{PrivateSearch, Witnesses};
 use std::collections::HashMap;
+use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 #[async_trait]
@@ -48,6 +49,15 @@ impl RoomStore for House {
         _: DateTime<Utc>,
         _: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>> {
+        not_here()
+    }
+
+    async fn add_to_audience(
+        &self,
+        _: ConversationId,
+        _: SeatNumber,
+        _: RangeInclusive<u32>,
+    ) -> PortResult<()> {
         not_here()
     }
 }

@@ -6,11 +6,12 @@ use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
 use sqlx::types::Json;
+use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 macro_rules! rooms {
@@ -70,6 +71,10 @@ WITH gone AS (
     INSERT INTO room_hosts (id, alive_until) VALUES ($1, $3) ON CONFLICT (id) DO UPDATE SET alive_until = $3
 )
 SELECT id FROM room_hosts WHERE alive_until >= $2 UNION SELECT $1";
+const ADD_TO_AUDIENCE_SQL: &str = "
+UPDATE room_lines SET line = jsonb_set(line, '{audience}', (
+    SELECT jsonb_agg(seat ORDER BY seat) FROM jsonb_array_elements((line -> 'audience') || to_jsonb($2::bigint)) seat))
+WHERE room_id = $1 AND line_order BETWEEN $3 AND $4 AND NOT (line -> 'audience') @> to_jsonb($2::bigint)";
 
 decode_fields! {
     Room: id, world, owner, revision, created_at, updated_at, state, members;
@@ -158,6 +163,23 @@ impl RoomStore for PostgresStore {
     ) -> PortResult<Vec<Uuid>> {
         let renew = query!(RENEW_HOST_SQL, host, now, until);
         self.rows("can't renew the lease of a room host", renew, first)
+            .await
+    }
+
+    async fn add_to_audience(
+        &self,
+        room: ConversationId,
+        seat: SeatNumber,
+        orders: RangeInclusive<u32>,
+    ) -> PortResult<()> {
+        let add = query!(
+            ADD_TO_AUDIENCE_SQL,
+            room,
+            seat,
+            *orders.start(),
+            *orders.end()
+        );
+        self.execute("can't add to the audience of lines", add)
             .await
     }
 }

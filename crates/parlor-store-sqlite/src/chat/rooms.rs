@@ -9,11 +9,12 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
 use rusqlite::Connection;
+use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 macro_rules! rooms {
@@ -52,6 +53,11 @@ const REVISION: &str = "SELECT revision FROM rooms WHERE id = ?1";
 const FORGET_HOSTS: &str = "DELETE FROM room_hosts WHERE alive_until < ?1";
 const RENEW_HOST: &str =
     "INSERT INTO room_hosts VALUES (?1, ?2) ON CONFLICT (id) DO UPDATE SET alive_until = ?2";
+const ADD_TO_AUDIENCE: &str = "UPDATE room_lines SET audience = audience || ?2 || ' ',
+     line = json_set(line, '$.audience', (SELECT json_group_array(value ORDER BY value)
+         FROM json_each(json_insert(room_lines.line, '$.audience[#]', ?2), '$.audience')))
+     WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND ord BETWEEN ?3 AND ?4
+     AND instr(audience, ' ' || ?2 || ' ') = 0";
 
 decode_fields! {
     Room: id, world, owner, revision, created_at, updated_at, state, members;
@@ -157,6 +163,20 @@ impl RoomStore for SqliteStore {
             tx.run(FORGET_HOSTS, params![now])?;
             tx.run(RENEW_HOST, params![host, until])?;
             tx.rows("SELECT id FROM room_hosts", [], decode)
+        })
+        .await
+    }
+
+    async fn add_to_audience(
+        &self,
+        room: ConversationId,
+        seat: SeatNumber,
+        orders: RangeInclusive<u32>,
+    ) -> PortResult<()> {
+        self.write("add to the audience of lines", move |tx| {
+            let values = params![room, seat, *orders.start(), *orders.end()];
+            tx.run(ADD_TO_AUDIENCE, values)?;
+            Ok(())
         })
         .await
     }

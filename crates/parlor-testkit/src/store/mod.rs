@@ -199,6 +199,7 @@ macro_rules! store_conformance {
             a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone
             a_host_of_rooms_lives_until_its_time
             a_changed_line_of_a_room_keeps_its_place
+            a_seat_joins_the_audience_of_earlier_lines_once
             a_guest_says_ten_lines_and_becomes_an_account
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world

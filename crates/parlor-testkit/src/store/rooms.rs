@@ -231,3 +231,24 @@ pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
         Ok(lines)
     );
 }
+
+/// Only those lines change, and only in their audience.
+pub async fn a_seat_joins_the_audience_of_earlier_lines_once(store: Arc<dyn Store>) {
+    let room = Room {
+        revision: 2,
+        ..room(&store).await
+    };
+    let audiences: [&[u32]; 4] = [&[11], &[2, 11], &[1, 11], &[11]];
+    let lines = (1..).zip(audiences).map(|(n, seats)| line(n, ben(), seats));
+    let mut lines: Vec<_> = lines.collect();
+    assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
+    for _ in 0..2 {
+        assert_eq!(store.add_to_audience(room.id, 1, 2..=3).await, Ok(()));
+    }
+    lines[1].audience = vec![1, 2, 11];
+    let all = store.room_lines(RoomLineFilter::first(room.id, 9)).await;
+    assert_eq!(all, Ok(lines));
+    let heard = RoomLineFilter::latest_of(room.id, 1, 9);
+    assert_eq!(orders(&store, heard).await, [2, 3]);
+    assert_eq!(store.room(room.id).await, Ok(Some(room)));
+}

@@ -1,8 +1,9 @@
 //! A room as one process holds it: its latest state, who is connected here, and the one way to change it.
 
+use super::listeners::RoomListeners;
 use crate::chat::limits::ConnectionPermit;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::chat::ChatError;
 use parlor_ports::room_store::RoomLineFilter;
@@ -13,31 +14,24 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
 use uuid::Uuid;
 
-/// Most updates queued for a connection; a client that falls further behind is disconnected.
-const UPDATES_MAX: usize = 256;
 /// Most attempts at a change when other processes keep committing first.
-const CHANGE_TRIES_MAX: usize = 16;
+pub(super) const CHANGE_TRIES_MAX: usize = 16;
 /// How many of other processes' lines are read per query.
 const READ_AT_ONCE: u32 = 200;
 
 pub(super) struct LocalRoom {
     pub(super) id: ConversationId,
+    /// This process.
+    host: Uuid,
     store: Arc<dyn Store>,
     /// `None` once it is gone.
     room: watch::Sender<Option<Arc<Room>>>,
     /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
     /// order.
     changing: Mutex<()>,
-    listeners: parking_lot::Mutex<Vec<RoomListener>>,
+    pub(super) listeners: RoomListeners,
     /// Held by the task that takes the characters' turns.
     pub(super) speaking: Arc<Mutex<()>>,
-}
-
-struct RoomListener {
-    slot: RoomSlot,
-    /// `None` once the client has fallen behind or lost its seat.
-    updates: Option<mpsc::Sender<RoomUpdate>>,
-    _permit: ConnectionPermit,
 }
 
 /// The right to change a room in this process.
@@ -47,13 +41,14 @@ pub(super) struct LockedRoom<'a> {
 }
 
 impl LocalRoom {
-    pub(super) fn new(store: Arc<dyn Store>, room: Room) -> Self {
+    pub(super) fn new(store: Arc<dyn Store>, room: Room, host: Uuid) -> Self {
         Self {
             id: room.id,
+            host,
             store,
             room: watch::Sender::new(Some(Arc::new(room))),
             changing: Mutex::default(),
-            listeners: parking_lot::Mutex::default(),
+            listeners: RoomListeners::default(),
             speaking: Arc::default(),
         }
     }
@@ -75,46 +70,22 @@ impl LocalRoom {
     }
 
     pub(super) fn has_listeners(&self) -> bool {
-        !self.listeners.lock().is_empty()
+        !self.listeners.is_empty()
     }
 
     /// Records in the room which members are connected to `host`, based on the local listeners.
     pub(super) fn note_connections(&self, room: &mut Room, host: Uuid) {
-        let listeners = self.listeners.lock();
-        for member in &mut room.members {
-            let is_here =
-                member.has_seat() && listeners.iter().any(|one| one.slot.seat == member.seat);
-            match (is_here, member.hosts.contains(&host)) {
-                (true, false) => member.hosts.push(host),
-                (false, true) => forget_hosts(member, &[host]),
-                _ => {}
-            }
-        }
+        self.listeners.note_in(room, host);
     }
 
     /// Removes a local connection, without recording that in the room yet.
     pub(super) fn unlisten(&self, slot: RoomSlot) {
-        self.listeners.lock().retain(|one| one.slot != slot);
+        self.listeners.remove(slot);
     }
 
     /// Sends an update to the local connections of these seats.
     pub(super) fn send(&self, seats: &[SeatNumber], update: &RoomUpdate) {
-        let is_meant = |one: &&mut RoomListener| seats.contains(&one.slot.seat);
-        for listener in self.listeners.lock().iter_mut().filter(is_meant) {
-            let is_full = |updates: &mut mpsc::Sender<_>| updates.try_send(update.clone()).is_err();
-            listener
-                .updates
-                .take_if(|updates| is_full(updates) || *update == RoomUpdate::Gone);
-        }
-    }
-}
-
-/// Removes hosts from a member. An away member with no connection left is seated again when they next connect.
-pub(super) fn forget_hosts(member: &mut RoomMember, gone: &[Uuid]) {
-    let had_some = !member.hosts.is_empty();
-    member.hosts.retain(|host| !gone.contains(host));
-    if had_some && member.hosts.is_empty() && member.standing == MemberStanding::Away {
-        member.standing = MemberStanding::Seated;
+        self.listeners.send(seats, update);
     }
 }
 
@@ -125,13 +96,7 @@ impl LockedRoom<'_> {
         slot: RoomSlot,
         permit: ConnectionPermit,
     ) -> mpsc::Receiver<RoomUpdate> {
-        let (sender, updates) = mpsc::channel(UPDATES_MAX);
-        self.local.listeners.lock().push(RoomListener {
-            slot,
-            updates: Some(sender),
-            _permit: permit,
-        });
-        updates
+        self.local.listeners.add(slot, permit)
     }
 
     /// Changes the room, stores it with the line that `change` returns, and notifies local listeners. If another
@@ -147,6 +112,7 @@ impl LockedRoom<'_> {
             let mut room = Room::clone(&before);
             let line = change(&mut room)?;
             RoomRules::make_room_for_newcomers(&mut room, &before);
+            RoomRules::follow_lapses(&mut room, &before, line.as_ref(), self.local.host);
             if room == *before {
                 return Ok(None);
             }
@@ -183,14 +149,14 @@ impl LockedRoom<'_> {
         mut change: impl FnMut(&mut Room, &RoomLine) -> Result<Option<RoomLine>, RoomError> + Send,
     ) -> Result<Option<RoomLine>, RoomError> {
         for _ in 0..CHANGE_TRIES_MAX {
-            let seen = self.local.room()?.state.changes;
+            let seen = self.local.room()?;
             let line = self.local.store.room_line(self.local.id, id).await?;
             let line = line.ok_or(ChatError::UnknownLine(id))?;
             let mut outcome = None;
             self.change(|room| {
-                outcome = (room.state.changes == seen)
-                    .then(|| change(room, &line))
-                    .transpose()?;
+                let is_current = room.state.changes == seen.state.changes
+                    && room.state.admissions == seen.state.admissions;
+                outcome = is_current.then(|| change(room, &line)).transpose()?;
                 Ok(outcome.clone().flatten())
             })
             .await?;
@@ -208,17 +174,8 @@ impl LockedRoom<'_> {
             return Ok(());
         };
         let room = store.room(id).await?;
-        let (mut lines, last) = (Vec::new(), room.as_ref().map_or(0, |room| room.state.lines));
-        let mut filter = RoomLineFilter {
-            after: before.state.lines,
-            before: last + 1,
-            ..RoomLineFilter::first(id, READ_AT_ONCE)
-        };
-        while filter.after < last {
-            let more = store.room_lines(filter).await?;
-            filter.after = more.last().map_or(last, |line| line.order);
-            lines.extend(more);
-        }
+        let last = room.as_ref().map_or(0, |room| room.state.lines);
+        let mut lines = self.lines_between(before.state.lines, last).await?;
         if let Some(state) = room.as_ref().map(|room| &room.state) {
             let unseen = state.changes.saturating_sub(before.state.changes) as usize;
             for changed in &state.changed[state.changed.len().saturating_sub(unseen)..] {
@@ -226,8 +183,28 @@ impl LockedRoom<'_> {
                 lines.extend(line.filter(|line| line.order <= before.state.lines));
             }
         }
+        if let Some(room) = &room {
+            let listeners = &self.local.listeners;
+            listeners.withhold_from_struck(&before, room, self.local.host);
+        }
         self.publish(&before, room, lines);
         Ok(())
+    }
+
+    /// All lines after the order `after`, up to and including `last`.
+    pub(super) async fn lines_between(&self, after: u32, last: u32) -> PortResult<Vec<RoomLine>> {
+        let mut lines = Vec::new();
+        let mut filter = RoomLineFilter {
+            after,
+            before: last + 1,
+            ..RoomLineFilter::first(self.local.id, READ_AT_ONCE)
+        };
+        while filter.after < last {
+            let more = self.local.store.room_lines(filter).await?;
+            filter.after = more.last().map_or(last, |line| line.order);
+            lines.extend(more);
+        }
+        Ok(lines)
     }
 
     fn publish(
@@ -248,21 +225,19 @@ impl LockedRoom<'_> {
             if !presence(room).eq(presence(before)) {
                 local.send(&stay, &RoomUpdate::Presence(room.clone()));
             }
-            for line in lines {
-                let line = Arc::new(room.named(line));
-                let update = if line.line.order > before.state.lines {
-                    RoomUpdate::Line(line.clone())
-                } else {
-                    RoomUpdate::Changed(line.clone())
-                };
-                local.send(&line.line.audience, &update);
+            let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
+            let (new, changed): (Vec<_>, Vec<_>) =
+                lines.partition(|one| one.line.order > before.state.lines);
+            local.listeners.send_lines(&new);
+            for one in changed {
+                local.send(&one.line.audience, &RoomUpdate::Changed(one.clone()));
             }
         }
         local.room.send_replace(room);
     }
 }
 
-fn busy() -> RoomError {
+pub(super) fn busy() -> RoomError {
     PortError::retryable("a room can't be changed", "too many changes at once").into()
 }
 

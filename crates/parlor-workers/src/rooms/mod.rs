@@ -8,9 +8,12 @@
 //!
 //! It is the step without the bus: the turns that characters are still to take are stored with the line that causes
 //! them, and taken by a process to which somebody is connected ([`speaker`]). Any number of processes may hold a room
-//! ([`local`]); each finds the others' changes in the store ([`watch`]).
+//! ([`local`]); each finds the others' changes in the store ([`watch`]). One that was taken for dead makes up for
+//! it ([`confirm`]).
 
+mod confirm;
 mod lines;
+mod listeners;
 mod local;
 mod memory;
 mod prompt;
@@ -22,6 +25,7 @@ mod watch;
 use crate::chat::completion::CompletionService;
 use crate::chat::limits::{ChatOptions, ConnectionCounter};
 use crate::chat::quota::LineQuota;
+use crate::lease::{HeldLease, LeaseTerm};
 use crate::step::{StepRunner, WorldRuntime};
 use local::LocalRoom;
 use parking_lot::Mutex;
@@ -33,7 +37,6 @@ use parlor_ports::rooms::RoomError;
 use parlor_ports::store::Store;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
@@ -54,8 +57,8 @@ struct RoomHost {
     shutdown: CancellationToken,
     local_rooms: Mutex<HashMap<ConversationId, Arc<LocalRoom>>>,
     connections: ConnectionCounter,
-    /// When this process last renewed its lease in the store.
-    renewed_at: Mutex<Option<Instant>>,
+    /// Covers all its connections.
+    lease: HeldLease,
     /// The paused worlds, whose characters don't speak.
     paused: Mutex<HashSet<Slug>>,
 }
@@ -79,12 +82,13 @@ impl RoomService {
             shutdown,
             local_rooms: Mutex::default(),
             connections: ConnectionCounter::default(),
-            renewed_at: Mutex::default(),
+            lease: HeldLease::new(LeaseTerm::ROOM_HOST),
             paused: Mutex::default(),
         }))
     }
 
-    /// Follows other processes' changes to the rooms held here, until shutdown.
+    /// Follows other processes' changes to the rooms held here, keeps this process's lease and tells who waits for
+    /// long, until shutdown.
     pub async fn watch(self) {
         let shutdown = self.0.shutdown.clone();
         shutdown.run_until_cancelled(self.0.watch()).await;

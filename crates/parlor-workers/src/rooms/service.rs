@@ -185,11 +185,8 @@ impl RoomApi for RoomService {
             rules
                 .seat_person(room, account, visitor.name.as_deref())
                 .map_err(full)?;
+            RoomRules::connect(room, seat, host.id, host.runner.clock().now());
             host.note_hosts(&local, room, &dead);
-            // The process that held their connection may have been killed. If not, it adds itself again.
-            if let Some(member) = room.member_mut(seat) {
-                member.hosts = vec![host.id];
-            }
             for turn in &mut room.state.turns {
                 if turn.asker == seat {
                     turn.host = host.id;
@@ -263,6 +260,10 @@ impl RoomApi for RoomService {
         }
         let room = local.room()?;
         Ok(known.map(|line| room.named(line)))
+    }
+
+    async fn confirm(&self, slot: RoomSlot) -> Result<(), RoomError> {
+        self.0.confirm(slot).await
     }
 
     async fn disconnect(&self, slot: RoomSlot) {

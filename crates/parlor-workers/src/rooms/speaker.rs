@@ -19,8 +19,6 @@ use tokio::time::{sleep, timeout};
 
 /// Most pieces of a line waiting to be shown.
 const PIECES_MAX: usize = 64;
-/// After this long without progress, clients are told that the answer is slow.
-const SLOW_AFTER: Duration = Duration::from_secs(6);
 /// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
 /// own.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -166,26 +164,18 @@ async fn speak(
     }
     let (pieces, mut found) = mpsc::channel::<String>(PIECES_MAX);
     let show = async {
-        let mut is_reported_slow = false;
-        loop {
-            match timeout(SLOW_AFTER, found.recv()).await {
-                Ok(None) => return,
-                Ok(Some(mut text)) => {
-                    while let Ok(more) = found.try_recv() {
-                        text.push_str(&more);
-                    }
-                    send(match turn.rewrites {
-                        Some(line) => RoomUpdate::RewritePiece(line, text),
-                        None => RoomUpdate::Piece {
-                            speaker: (turn.speaker, name.clone()),
-                            answers: turn.cause,
-                            text,
-                        },
-                    });
-                }
-                Err(_) if std::mem::replace(&mut is_reported_slow, true) => {}
-                Err(_) => send(RoomUpdate::Status(AnswerState::Slow, false)),
+        while let Some(mut text) = found.recv().await {
+            while let Ok(more) = found.try_recv() {
+                text.push_str(&more);
             }
+            send(match turn.rewrites {
+                Some(line) => RoomUpdate::RewritePiece(line, text),
+                None => RoomUpdate::Piece {
+                    speaker: (turn.speaker, name.clone()),
+                    answers: turn.cause,
+                    text,
+                },
+            });
         }
     };
     tokio::join!(prepared.speak(Some(pieces)), show).0

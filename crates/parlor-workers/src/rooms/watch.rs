@@ -1,8 +1,11 @@
 //! Keeps a process's rooms up to date with other processes' changes and with who is still connected.
 
 use super::RoomHost;
-use super::local::{LocalRoom, forget_hosts};
+use super::local::LocalRoom;
+use crate::lease::{LeaseRenewal, LeaseTerm};
+use chrono::{DateTime, Utc};
 use futures::StreamExt;
+use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, RoomMember};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
@@ -16,9 +19,10 @@ use uuid::Uuid;
 /// How often the store is polled for changes: when other servers share it, and when only commands do.
 const LOOK_EVERY: Duration = Duration::from_millis(150);
 const LOOK_ALONE_EVERY: Duration = Duration::from_secs(1);
-/// If a process has not renewed its lease for this long, the people connected to it count as away.
-const LEASE: Duration = Duration::from_secs(25);
-const RENEW_EVERY: Duration = Duration::from_secs(5);
+/// How often each room's list of connections is checked.
+const TIDY_EVERY: Duration = Duration::from_secs(5);
+/// How often to check who has waited for long.
+const CHECK_WAITS_EVERY: Duration = Duration::from_millis(250);
 /// Most rooms reloaded concurrently.
 const REFRESHING_MAX: usize = 8;
 
@@ -30,12 +34,56 @@ impl RoomHost {
         }
         let store = self.store();
         let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
-        let new = || Arc::new(LocalRoom::new(store.clone(), room));
+        let new = || Arc::new(LocalRoom::new(store.clone(), room, self.id));
         let mut local_rooms = self.local_rooms.lock();
         Ok(local_rooms.entry(id).or_insert_with(new).clone())
     }
 
+    /// The three run side by side, so that a store that does not answer keeps nobody from being told `slow`.
     pub(super) async fn watch(self: &Arc<Self>) {
+        tokio::join!(
+            self.keep_following(),
+            self.keep_lease(),
+            self.keep_checking_waits()
+        );
+    }
+
+    async fn keep_lease(&self) {
+        let write = |renewal: LeaseRenewal| async move {
+            if self.local_rooms.lock().is_empty() {
+                return Ok(false);
+            }
+            self.renew(renewal.until).await.map(|_| true)
+        };
+        self.lease.keep(&**self.runner.clock(), write).await;
+    }
+
+    /// Renews this process's lease. Returns the processes that can't be taken for dead.
+    async fn renew(&self, until: DateTime<Utc>) -> PortResult<Vec<Uuid>> {
+        let now = self.runner.clock().now();
+        let expired_before = self
+            .runner
+            .contact
+            .expired_before(LeaseTerm::ROOM_HOST, now);
+        self.store()
+            .renew_room_host(self.id, expired_before, until)
+            .await
+    }
+
+    async fn keep_checking_waits(&self) {
+        loop {
+            sleep(CHECK_WAITS_EVERY).await;
+            let now = self.runner.clock().now();
+            let local_rooms: Vec<_> = self.local_rooms.lock().values().cloned().collect();
+            for local in local_rooms {
+                if let Ok(room) = local.room() {
+                    local.listeners.check_waits(&room, now);
+                }
+            }
+        }
+    }
+
+    async fn keep_following(self: &Arc<Self>) {
         let every = match self.store().is_shared() {
             true => LOOK_EVERY,
             false => LOOK_ALONE_EVERY,
@@ -48,7 +96,7 @@ impl RoomHost {
                 continue;
             }
             let mut looked = self.follow(&local_rooms).await;
-            if tidied_at.elapsed() >= RENEW_EVERY {
+            if tidied_at.elapsed() >= TIDY_EVERY {
                 tidied_at = Instant::now();
                 looked = looked.and(self.tidy(&local_rooms).await);
             }
@@ -105,7 +153,7 @@ impl RoomHost {
         Ok(())
     }
 
-    /// Renews this process's lease, and records in each room who is connected.
+    /// Records in each room who is connected.
     async fn tidy(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
         let rooms = local_rooms.iter().filter_map(|local| local.room().ok());
         let rooms: Vec<_> = rooms.collect();
@@ -129,14 +177,12 @@ impl RoomHost {
             .flat_map(|member| &member.hosts)
             .filter(|host| **host != self.id)
             .collect();
-        let renewed_at = *self.renewed_at.lock();
-        let is_fresh = renewed_at.is_some_and(|at| at.elapsed() < RENEW_EVERY / 2);
-        if is_fresh && others.is_empty() {
+        let now = self.runner.clock().now();
+        if others.is_empty() && !self.lease.is_due(now) {
             return Ok(Vec::new());
         }
-        let (store, now) = (self.store(), self.runner.clock().now());
-        let living = store.renew_room_host(self.id, now, now + LEASE).await?;
-        *self.renewed_at.lock() = Some(Instant::now());
+        let living = self.renew(LeaseTerm::ROOM_HOST.until(now)).await?;
+        self.lease.note_renewal(now, true);
         let dead = others.into_iter().filter(|host| !living.contains(host));
         Ok(dead.copied().collect())
     }
@@ -144,9 +190,12 @@ impl RoomHost {
     /// Records who is connected here, removes the `dead` hosts, and takes over turns whose process has nobody left
     /// in the room.
     pub(super) fn note_hosts(&self, local: &LocalRoom, room: &mut Room, dead: &[Uuid]) {
+        let now = self.runner.clock().now();
         local.note_connections(room, self.id);
-        for member in &mut room.members {
-            forget_hosts(member, dead);
+        RoomRules::end_old_lapses(room, now);
+        let connected = room.members.iter().filter(|one| !one.hosts.is_empty());
+        for seat in connected.map(|member| member.seat).collect::<Vec<_>>() {
+            RoomRules::strike_off(room, seat, |host| dead.contains(&host), now);
         }
         if has_host(&room.members, self.id) {
             for turn in &mut room.state.turns {

@@ -28,8 +28,13 @@ use parlor_ports::rooms::{
 use parlor_ports::usage::count_crisis_help;
 use serde::Deserialize;
 use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, timeout_at};
 
 const ROUTE: &str = "/ws/rooms/{id}";
+/// A connection that the room had given up is confirmed once nothing has come in for this long. By then a `leave`, or
+/// the connection's end, that waited for a frozen process has been read.
+const CONFIRM_AFTER: Duration = Duration::from_millis(250);
 
 pub(crate) fn router(app: AppState) -> Router {
     Router::new().route(ROUTE, get(enter)).with_state(app)
@@ -103,6 +108,7 @@ async fn serve(
         is_streamed: matches!(query.stream.as_deref(), Some("1" | "true")),
         help_shown: HelpThrottle::default(),
         last: connection.room.state.lines,
+        confirm_at: None,
         app,
         rooms,
     };
@@ -143,6 +149,22 @@ struct RoomClient {
     help_shown: HelpThrottle,
     /// The order of the latest line that was sent or skipped.
     last: u32,
+    /// Set while lines are withheld.
+    confirm_at: Option<Instant>,
+}
+
+/// The next event on the socket; `None` if there is none until `deadline`. Cancel-safe.
+async fn next_until(
+    socket: &mut TimedSocket,
+    deadline: Option<Instant>,
+) -> Result<Option<Incoming>, Ending> {
+    match deadline {
+        Some(deadline) => Box::pin(timeout_at(deadline, socket.next()))
+            .await
+            .ok()
+            .transpose(),
+        None => socket.next().await.map(Some),
+    }
 }
 
 impl RoomClient {
@@ -176,18 +198,28 @@ impl RoomClient {
                 () = shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
                 () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
                 update = updates.recv() => self.send_update(update.ok_or(CloseReason::SLOW)?).await?,
-                incoming = self.socket.next() => match incoming? {
-                    Incoming::Text(text) => {
+                incoming = next_until(&mut self.socket, self.confirm_at) => match incoming? {
+                    Some(Incoming::Text(text)) => {
                         // Flush pending updates first, so that a client that sends a lot isn't mistaken for a slow
                         // reader.
                         while let Ok(update) = updates.try_recv() {
                             self.send_update(update).await?;
                         }
                         Box::pin(self.handle_frame(&text)).await?;
+                        self.confirm_at = self.confirm_at.map(|_| Instant::now() + CONFIRM_AFTER);
                     }
-                    Incoming::PingDue => self.socket.ping().await?,
+                    Some(Incoming::PingDue) => self.socket.ping().await?,
+                    None => self.confirm().await,
                 },
             }
+        }
+    }
+
+    async fn confirm(&mut self) {
+        self.confirm_at = None;
+        if let Err(error) = self.rooms.confirm(self.slot).await {
+            tracing::debug!(%error, room = %self.slot.room, "missed lines can't be sent yet");
+            self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
         }
     }
 
@@ -235,9 +267,16 @@ impl RoomClient {
     async fn send_update(&mut self, update: RoomUpdate) -> Result<(), Ending> {
         let session_id = self.slot.room;
         let text = match update {
-            RoomUpdate::Line(line) => {
-                let line = Arc::unwrap_or_clone(line);
-                return self.send_line(line, RoomFrame::line).await;
+            RoomUpdate::Lines(lines) => {
+                for line in lines {
+                    self.send_line(Arc::unwrap_or_clone(line), RoomFrame::line)
+                        .await?;
+                }
+                return Ok(());
+            }
+            RoomUpdate::Withheld => {
+                self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
+                return Ok(());
             }
             RoomUpdate::Changed(line) => {
                 let changed = |line: NamedRoomLine| RoomFrame::Changed(line.into());
