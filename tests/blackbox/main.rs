@@ -40,6 +40,7 @@ mod newcomers;
 mod openai;
 mod opening;
 mod ops;
+mod outages;
 mod own_users;
 mod people;
 mod prompt;

@@ -15,9 +15,12 @@ SEED = os.environ.get("PROPTEST_RNG_SEED", str(secrets.randbits(32)) if IS_LONG 
 # Likewise the dice of the worlds that tests run, and of their accidents.
 DICE_SEED = os.environ.get("PARLOR_TEST_SEED", str(secrets.randbits(32)) if IS_LONG else "7")
 # Each takes a minute or more.
-LONGEST_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing", "model", "chatter", "upgrade")
+LONGEST_MODULES = (
+    *("journeys", "chaos", "talks", "runs", "outages"),
+    *("teaching", "routing", "model", "chatter", "upgrade"),
+)
 # They start servers and many processes of their own, in bursts that no look at idle time foresees.
-HEAVY_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing")
+HEAVY_MODULES = ("journeys", "chaos", "talks", "runs", "teaching", "routing", "outages")
 # The servers that each adapter's tests use.
 ADAPTERS = {"parlor-bus": ("rabbitmq", "kafka"), "parlor-store-postgres": ("postgres",), "parlor-cache": ("redis",)}
 # Tests that use no server, or only repeat the same queries through a pooler, are not rerun on the oldest servers.
