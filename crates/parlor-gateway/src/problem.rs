@@ -220,7 +220,9 @@ impl From<RoomError> for Problem {
         let (status, code) = match error {
             RoomError::UnknownRoom => (StatusCode::NOT_FOUND, "unknown_room"),
             RoomError::UnknownInvitation => (StatusCode::NOT_FOUND, "unknown_invitation"),
-            RoomError::UnknownMember(_) => (StatusCode::NOT_FOUND, "unknown_member"),
+            RoomError::UnknownMember(_) | RoomError::AmbiguousMember { .. } => {
+                (StatusCode::NOT_FOUND, "unknown_member")
+            }
             RoomError::NoRooms(_) => (StatusCode::NOT_FOUND, "no_rooms_here"),
             RoomError::NotOwner | RoomError::NotTheirLine => (StatusCode::FORBIDDEN, "not_owner"),
             RoomError::Full(_) => (StatusCode::CONFLICT, "room_full"),

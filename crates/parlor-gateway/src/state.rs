@@ -13,6 +13,7 @@ use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
+use parlor_engine::rooms::RoomRules;
 use parlor_model::room::Room;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
 use parlor_ports::chat::{Chat, ChatError, Visitor};
@@ -236,7 +237,9 @@ impl AppState {
     pub(crate) async fn room(&self, person: &Person, id: ConversationId) -> Result<Room, Problem> {
         let room = self.store.room(id).await?;
         let room = room.filter(|room| room.seat_of(person.account.0).is_some());
-        Ok(room.ok_or(RoomError::UnknownRoom)?)
+        let mut room = room.ok_or(RoomError::UnknownRoom)?;
+        RoomRules::tell_apart(&mut room);
+        Ok(room)
     }
 
     /// A person, with the name that characters and other room members may call them.

@@ -125,7 +125,10 @@ impl Account {
             .name
             .chars()
             .filter(|c| !is_hidden(*c) && !c.is_control());
-        let name = seen.collect::<String>().trim().to_owned();
+        let mut seen: Vec<char> = seen.collect();
+        // Many spaces could push the end of a name out of sight.
+        seen.dedup_by(|next, last| next.is_whitespace() && last.is_whitespace());
+        let name = String::from_iter(seen).trim().to_owned();
         let username = self.username.folded();
         let reveals_username = username.contains('@') && name.to_lowercase().contains(&username);
         let is_chosen = name != self.username.as_str() && !reveals_username && !is_address(&name);

@@ -24,6 +24,7 @@ pub mod id;
 pub mod injected_fault;
 pub mod json_schema;
 pub mod latency;
+pub mod likeness;
 pub mod name;
 pub mod nameless;
 mod pace;

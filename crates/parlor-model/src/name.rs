@@ -25,7 +25,7 @@ pub fn is_hidden(c: char) -> bool {
 }
 
 /// True for a joiner or variation selector, which is invisible on its own.
-fn is_joiner(c: char) -> bool {
+pub(crate) fn is_joiner(c: char) -> bool {
     matches!(c, '\u{200c}' | '\u{200d}' | '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}')
 }
 

@@ -155,6 +155,9 @@ pub enum RoomError {
     /// The text does not identify one member of the room.
     #[error("'{0}' does not identify one member of this room: name them by their seat")]
     UnknownMember(String),
+    /// The text fits several members, who are listed with their seats.
+    #[error("'{text}' fits {members}: name the one you mean by their seat")]
+    AmbiguousMember { text: String, members: String },
     #[error("the world '{0}' has no rooms: its file can allow them with [mechanics.rooms]")]
     NoRooms(Slug),
     #[error("only the room's owner may do that")]

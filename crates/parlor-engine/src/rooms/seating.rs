@@ -1,6 +1,7 @@
 //! Who has a seat in a room, under which name, and who is at the table.
 
 use super::RoomRules;
+use parlor_model::likeness::{NameLook, NamesInTalk, is_undisguised};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{
     MemberStanding, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
@@ -17,6 +18,9 @@ pub enum SeatRefusal {
     Characters(usize),
 }
 
+/// The words that the page and prompts use for others than the person who might choose them as a name.
+const RESERVED_NAMES: [&str; 4] = ["You", "Somebody", "System", "Assistant"];
+
 impl RoomRules {
     /// True if one person sits with characters who have all left the world, as bots can.
     pub fn is_deserted(&self, room: &Room) -> bool {
@@ -30,6 +34,9 @@ impl RoomRules {
     /// are not addressed by name, as in a chat.
     pub fn for_prompts(room: &Room) -> Cow<'_, Room> {
         let mut known = Cow::Borrowed(room);
+        if has_namesakes(room) {
+            Self::tell_apart(known.to_mut());
+        }
         let mut people = room.members.iter().filter(|member| member.is_person());
         if let (Some(only), None) = (people.next(), people.next())
             && only.name.strip_prefix(NAMELESS) == Some(" 1")
@@ -38,6 +45,20 @@ impl RoomRules {
             member.name = NAMELESS.into();
         }
         known
+    }
+
+    /// Numbers those whose names can pass for another member's, as they can in a room that an earlier release
+    /// stored. Characters keep theirs first, then those without a disguise, then those who came first.
+    pub fn tell_apart(room: &mut Room) {
+        if !has_namesakes(room) {
+            return;
+        }
+        let mut members: Vec<_> = room.members.iter_mut().collect();
+        members.sort_by_key(|one| (one.is_person(), !is_undisguised(&one.name), one.seat));
+        let mut taken = NamesInTalk::of([]);
+        for member in members {
+            member.name = taken.take(&member.name);
+        }
     }
 
     /// Seats a person, or gives them their old seat back under their current name.
@@ -51,6 +72,7 @@ impl RoomRules {
         if room.seat_of(account).is_none() && people >= self.settings.people_max {
             return Err(SeatRefusal::People(self.settings.people_max));
         }
+        Self::tell_apart(room);
         let seat = match room.person(account) {
             Some(member) => member.seat,
             None => add(room, Some(account), None, MemberStanding::Seated),
@@ -59,8 +81,10 @@ impl RoomRules {
         let before = members.filter(|member| member.is_person() && member.seat <= seat);
         let guest = format!("{NAMELESS} {}", before.count());
         // A person must not be mistaken for one of the world's characters, who may join or be mentioned later.
-        let is_cast = |name: &str| self.world.find(name).is_some_and(|me| me.is_public());
-        let name = free_name(room, seat, name.unwrap_or(&guest), is_cast);
+        let cast = self.world.public_cast();
+        let cast = cast.flat_map(|me| [me.name.as_str(), me.address().as_str()]);
+        let reserved = RESERVED_NAMES.into_iter().chain(cast).collect();
+        let name = free_name(room, seat, name.unwrap_or(&guest), reserved);
         if let Some(member) = room.member_mut(seat) {
             member.name = name;
             if !member.has_seat() {
@@ -97,7 +121,7 @@ impl RoomRules {
             return member.seat;
         }
         let seat = add(room, None, Some(character), standing);
-        let name = free_name(room, seat, name, |_| false);
+        let name = free_name(room, seat, name, Vec::new());
         if let Some(member) = room.member_mut(seat) {
             member.name = name;
         }
@@ -128,34 +152,35 @@ impl RoomRules {
         }
     }
 
-    /// Finds a seated member by number, name, slug, or a word of their name. `None` if the text is ambiguous: a
-    /// whisper must not reach someone who chose their name to intercept it.
-    pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
-        let text = text.trim().to_lowercase();
-        if let Ok(seat) = text.parse() {
-            return room.member(seat)?.has_seat().then_some(seat);
+    /// The seated members whom a text fits: by number, name, slug, or a word of their name. An exact name counts no
+    /// more than a word, or a whisper would reach someone who chose their name to intercept it.
+    pub fn members_called<'a>(&self, room: &'a Room, text: &str) -> Vec<&'a RoomMember> {
+        if let Ok(seat) = text.trim().parse() {
+            return Vec::from_iter(room.member(seat).filter(|member| member.has_seat()));
         }
+        let wanted = NameLook::of(text);
+        let is_wanted = |name: &str| wanted.is_like(&NameLook::of(name));
         let is_called = |member: &&RoomMember| {
             let character = self.character(room, member).into_iter();
             let slugs = character.flat_map(|me| [&me.slug, me.address()]);
-            slugs.map(Slug::as_str).any(|slug| slug == text) || member.name.to_lowercase() == text
+            is_wanted(&member.name) || slugs.map(Slug::as_str).any(is_wanted)
         };
-        let has_word = |member: &&RoomMember| {
-            let name = member.name.to_lowercase();
-            name.split(' ').any(|word| word == text)
+        let has_word = |member: &RoomMember| member.name.split_whitespace().any(is_wanted);
+        let fits = |member: &&RoomMember| is_called(member) || has_word(member);
+        let mut found: Vec<_> = room.seated().filter(fits).collect();
+        // The world's own characters intercept nothing, and companions may be copies of one: "Biscuit", "Biscuit 2".
+        let is_of_world = |member: &&RoomMember| {
+            let character = self.character(room, member);
+            character.is_some_and(|me| me.owner.is_none())
         };
-        let mut found: Vec<_> = room.seated().filter(is_called).collect();
-        if found.is_empty() {
-            found.extend(room.seated().filter(has_word));
+        if found.iter().all(is_of_world) {
+            if found.iter().any(|member| is_wanted(&member.name)) {
+                found.retain(|member| is_wanted(&member.name));
+            } else if found.iter().any(is_called) {
+                found.retain(is_called);
+            }
         }
-        // Among companions that are copies of one character, one may have exactly that name.
-        if found.iter().all(|member| !member.is_person()) && found.len() > 1 {
-            found.retain(|member| member.name.to_lowercase() == text);
-        }
-        match found[..] {
-            [one] => Some(one.seat),
-            _ => None,
-        }
+        found
     }
 }
 
@@ -177,21 +202,15 @@ fn add(
     room.state.seats
 }
 
-/// The wanted name, with a number appended if it is taken.
-fn free_name(
-    room: &Room,
-    seat: SeatNumber,
-    wanted: &str,
-    is_reserved: impl Fn(&str) -> bool,
-) -> Name {
-    let is_taken = |name: &str| {
-        let mut others = room.members.iter().filter(|member| member.seat != seat);
-        is_reserved(name) || others.any(|member| member.name.to_lowercase() == name.to_lowercase())
-    };
-    let (mut name, mut number) = (wanted.to_owned(), 1);
-    while is_taken(&name) {
-        number += 1;
-        name = format!("{wanted} {number}");
-    }
-    name.as_str().into()
+/// The wanted name, with a number appended if it can pass for another member's or a reserved one.
+fn free_name(room: &Room, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -> Name {
+    let others = room.members.iter().filter(|member| member.seat != seat);
+    let others = others.map(|member| member.name.as_str());
+    NamesInTalk::of(others.chain(reserved)).take(wanted)
+}
+
+fn has_namesakes(room: &Room) -> bool {
+    let mut taken = NamesInTalk::of([]);
+    let mut names = room.members.iter().map(|member| &member.name);
+    names.any(|name| taken.take(name) != *name)
 }

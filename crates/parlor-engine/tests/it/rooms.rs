@@ -79,11 +79,24 @@ impl Table {
     }
 
     pub(crate) fn seat(&self, name: &str) -> u32 {
-        self.engine
+        let [one] = self.called(name)[..] else {
+            panic!("{name} fits {:?}", self.called(name))
+        };
+        self.room
+            .members
+            .iter()
+            .find(|member| member.name == one)
+            .unwrap()
+            .seat
+    }
+
+    fn called(&self, text: &str) -> Vec<&str> {
+        let found = self
+            .engine
             .rooms()
             .unwrap()
-            .find_seat(&self.room, name)
-            .unwrap()
+            .members_called(&self.room, text);
+        found.iter().map(|member| member.name.as_str()).collect()
     }
 
     pub(crate) fn say(&mut self, who: &str, text: &str, whisper: &[&str]) -> RoomLine {
@@ -236,13 +249,33 @@ fn a_number_is_a_seat_whatever_people_call_themselves() {
     let table = Table::new(&json!({}), &["Ann", "2"], 7);
     assert_eq!(table.seat("2"), table.seat("Rachel Green"));
     assert_eq!(
-        table
-            .engine
-            .rooms()
-            .unwrap()
-            .find_seat(&table.room, "professor"),
-        None
+        table.called("professor"),
+        ["Professor Oak", "Professor Elm"]
     );
+}
+
+#[test]
+fn in_a_stored_room_the_one_in_disguise_gets_the_number() {
+    let mut table = Table::new(&json!({}), &["Cy", "Bob Miller", "Dee"], 7);
+    table.room.members[SEATED].name = "Вob  Miller".into();
+    table.room.members[SEATED + 2].name = "Ross:".into();
+    let names = |room: &Room| {
+        Vec::from_iter(
+            room.members[SEATED..]
+                .iter()
+                .map(|one| one.name.to_string()),
+        )
+    };
+
+    let shown = names(&RoomRules::for_prompts(&table.room));
+    assert_eq!(shown, ["Вob Miller 2", "Bob Miller", "Ross 3"]);
+    assert_eq!(table.called("Bob Miller").len(), 2);
+
+    let rules = table.engine.rooms().unwrap();
+    rules
+        .seat_person(&mut table.room, Uuid::from_u128(1), Some("Bob Miller"))
+        .unwrap();
+    assert_eq!(names(&table.room), shown);
 }
 
 proptest! {

@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use parlor_engine::treatment::Treatment;
 use parlor_engine::{Scene, mood};
 use parlor_model::card::{MacroValues, lore};
+use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::prompt::lore_for;
 use parlor_model::recall::Reminder;
@@ -271,6 +272,8 @@ struct CompletionContext<'a> {
     me: &'a Arc<Character>,
     /// The name of the person asking.
     person: &'a str,
+    /// The name under which each of the history's named speakers appears.
+    speakers: HashMap<&'a str, Name>,
     id: ConversationId,
     /// How each line treats the character; `None` for its own lines.
     treatments: Vec<Option<Treatment>>,
@@ -279,7 +282,7 @@ struct CompletionContext<'a> {
 impl<'a> CompletionContext<'a> {
     fn new(request: &'a CompletionRequest, me: &'a Arc<Character>, known: &mut Treatments) -> Self {
         // A person with the character's own name would be mistaken for it.
-        let is_another = |name: &&str| name.to_lowercase() != me.name.to_lowercase();
+        let is_another = |name: &&str| !look_alike(name, &me.name);
         let person = request.person.as_deref().filter(is_another);
         let person = person.unwrap_or(NAMELESS);
         let unseen = request.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
@@ -293,6 +296,7 @@ impl<'a> CompletionContext<'a> {
             request,
             me,
             person,
+            speakers: speakers(request, me, person),
             id: conversation_id(request, person),
         }
     }
@@ -300,7 +304,7 @@ impl<'a> CompletionContext<'a> {
     fn name_of(&self, line: &HistoryLine) -> Name {
         match &line.by {
             HistorySpeaker::Character => self.me.name.clone(),
-            HistorySpeaker::Person(Some(name)) => name.as_str().into(),
+            HistorySpeaker::Person(Some(name)) => self.speakers[name.as_str()].clone(),
             HistorySpeaker::Person(None) => self.person.into(),
         }
     }
@@ -425,6 +429,26 @@ impl<'a> CompletionContext<'a> {
         let lines = self.request.lines.iter().rev();
         help.look_back(lines.map(|line| (line.by != HistorySpeaker::Character, line.text.as_str())))
     }
+}
+
+/// Names for those who speak in a request, of which none passes for the character's or another's.
+fn speakers<'a>(
+    request: &'a CompletionRequest,
+    me: &Character,
+    person: &'a str,
+) -> HashMap<&'a str, Name> {
+    let asking = request.person.as_deref().into_iter().chain([person]);
+    let mut speakers: HashMap<_, _> = asking.map(|name| (name, Name::from(person))).collect();
+    let mut taken = None;
+    for line in &request.lines {
+        if let HistorySpeaker::Person(Some(name)) = &line.by {
+            speakers.entry(name.as_str()).or_insert_with(|| {
+                let first = || NamesInTalk::of([me.name.as_str(), person]);
+                taken.get_or_insert_with(first).take(name)
+            });
+        }
+    }
+    speakers
 }
 
 /// The same id for every request of one chat, so that a card's per-conversation picks stay stable.

@@ -435,8 +435,16 @@ fn owned(room: &Room, account: Uuid) -> Result<(), RoomError> {
 }
 
 fn find_seat(rules: &RoomRules, room: &Room, who: &str) -> Result<SeatNumber, RoomError> {
-    let unknown = || RoomError::UnknownMember(who.chars().take(80).collect());
-    rules.find_seat(room, who).ok_or_else(unknown)
+    let text = who.chars().take(80).collect();
+    match &rules.members_called(room, who)[..] {
+        [] => Err(RoomError::UnknownMember(text)),
+        [one] => Ok(one.seat),
+        several => {
+            let listed = |one: &&RoomMember| format!("{} (seat {})", one.name, one.seat);
+            let members = Vec::from_iter(several.iter().map(listed)).join(" and ");
+            Err(RoomError::AmbiguousMember { text, members })
+        }
+    }
 }
 
 fn full(refusal: SeatRefusal) -> RoomError {

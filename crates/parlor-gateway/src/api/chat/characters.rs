@@ -14,11 +14,12 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use parlor_model::card::{Picture, Visibility};
+use parlor_model::card::{Card, Picture, Visibility};
+use parlor_model::likeness::NameLook;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::session::character_id;
 use parlor_model::world::Style;
-use parlor_model::{Character, World};
+use parlor_model::{Character, Slug, World};
 use parlor_ports::catalogue::{
     CardImportError, CardImporter, CatalogueEntry, ImportOptions, PutResult, ReplacePolicy,
     Requester, SlugChoice,
@@ -255,6 +256,7 @@ pub(crate) async fn create_character(
     draft.write(&mut card);
     let card = read(&card)?;
     check_fit(&app, &world, &card).await?;
+    check_likeness(&world, &card, None)?;
     let options = ImportOptions {
         slug: SlugChoice::FromName,
         replace: false,
@@ -281,6 +283,17 @@ fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
                   or start the server with 'parlor up companions'";
     let unknown = || Problem::not_found("unknown_world", detail);
     found.cloned().ok_or_else(unknown)
+}
+
+/// Refuses a public character whose name can pass for that of another than `own`.
+fn check_likeness(world: &World, card: &Card, own: Option<&Slug>) -> Result<(), Problem> {
+    let look = NameLook::of(&card.name());
+    let mut others = world.public_cast().filter(|other| Some(&other.slug) != own);
+    let is_public = card.own().visibility == Visibility::Public;
+    if is_public && others.any(|other| look.is_like(&NameLook::of(&other.name))) {
+        return Err(taken(Visibility::Public));
+    }
+    Ok(())
 }
 
 /// The error for a name that clashes with another character's.
@@ -367,6 +380,7 @@ async fn change(
         let visibility = card.own().visibility;
         let becomes_public = visibility == Visibility::Public && before.visibility != visibility;
         let address = if becomes_public {
+            check_likeness(&world, &card, Some(who))?;
             let importer = CardImporter::new(&**store, &world);
             let address = importer.address_of(who, &kept.address, &card).await;
             address.map_err(|error| refused(error, visibility))?
