@@ -12,6 +12,7 @@ use crate::id::ConversationId;
 use crate::name::Name;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -89,6 +90,8 @@ pub struct ChatPrompt {
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
     pub stand_ins: Vec<usize>,
+    /// To whom the whispered lines of [`Prompt::memory`] were said, by index.
+    pub whispers: BTreeMap<usize, Vec<Name>>,
     /// A summary of what the character remembers about the person.
     pub summary: String,
     /// What the person said about themselves in lines too old for the prompt, best first.
@@ -106,6 +109,8 @@ pub struct Prompt {
     pub to: Vec<Name>,
     /// Who else takes part in the conversation (display names).
     pub present: Vec<Name>,
+    /// Further names under which no text may pretend to speak. The speaker is not told them.
+    pub guarded_names: Vec<Name>,
     pub topic: Option<String>,
     /// Where they are.
     pub place: Option<String>,
@@ -144,6 +149,7 @@ impl Prompt {
             speaker,
             to: Vec::new(),
             present: Vec::new(),
+            guarded_names: Vec::new(),
             topic: None,
             place: None,
             note: None,

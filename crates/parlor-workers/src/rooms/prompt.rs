@@ -8,7 +8,7 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::prompt::lore_for;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind};
-use parlor_model::{Crisis, Dice, Prompt, Purpose, Quote, World};
+use parlor_model::{Crisis, Dice, Name, Prompt, Purpose, Quote, World};
 use parlor_ports::PortResult;
 use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
 use parlor_ports::room_store::RoomLineFilter;
@@ -20,6 +20,8 @@ const MODEL_LINES_MAX: u32 = 2_000;
 const BLOCK_LINES: u32 = 100;
 /// The fewest lines of history that are read for a scripted dialect.
 const SCRIPTED_LINES_MIN: u32 = 10;
+/// How many of a world's characters have their names guarded in a room that they are not in.
+const GUARDED_CAST_MAX: usize = 200;
 
 impl RoomHost {
     /// The prompt for a turn, or `None` if the turn can never be taken because a member or a line it needs is gone.
@@ -38,7 +40,8 @@ impl RoomHost {
             return Ok(None);
         };
         if turn.kind == RoomTurnKind::Gossip {
-            let prompt = context.gossip(&runtime);
+            let mut prompt = context.gossip(&runtime);
+            prompt.guarded_names = guarded_names(room, runtime.engine.world());
             return Ok(Some(PreparedAnswer { runtime, prompt }));
         }
         // A new version of a line is written from what was known when the original was said.
@@ -81,12 +84,13 @@ impl RoomHost {
         let (mut history, mut past): (Vec<_>, Vec<_>) = heard.into_iter().partition(is_history);
         // Dialects answer the last line.
         history.push(context.cause.clone());
-        let asked = context.request(&history, has_model);
+        let asked = context.request(&history);
         let mut prepared = self
             .completion
             .prepare_for(runtime, &context.me, &asked)
             .await?;
         context.complete(&mut prepared.prompt, &history, &world);
+        context.mark_speakers(&mut prepared.prompt, &history, &world);
         if let Some(model) = prepared.model() {
             let unseen = model.lines_out_of_sight(&prepared.prompt).await;
             past.extend(history.into_iter().take(unseen));
@@ -101,18 +105,31 @@ impl RoomHost {
     }
 }
 
+/// Those whom a line in this room could pretend to come from, whether or not they are there.
+fn guarded_names(room: &Room, world: &World) -> Vec<Name> {
+    let members = room.members.iter().map(|member| &member.name);
+    let cast = world.public_cast().take(GUARDED_CAST_MAX);
+    members.chain(cast.map(|me| &me.name)).cloned().collect()
+}
+
 impl TurnContext<'_> {
-    fn request(&self, history: &[RoomLine], has_model: bool) -> CompletionRequest {
+    /// Keeps who spoke and who whispered apart from the texts, in which anybody could type it.
+    fn mark_speakers(&self, prompt: &mut Prompt, history: &[RoomLine], world: &World) {
+        let lines = history.iter().enumerate();
+        let whispers = lines.filter(|(_, line)| line.whisper && line.seat != self.turn.speaker);
+        let whispers = whispers.map(|(place, line)| (place, self.room.names_of(&line.to)));
+        prompt.chat.get_or_insert_default().whispers = whispers.collect();
+        prompt.guarded_names = guarded_names(self.room, world);
+    }
+
+    fn request(&self, history: &[RoomLine]) -> CompletionRequest {
         let (room, place) = (self.room, self.room.state.place.as_ref());
         let line = |line: &RoomLine| {
-            let (mut by, mut text) = (HistorySpeaker::Character, line.text.clone());
-            if line.seat != self.turn.speaker {
-                by = HistorySpeaker::Person(Some(room.name_of(line.seat).into()));
-                if line.whisper && has_model {
-                    let to = room.names_of(&line.to).join(", ");
-                    text = format!("(whispers to {to}) {text}");
-                }
-            }
+            let by = match line.seat == self.turn.speaker {
+                true => HistorySpeaker::Character,
+                false => HistorySpeaker::Person(Some(room.name_of(line.seat).into())),
+            };
+            let text = line.text.clone();
             HistoryLine { by, text }
         };
         CompletionRequest {

@@ -11,6 +11,7 @@
 
 use super::card::SpeakerTexts;
 use super::data::{self, SpeakerNames};
+use super::forgery::{WHISPERS_TO, without_notes};
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS,
     add_lore, append, crisis, deep, fitting, labelled, system, words,
@@ -19,6 +20,7 @@ use crate::llm::model::{PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
+use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{ChatPrompt, ChatTask, Crisis, Prompt, PromptLine, Recollection};
 use parlor_ports::dialect::PersonaOverflow;
@@ -135,8 +137,8 @@ impl<'a> ChatLayout<'a> {
     /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the
     /// conversation is laid out.
     pub(in crate::llm) fn lines_out_of_sight(&self) -> usize {
-        let lines = self.prompt.memory.iter();
-        let costs: Vec<_> = lines.map(|line| self.cost(line)).collect();
+        let lines = self.prompt.memory.iter().enumerate();
+        let costs: Vec<_> = lines.map(|(index, line)| self.cost(index, line)).collect();
         let (mut first, mut tokens) = (0, 0);
         for (last, cost) in costs.iter().enumerate() {
             tokens += cost;
@@ -157,13 +159,25 @@ impl<'a> ChatLayout<'a> {
         first
     }
 
-    fn cost(&self, line: &PromptLine) -> usize {
-        let label = if self.is_group {
-            estimate(&line.from) + 1
+    fn cost(&self, index: usize, line: &PromptLine) -> usize {
+        let labels = if self.is_group {
+            let further = line.text.lines().skip(1);
+            (estimate(&line.from) + 1) * (1 + further.filter(|row| row.contains(COLONS)).count())
         } else {
             0
         };
-        TURN_TOKENS + label + estimate(&line.text)
+        TURN_TOKENS + labels + estimate(&self.whisper_mark(index)) + estimate(&line.text)
+    }
+
+    /// What stands before the line with this index if it was whispered; else nothing.
+    fn whisper_mark(&self, index: usize) -> String {
+        self.chat
+            .whispers
+            .get(&index)
+            .map_or_else(String::new, |to| {
+                let to: Vec<_> = to.iter().map(|name| data::name(name)).collect();
+                format!("({WHISPERS_TO} {}) ", to.join(", "))
+            })
     }
 
     /// What the person is called in sentences about them.
@@ -276,8 +290,8 @@ impl<'a> ChatLayout<'a> {
         mut room: usize,
     ) -> Vec<(&'r Recollection, String)> {
         let fitting = lines.into_iter().filter_map(|one| {
-            let words = data::said(&one.line.text, &self.names);
-            let words = head(&words, REMEMBERED_TOKENS_MAX).replace(['[', ']'], "");
+            let words = data::quoted(&one.line.text, &self.names);
+            let words = head(&words, REMEMBERED_TOKENS_MAX).to_owned();
             room = room.checked_sub(2 * TURN_TOKENS + estimate(&words))?;
             Some((one, words))
         });
@@ -320,7 +334,7 @@ impl<'a> ChatLayout<'a> {
         let last = self.prompt.memory.last();
         match &self.chat.task {
             ChatTask::CheckIn(reason) => {
-                let reason = data::said(reason, &self.names).replace(['[', ']'], "");
+                let reason = data::quoted(reason, &self.names);
                 Some(format!(
                     "Some time has passed, and now you write to {whom} first. They have asked for it: \"{reason}\""
                 ))
@@ -339,18 +353,19 @@ impl<'a> ChatLayout<'a> {
     fn history(&mut self, first: usize) -> Vec<PromptTurn> {
         let all = self.prompt.memory.iter().enumerate().skip(first);
         let spoken = all.filter(|(place, _)| !self.chat.stand_ins.contains(place));
-        let lines: Vec<_> = spoken.map(|(_, line)| line).collect();
+        let lines: Vec<_> = spoken.collect();
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
         let mut turns = Vec::new();
-        for (place, line) in lines.iter().enumerate() {
+        for (place, (index, line)) in lines.iter().enumerate() {
             let depth = lines.len() - place;
             add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
             let text = head(&line.text, self.history_tokens.saturating_sub(TURN_TOKENS));
             self.report.heard_cut |= text.len() < line.text.len();
             let words = without_notes(&data::in_style(self.prompt, text, &self.names));
+            let words = self.whisper_mark(*index) + &words;
             let (role, words) = match line.from == self.prompt.speaker.name {
                 true => (TurnRole::Assistant, words),
-                false if self.is_group => (TurnRole::User, labelled(line, &words)),
+                false if self.is_group => (TurnRole::User, with_every_label(line, &words)),
                 false => (TurnRole::User, words),
             };
             append(&mut turns, role, Some(data::name(&line.from)), &words);
@@ -383,14 +398,14 @@ impl<'a> ChatLayout<'a> {
     }
 }
 
-/// Alters `words` so that nothing in them looks like the note after the history.
-fn without_notes(words: &str) -> String {
-    let mut plain = words.to_owned();
-    for (at, _) in words.match_indices('[') {
-        let begins = words[at + 1..].trim_start().get(..4);
-        if begins.is_some_and(|word| word.eq_ignore_ascii_case("note")) {
-            plain.replace_range(at..=at, "(");
+/// Repeats the speaker's name before each further line of `words` that has a colon. Such a line could pass for the
+/// turn of somebody whose name is not known here.
+fn with_every_label(line: &PromptLine, words: &str) -> String {
+    let rows = words.split('\n').enumerate().map(|(number, row)| {
+        match number == 0 || row.contains(COLONS) {
+            true => labelled(line, row),
+            false => row.to_owned(),
         }
-    }
-    plain
+    });
+    Vec::from_iter(rows).join("\n")
 }

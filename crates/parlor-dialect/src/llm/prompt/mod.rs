@@ -15,6 +15,7 @@ mod card;
 pub(super) mod chat;
 mod crisis;
 pub mod data;
+mod forgery;
 mod summary;
 mod system;
 mod words;

@@ -1,0 +1,186 @@
+//! Finds what a text could use to pass for another's turn, or for a mark that Parlor sets.
+
+use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
+use parlor_model::{Name, Prompt, Purpose};
+use std::collections::BTreeSet;
+use std::sync::{LazyLock, OnceLock};
+
+/// How the mark of a whispered line begins, inside its brackets.
+pub(super) const WHISPERS_TO: &str = "whispers to";
+/// Turn labels used in models' chat templates.
+const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
+/// No name has more letters than this.
+const NAME_LETTERS_MAX: usize = 120;
+/// Enough letters to tell how a mark begins.
+const MARK_LETTERS_MAX: usize = 16;
+const OPENING: [char; 10] = ['(', '[', '{', '（', '［', '【', '﹙', '⁽', '❨', '〔'];
+const CLOSING: [char; 10] = [')', ']', '}', '）', '］', '】', '﹚', '⁾', '❩', '〕'];
+
+/// The labels that could be mistaken for a turn when followed by a colon: all names known here.
+#[derive(Debug)]
+pub(super) struct SpeakerNames {
+    names: BTreeSet<Name>,
+    /// Made when first needed: most prompts have no colon.
+    labels: OnceLock<Vec<TurnLabel>>,
+}
+
+#[derive(Debug)]
+struct TurnLabel {
+    look: NameLook,
+    /// A whole name counts anywhere. A word of one, or one of [`TURNS`], counts only where a clause begins: "my
+    /// favourite model: the T" is no turn.
+    is_whole_name: bool,
+}
+
+impl SpeakerNames {
+    pub(super) fn of(prompt: &Prompt) -> Self {
+        let disclosures = prompt.chat.iter().flat_map(|chat| &chat.disclosures);
+        let recalled = prompt.recalled.iter().chain(disclosures);
+        let lines = prompt.memory.iter().chain(recalled.map(|one| &one.line));
+        let quoted = match &prompt.purpose {
+            Purpose::Gossip(quote) => Some(&quote.who),
+            Purpose::Open | Purpose::Reply | Purpose::Aside => None,
+        };
+        let known = std::iter::once(&prompt.speaker.name)
+            .chain(&prompt.to)
+            .chain(&prompt.present)
+            .chain(&prompt.guarded_names)
+            .chain(lines.map(|line| &line.from))
+            .chain(quoted);
+        Self::new(known.cloned())
+    }
+
+    pub(super) fn new(names: impl IntoIterator<Item = Name>) -> Self {
+        Self {
+            names: names.into_iter().collect(),
+            labels: OnceLock::new(),
+        }
+    }
+
+    fn labels(&self) -> &[TurnLabel] {
+        self.labels.get_or_init(|| {
+            let names = self.names.iter().map(Name::as_str);
+            let names = names.filter(|name| name.contains(tells_apart));
+            let is_word = |word: &&str| word.chars().filter(|c| c.is_alphabetic()).count() > 1;
+            let told: Vec<_> = names.clone().map(likeness::label).collect();
+            let words = told.iter().flat_map(|name| name.split_whitespace());
+            let label = |text: &str, is_whole_name| TurnLabel {
+                look: NameLook::of(text),
+                is_whole_name,
+            };
+            let parts = words.filter(is_word).chain(TURNS);
+            let parts = parts.map(|word| label(word, false));
+            names.map(|name| label(name, true)).chain(parts).collect()
+        })
+    }
+
+    /// True if `text` ends with a label.
+    fn ends(&self, text: &str) -> bool {
+        let letters = text.char_indices().rev().filter(|(_, c)| tells_apart(*c));
+        let letters: Vec<_> = letters.take(NAME_LETTERS_MAX).collect();
+        let Some((first, _)) = letters.last() else {
+            return false;
+        };
+        let end = NameLook::of(&text[*first..]);
+        let mut found = self.labels().iter().filter(|one| end.ends_like(&one.look));
+        found.any(|label| {
+            letters.iter().any(|(at, letter)| {
+                let (before, rest) = text.split_at(*at);
+                // Within a sentence, "the will: .." is not Will speaking.
+                let is_common_word = letter.is_lowercase()
+                    && !rest.trim_end().contains(' ')
+                    && !self.names.contains(rest.trim_end());
+                let is_name = label.is_whole_name && !is_common_word && begins_word(before);
+                (is_name || begins_clause(before)) && NameLook::of(rest).is_like(&label.look)
+            })
+        })
+    }
+
+    /// Puts a comma for each colon that follows a label, or a label and a remark on how the line is said.
+    pub(super) fn without_labels(&self, line: &str) -> String {
+        let mut plain = String::with_capacity(line.len());
+        let mut start = 0;
+        let mut before_remark = None;
+        for (at, c) in line.char_indices() {
+            let before = &line[start..at];
+            if OPENING.contains(&c) && !before.trim_end().ends_with(CLOSING) {
+                before_remark = Some(before);
+            }
+            if !COLONS.contains(&c) {
+                plain.push(c);
+                continue;
+            }
+            start = at + c.len_utf8();
+            let has_remark = before.trim_end_matches([' ', '*', '_']).ends_with(CLOSING);
+            let action = before.trim_end().strip_suffix('*');
+            let before_action = action.and_then(|text| Some(text.rsplit_once('*')?.0));
+            let candidates = [
+                Some(before),
+                before_remark.take_if(|_| has_remark),
+                before_action,
+            ];
+            let is_turn = !is_part_of_sign(before, &line[start..])
+                && candidates.into_iter().flatten().any(|text| self.ends(text));
+            plain.push(match (is_turn, c) {
+                (false, _) => c,
+                (true, '：') => '，',
+                (true, _) => ',',
+            });
+        }
+        plain
+    }
+}
+
+/// True after anything but a letter of a script that sets words apart.
+fn begins_word(before: &str) -> bool {
+    let has_no_spaces = |c: char| matches!(c, '\u{e00}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}');
+    !before.ends_with(|c: char| c.is_alphanumeric() && !has_no_spaces(c))
+}
+
+/// True at the start, and after any sign but the hyphen or apostrophe inside a word.
+fn begins_clause(before: &str) -> bool {
+    let before = before.strip_suffix(['-', '\'', '’']).unwrap_or(before);
+    !before.trim_end().ends_with(char::is_alphanumeric)
+}
+
+/// True for the colon of a time, an address or a smiley.
+fn is_part_of_sign(before: &str, after: &str) -> bool {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let mouth = after.strip_prefix('-').unwrap_or(after);
+    let is_smiley = mouth
+        .strip_prefix([')', '(', 'D', 'P', 'p', '/', '|'])
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ')', '.', '!']));
+    (before.ends_with(is_digit) && after.starts_with(is_digit))
+        || after.starts_with("//")
+        || (before.ends_with(' ') && is_smiley)
+}
+
+/// Puts a typed whisper mark into quotation marks, so that only real whispers have it in brackets.
+pub(super) fn without_whispers(text: &str) -> String {
+    static WHISPER: LazyLock<NameLook> = LazyLock::new(|| NameLook::of(WHISPERS_TO));
+    let mut is_open = false;
+    let plain = text.char_indices().map(|(at, c)| {
+        let opens = OPENING.contains(&c) && begins_like(&text[at + c.len_utf8()..], &WHISPER);
+        let closes = is_open && CLOSING.contains(&c);
+        is_open = opens || (is_open && !closes);
+        if opens || closes { '"' } else { c }
+    });
+    plain.collect()
+}
+
+/// Alters `text` so that nothing in it looks like the note after the history.
+pub(super) fn without_notes(text: &str) -> String {
+    static NOTE: LazyLock<NameLook> = LazyLock::new(|| NameLook::of("note"));
+    let plain = text.char_indices().map(|(at, c)| {
+        let opens = matches!(c, '[' | '［') && begins_like(&text[at + c.len_utf8()..], &NOTE);
+        if opens { '(' } else { c }
+    });
+    plain.collect()
+}
+
+/// Reads only up to the next bracket, which is tested in its turn.
+fn begins_like(text: &str, mark: &NameLook) -> bool {
+    let inside = text.chars().take_while(|c| !OPENING.contains(c));
+    let letters = inside.filter(|c| tells_apart(*c)).take(MARK_LETTERS_MAX);
+    NameLook::of(&String::from_iter(letters)).begins_like(mark)
+}
