@@ -3,6 +3,7 @@
 use super::Card;
 use super::limits::PICTURE_BYTES_MAX;
 use super::png::{self, BASE64};
+use super::sides;
 use base64::Engine as _;
 use std::fmt;
 use std::sync::Arc;
@@ -27,6 +28,16 @@ impl Media {
         } else {
             None
         }
+    }
+
+    /// Rejects a picture that is too wide or too high. One whose header gives no size can't be drawn, and passes.
+    pub(crate) fn check_sides(self, bytes: &[u8]) -> Result<(), String> {
+        let found = match self {
+            Self::Png => sides::of_png(bytes),
+            Self::Jpeg => sides::of_jpeg(bytes),
+            Self::Webp => sides::of_webp(bytes),
+        };
+        found.map_or(Ok(()), sides::check)
     }
 
     /// The media type.
@@ -57,6 +68,16 @@ impl Picture {
     /// # Errors
     /// The reason it was rejected, worded to complete the sentence "the picture ..".
     pub fn new(bytes: &[u8]) -> Result<Self, String> {
+        let picture = Self::stored(bytes)?;
+        picture.media.check_sides(&picture.bytes)?;
+        Ok(picture)
+    }
+
+    /// Like [`Self::new`], for a picture that is in the store already: it is read whatever its sides.
+    ///
+    /// # Errors
+    /// As for [`Self::new`].
+    pub fn stored(bytes: &[u8]) -> Result<Self, String> {
         if bytes.len() > PICTURE_BYTES_MAX {
             return Err(format!("has more than {} MiB", PICTURE_BYTES_MAX >> 20));
         }

@@ -1,6 +1,6 @@
 //! The chunks of a PNG picture (PNG, third edition, section 5), some of which may hold a card. No pixel is decoded.
 
-use super::limits::{PICTURE_BYTES_MAX, PICTURE_SIDE_MAX};
+use super::limits::PICTURE_BYTES_MAX;
 use super::{Card, CardError};
 use base64::Engine as _;
 use base64::engine::DecodePaddingMode;
@@ -28,7 +28,6 @@ pub fn is_png(bytes: &[u8]) -> bool {
 /// The picture without any card chunks or trailing data.
 pub(super) fn picture(bytes: &[u8]) -> Result<Vec<u8>, String> {
     let mut chunks = chunks(bytes).map_err(|reason| format!("is damaged: {reason}"))?;
-    check_sides(&chunks[0])?;
     chunks.retain(|chunk| !chunk.is_of_card());
     Ok(assemble(&chunks))
 }
@@ -108,18 +107,6 @@ impl Chunk<'_> {
     fn is_of_card(&self) -> bool {
         self.is_asset() || CARD_KEYWORDS.iter().any(|keyword| self.is_text(keyword))
     }
-}
-
-/// Rejects dimensions that would cost a viewer too much memory.
-fn check_sides(header: &Chunk<'_>) -> Result<(), String> {
-    let (numbers, _) = header.data.as_chunks();
-    let [width, height] = [numbers[0], numbers[1]].map(u32::from_be_bytes);
-    if width == 0 || height == 0 || width > PICTURE_SIDE_MAX || height > PICTURE_SIDE_MAX {
-        return Err(format!(
-            "is {width} x {height} pixels; 1 to {PICTURE_SIDE_MAX} each way are kept"
-        ));
-    }
-    Ok(())
 }
 
 /// The chunks up to the end of the picture, each with the right checksum. The first is a whole `IHDR`, and the

@@ -71,7 +71,7 @@ impl Face {
             return Err(format!("has more than {} MiB", Self::BYTES_MAX >> 20));
         }
         let media_type = match Media::of(&bytes) {
-            Some(media) => media.as_str(),
+            Some(media) => media.check_sides(&bytes).map(|()| media.as_str())?,
             None if std::str::from_utf8(&bytes).is_ok_and(|text| text.contains("<svg")) => {
                 "image/svg+xml"
             }

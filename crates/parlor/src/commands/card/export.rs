@@ -64,7 +64,7 @@ async fn from_catalogue(
         // The card's owner only means something on this server.
         card = card.for_everybody();
     }
-    let picture = picture.and_then(|bytes| Picture::new(&bytes).ok());
+    let picture = picture.and_then(|bytes| Picture::stored(&bytes).ok());
     Ok(Some(Arc::new(card.with_picture(picture.map(Arc::new)))))
 }
 

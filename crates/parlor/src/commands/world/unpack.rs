@@ -73,7 +73,7 @@ fn cards(catalogue: &BTreeMap<Slug, BundledCharacter>) -> anyhow::Result<Vec<(&S
     let mut cards = Vec::new();
     for (slug, kept) in catalogue {
         let card = from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
-        let picture = kept.picture.as_deref().map(Picture::new).transpose();
+        let picture = kept.picture.as_deref().map(Picture::stored).transpose();
         let picture = picture.map_err(|why| anyhow::anyhow!("the picture of '{slug}' {why}"))?;
         cards.push((slug, card.with_picture(picture.map(Arc::new))));
     }

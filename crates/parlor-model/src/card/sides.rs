@@ -1,0 +1,59 @@
+//! The width and height of a picture, read from its header.
+
+use super::limits::PICTURE_SIDE_MAX;
+
+/// Rejects dimensions that would cost a viewer too much memory.
+pub(super) fn check([width, height]: [u32; 2]) -> Result<(), String> {
+    if width == 0 || height == 0 || width > PICTURE_SIDE_MAX || height > PICTURE_SIDE_MAX {
+        return Err(format!(
+            "is {width} x {height} pixels; 1 to {PICTURE_SIDE_MAX} each way are kept"
+        ));
+    }
+    Ok(())
+}
+
+/// From the first chunk, `IHDR`.
+pub(super) fn of_png(bytes: &[u8]) -> Option<[u32; 2]> {
+    Some([at(bytes, 16)?, at(bytes, 20)?].map(u32::from_be_bytes))
+}
+
+/// From the frame header (ITU T.81, B.2.2). Stray bytes between segments are skipped, as viewers skip them.
+pub(super) fn of_jpeg(bytes: &[u8]) -> Option<[u32; 2]> {
+    let number = |place| at(bytes, place).map(u16::from_be_bytes);
+    let mut place = 2;
+    loop {
+        place += match at::<2>(bytes, place)? {
+            [0xff, 0xc0..=0xc3 | 0xc5..=0xc7 | 0xc9..=0xcb | 0xcd..=0xcf] => {
+                return Some([number(place + 7)?, number(place + 5)?].map(u32::from));
+            }
+            // Padding, and markers without a segment.
+            [0xff, 0x00 | 0x01 | 0xd0..=0xd9 | 0xff] => 1,
+            [0xff, _] => 2 + usize::from(number(place + 2)?),
+            _ => 1,
+        };
+    }
+}
+
+/// From the first chunk, which is a canvas, a lossless picture or a lossy one (RFC 9649).
+pub(super) fn of_webp(bytes: &[u8]) -> Option<[u32; 2]> {
+    const FOURTEEN_BITS: u32 = 0x3fff;
+    match &at::<4>(bytes, 12)? {
+        b"VP8X" => {
+            let sides = [at::<3>(bytes, 24)?, at::<3>(bytes, 27)?];
+            Some(sides.map(|[low, middle, high]| u32::from_le_bytes([low, middle, high, 0]) + 1))
+        }
+        b"VP8L" => {
+            let bits = u32::from_le_bytes(at(bytes, 21)?);
+            Some([bits, bits >> 14].map(|side| (side & FOURTEEN_BITS) + 1))
+        }
+        b"VP8 " => {
+            let bits = u32::from_le_bytes(at(bytes, 26)?);
+            Some([bits, bits >> 16].map(|side| side & FOURTEEN_BITS))
+        }
+        _ => None,
+    }
+}
+
+fn at<const N: usize>(bytes: &[u8], place: usize) -> Option<[u8; N]> {
+    bytes.get(place..)?.first_chunk().copied()
+}
