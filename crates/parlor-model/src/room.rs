@@ -37,6 +37,7 @@ pub struct Room {
 #[serde(default)]
 pub struct RoomState {
     /// The title shown in lists.
+    #[serde(deserialize_with = "stored_title")]
     pub title: String,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
@@ -83,6 +84,11 @@ pub struct RoomLapse {
     pub turns: Vec<MessageId>,
 }
 
+/// Rooms that earlier releases stored may have any title.
+fn stored_title<'de, D: serde::Deserializer<'de>>(stored: D) -> Result<String, D::Error> {
+    String::deserialize(stored).map(|title| crate::text::without_invisible(&title))
+}
+
 /// Identifies a character in a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomCharacter {
@@ -95,7 +101,7 @@ pub struct RoomCharacter {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomMember {
     pub seat: SeatNumber,
-    /// Their name, unique within the room.
+    /// Their name, which passes for no other in the room ([`crate::likeness`]).
     pub name: Name,
     /// Set for a person.
     pub account: Option<Uuid>,

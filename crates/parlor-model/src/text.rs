@@ -53,6 +53,15 @@ pub fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
+/// A title or name without what [`is_invisible`]: it then stays on one line, and reads in the order in which it is written.
+pub fn without_invisible(title: &str) -> String {
+    let shown = title.chars().filter_map(|c| match is_invisible(c) {
+        true => c.is_whitespace().then_some(' '),
+        false => Some(c),
+    });
+    String::from_iter(shown).trim().to_owned()
+}
+
 /// Truncates `text` to `chars_max` characters, between words if possible, and marks the cut with an ellipsis.
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let Some((cut, _)) = text.char_indices().nth(chars_max) else {

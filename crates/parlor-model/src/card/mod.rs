@@ -18,6 +18,7 @@ mod members;
 mod notes;
 mod picture;
 pub mod png;
+mod sides;
 mod words;
 
 pub use error::CardError;
@@ -249,7 +250,7 @@ fn complete_from_outside(data: &mut Members, outer: &Members) {
 }
 
 fn display_name(name: &str) -> String {
-    let clean: String = name
+    let clean: String = crate::text::without_invisible(name)
         .chars()
         .map(|c| match c {
             '{' => '(',

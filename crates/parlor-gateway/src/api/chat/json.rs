@@ -3,6 +3,7 @@
 use chrono::{DateTime, Utc};
 use parlor_model::crisis::HelpThrottle;
 use parlor_model::session::character_id;
+use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
@@ -159,7 +160,7 @@ impl SessionShape {
             world: session.world.to_string(),
             character_slug: me.map_or(&session.address, |me| me.address()).to_string(),
             character: me.map(|me| me.name.to_string()),
-            title: session.title,
+            title: session.title.as_deref().map(without_invisible),
             status: session.status,
             lines: session.lines,
             created_at: session.created_at,

@@ -12,7 +12,7 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_model::room::Room;
-use parlor_model::text::searchable;
+use parlor_model::text::{searchable, without_invisible};
 use parlor_model::{Session, SpeakerRole};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::SessionFilter;
@@ -170,7 +170,7 @@ impl TalkSearch<'_> {
                         kind: TalkKind::Chat,
                         talk_id: chat.id.0,
                         character_id: Some(shape.character_id),
-                        title: chat.title.clone(),
+                        title: chat.title.as_deref().map(without_invisible),
                         line_id: line.id.0,
                         order: line.order,
                         role: line.role,

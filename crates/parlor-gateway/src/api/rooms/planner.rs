@@ -8,6 +8,7 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model::room::RoomCharacter;
 use parlor_model::session::TITLE_CHARS_MAX;
+use parlor_model::text::without_invisible;
 use parlor_model::{
     AccountId, Character, Companion, Conversation, ConversationId, Message, MessageKind, MoveState,
     Name, Place, World,
@@ -265,7 +266,8 @@ fn joined(
 }
 
 fn title(title: Option<&str>) -> Result<Option<String>, Problem> {
-    let title = trimmed(title);
+    let title = title.map(without_invisible);
+    let title = trimmed(title.as_deref());
     let is_wrong = |t: &str| t.chars().count() > TITLE_CHARS_MAX || t.contains(char::is_control);
     if title.is_some_and(is_wrong) {
         let detail =

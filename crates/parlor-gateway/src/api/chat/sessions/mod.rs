@@ -14,6 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_model::session::TITLE_CHARS_MAX;
+use parlor_model::text::without_invisible;
 use parlor_model::{ConversationId, Session};
 use parlor_ports::sessions::SessionFilter;
 use serde::Deserialize;
@@ -158,7 +159,7 @@ pub(crate) async fn rename_session(
     Id(id): Id<ConversationId>,
     JsonBody(body): JsonBody<Renaming>,
 ) -> Result<Json<SessionShape>, Problem> {
-    let title = body.title.trim();
+    let title = without_invisible(&body.title);
     let length = title.chars().count();
     if length == 0 || length > TITLE_CHARS_MAX || title.chars().any(char::is_control) {
         return Err(Problem::refused(
@@ -167,7 +168,7 @@ pub(crate) async fn rename_session(
         ));
     }
     let store = &app.store;
-    if !store.rename_session(id, person.account.0, title).await? {
+    if !store.rename_session(id, person.account.0, &title).await? {
         return Err(unknown(id));
     }
     let session = owned(&app, &person, id).await?;

@@ -13,6 +13,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::card::Media;
 use parlor_model::companion::{Companion, Tie};
 use parlor_model::session::character_id;
+use parlor_model::text::without_invisible;
 use parlor_model::{AccountId, Session, SessionLine, Slug, SpeakerRole};
 use parlor_ports::belongings::{Home, KeptAttempt};
 use parlor_ports::catalogue::OwnedCharacter;
@@ -321,7 +322,7 @@ impl ExportedSession {
             world: session.world.to_string(),
             character: session.address.to_string(),
             username: session.username.clone(),
-            title: session.title.clone(),
+            title: session.title.as_deref().map(without_invisible),
             created_at: session.created_at,
             updated_at: session.updated_at,
             ended_at: session.ended_at,
