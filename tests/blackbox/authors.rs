@@ -49,6 +49,19 @@ async fn run(town: &Town, world: &str) -> Value {
 }
 
 #[tokio::test]
+async fn a_run_for_one_person_alone_is_paid_by_them() {
+    let provider = FakeProvider::start().await;
+    provider.reply_with(reply);
+    for (people, is_paid) in [(1, true), (2, false)] {
+        let town = Town::of(people, "sqlite".to_owned()).await;
+        ask(&town, &provider);
+        run(&town, &written_world(&town, &[])).await;
+        let table = ended(town.parlor(&["usage", "--people"])).await.well();
+        assert_eq!(table.contains("gpt-test"), is_paid, "{table}");
+    }
+}
+
+#[tokio::test]
 async fn a_model_writes_a_whole_conversation_in_one_call_and_changes_nothing_else() {
     let provider = FakeProvider::start().await;
     provider.reply_with(reply);

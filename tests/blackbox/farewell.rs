@@ -35,7 +35,11 @@ const EXPORTED: [(&str, &str); 18] = [
     ("sessions", "sessions"),
 ];
 /// Tables that name people and hold nothing of theirs. Whoever adds one says here why.
-const NOT_EXPORTED: [(&str, &str); 2] = [
+const NOT_EXPORTED: [(&str, &str); 3] = [
+    (
+        "person_reservations",
+        "the most that a call under way can cost, until it is in the usage",
+    ),
     (
         "generation_batches",
         "from whom to whom a part of a run goes, until it is done",

@@ -23,6 +23,8 @@ pub struct DecisionRequest {
     pub schema: Value,
     /// Checks that a decision must pass beyond its schema.
     pub checks: Vec<Check>,
+    /// The account whose budget pays for it.
+    pub payer: Option<uuid::Uuid>,
 }
 
 impl DecisionRequest {
@@ -34,6 +36,7 @@ impl DecisionRequest {
             name: name.to_owned(),
             schema,
             checks: Vec::new(),
+            payer: None,
         }
     }
 

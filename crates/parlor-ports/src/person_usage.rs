@@ -2,7 +2,7 @@
 
 use crate::error::PortResult;
 use async_trait::async_trait;
-use chrono::NaiveDate;
+use chrono::{DateTime, NaiveDate, Utc};
 use uuid::Uuid;
 
 /// An amount of language model usage.
@@ -39,6 +39,15 @@ pub struct PersonLimits {
 }
 
 impl PersonLimits {
+    /// Why no further call may begin, if `spent` is spent and `reserved` is held for calls under way.
+    pub fn refusal(self, spent: Spending, reserved: Spending) -> Option<ReserveResult> {
+        if self.are_reached(spent) {
+            return Some(ReserveResult::Spent);
+        }
+        self.are_reached(spent + reserved)
+            .then_some(ReserveResult::HeldByOthers)
+    }
+
     /// True if `spent` has reached a limit, so that no further call may begin.
     pub fn are_reached(self, spent: Spending) -> bool {
         let tokens = spent.tokens_in + spent.tokens_out;
@@ -59,9 +68,46 @@ pub struct PersonUsage {
     pub spent: Spending,
 }
 
+/// The part of a person's budget that is held for one call while it is under way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PersonReservation {
+    pub account: Uuid,
+    pub day: NaiveDate,
+    /// The most that the call can cost.
+    pub amount: Spending,
+    /// When it lapses unless it is renewed, as it does if its process is killed.
+    pub expires_at: DateTime<Utc>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReserveResult {
+    /// The call may begin. Holds the reservation's id.
+    Reserved(Uuid),
+    /// Calls under way may need all that is left.
+    HeldByOthers,
+    /// Nothing is left for the day.
+    Spent,
+}
+
 /// Stores people's usage.
 #[async_trait]
 pub trait PersonUsageStore: Send + Sync {
+    /// Reserves, unless [`PersonLimits::refusal`] objects to the day's usage and the reservations that hold at `now`.
+    /// Atomic across processes. An account that is gone has nothing left. After an error the amount may have been
+    /// reserved, and then lapses.
+    async fn reserve_for_person(
+        &self,
+        wanted: PersonReservation,
+        limits: PersonLimits,
+        now: DateTime<Utc>,
+    ) -> PortResult<ReserveResult>;
+
+    /// Moves the end of a reservation; does nothing if it is gone. Idempotent.
+    async fn renew_reservation(&self, id: Uuid, expires_at: DateTime<Utc>) -> PortResult<()>;
+
+    /// Ends a reservation, after its call's usage was added. Idempotent.
+    async fn release_reservation(&self, id: Uuid) -> PortResult<()>;
+
     /// Adds to the stored figures; does nothing if the account is gone. Not idempotent.
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()>;
 

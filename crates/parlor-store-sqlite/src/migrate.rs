@@ -40,6 +40,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0035_lasting_talks"),
     migration!("0036_rooms"),
     migration!("0037_guests"),
+    migration!("0042_reservations"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -44,6 +44,7 @@ impl Decider {
                 name: question.name.clone(),
                 schema: question.schema.clone(),
             }),
+            payer: question.payer,
             ..ModelRequest::default()
         }
     }

@@ -56,7 +56,7 @@ impl UsageMeter {
         rules: SpendingRules,
     ) -> Arc<Self> {
         Arc::new(Self {
-            people: PersonLedger::new(store.clone(), rules),
+            people: PersonLedger::new(store.clone(), clock.clone(), rules),
             store,
             clock,
             budgets: Mutex::default(),
@@ -166,12 +166,13 @@ impl MeteredModel {
         tokens_in: u64,
     ) -> Result<(Ticket, Option<PersonCall>), ModelError> {
         let (people, day) = (&self.meter.people, self.today());
-        let expected = people.rules.spending(self.name(), 1, tokens_in, 0);
+        let tokens_out = u64::from(request.tokens_out_max);
+        let most = people.rules.spending(self.name(), 1, tokens_in, tokens_out);
         let person = match request.payer {
-            Some(account) => Some(people.admit(account, day, expected).await?),
+            Some(account) => Some(people.admit(account, day, most).await?),
             None => None,
         };
-        let tokens = tokens_in + u64::from(request.tokens_out_max);
+        let tokens = tokens_in + tokens_out;
         Ok((self.budget.admit(calls.into(), tokens).await?, person))
     }
 
@@ -226,13 +227,22 @@ impl Model for MeteredModel {
             tokens_in,
             progress: sink.is_some().then_some(&progress),
         };
-        let result = match sink {
-            Some(sink) => {
-                let progress = &progress;
-                let mut counting = CountingSink { sink, progress };
-                self.model.complete(&request, Some(&mut counting)).await
+        let asking = async {
+            match sink {
+                Some(sink) => {
+                    let progress = &progress;
+                    let mut counting = CountingSink { sink, progress };
+                    self.model.complete(&request, Some(&mut counting)).await
+                }
+                None => self.model.complete(&request, None).await,
             }
-            None => self.model.complete(&request, None).await,
+        };
+        let result = match &call.person {
+            Some(person) => tokio::select! {
+                result = asking => result,
+                never = person.keep_reserved() => match never {},
+            },
+            None => asking.await,
         };
         call.settle(&result);
         if let Some(counting) = call.counting.take() {
@@ -302,8 +312,16 @@ impl MeteredCall<'_> {
                 let calls = u64::from(error.requests).min(ticket.calls);
                 self.metered.failed(ticket.day, error.kind.as_str(), calls);
                 // A request that the provider rejected costs no tokens.
-                let was_read = matches!(error.kind, Timeout | Garbage | Refused);
-                (calls, if was_read { self.tokens_in * calls } else { 0 })
+                let tokens_out = self
+                    .progress
+                    .map_or(0, |progress| progress.tokens.load(Ordering::Relaxed));
+                if tokens_out > 0 || matches!(error.kind, Timeout | Garbage | Refused) {
+                    let tokens_in = self.tokens_in * calls;
+                    self.charge_person(calls, tokens_in, tokens_out);
+                    (calls, tokens_in + tokens_out)
+                } else {
+                    (calls, 0)
+                }
             }
         };
         self.metered.budget.settle(&ticket, calls, tokens);
@@ -330,7 +348,16 @@ impl MeteredCall<'_> {
             usage.tokens_out += tokens_out;
             usage.cost_micros += spent.cost_micros;
         });
-        if let (Some(person), Ok(runtime)) = (self.person.take(), Handle::try_current()) {
+        self.charge_person(calls, tokens_in, tokens_out);
+    }
+
+    fn charge_person(&mut self, calls: u64, tokens_in: u64, tokens_out: u64) {
+        let model = self.metered.name();
+        let rules = &self.metered.meter.people.rules;
+        let spent = rules.spending(model, calls, tokens_in, tokens_out);
+        if let (Some(person), Ok(runtime)) = (self.person.take(), Handle::try_current())
+            && calls > 0
+        {
             self.counting = Some(runtime.spawn(person.count(model.to_owned(), spent)));
         }
     }

@@ -1,17 +1,32 @@
 //! What calls cost, and what each person may spend.
 //!
-//! A call is admitted while its person is under budget, counting the calls that this process has in flight. So a
-//! person overdraws the budget by at most one call per process.
+//! Before a call, the most that it can cost is reserved in the store; afterwards its real cost is written and the
+//! reservation ends. A call may begin while usage and reservations together are under the budget, so calls at once, in
+//! any number of processes, get no further than calls in a row: only the last one can exceed it.
 
 use super::model::{ModelError, ModelFault};
-use chrono::NaiveDate;
-use parking_lot::Mutex;
-use parlor_ports::person_usage::{PersonLimits, PersonUsage, Spending};
+use chrono::{NaiveDate, TimeDelta};
+use parlor_model::Clock;
+use parlor_ports::person_usage::{
+    PersonLimits, PersonReservation, PersonUsage, ReserveResult, Spending,
+};
 use parlor_ports::usage::UsageStore;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::time::{Instant, sleep};
 use uuid::Uuid;
+
+/// How long a reservation outlasts its process, and how often a call under way renews it.
+const RESERVED_FOR: TimeDelta = TimeDelta::seconds(20);
+const RENEW_EVERY: Duration = Duration::from_secs(5);
+/// How long a call waits for the person's other calls, which mostly cost less than they reserved, and how often it
+/// asks.
+const WAIT_MAX: Duration = Duration::from_secs(5);
+const ASK_EVERY: Duration = Duration::from_millis(200);
 
 /// A model's price per million tokens.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -56,32 +71,36 @@ impl SpendingRules {
     }
 }
 
-/// One process's per-person usage accounting.
+/// Admits people's calls, and writes what they cost.
 pub(super) struct PersonLedger {
     store: Arc<dyn UsageStore>,
+    clock: Arc<dyn Clock>,
     pub(super) rules: SpendingRules,
-    /// The estimated cost of the calls in flight.
-    in_flight: Mutex<HashMap<Uuid, Vec<Spending>>>,
 }
 
-/// A person's call, which counts as in flight until this is dropped.
+/// A person's call. Dropping it ends its reservation.
 pub(super) struct PersonCall {
     ledger: Arc<PersonLedger>,
     account: Uuid,
     day: NaiveDate,
-    estimate: Spending,
+    /// `None` where people have no budget.
+    reservation: Option<Uuid>,
 }
 
 impl PersonLedger {
-    pub(super) fn new(store: Arc<dyn UsageStore>, rules: SpendingRules) -> Arc<Self> {
+    pub(super) fn new(
+        store: Arc<dyn UsageStore>,
+        clock: Arc<dyn Clock>,
+        rules: SpendingRules,
+    ) -> Arc<Self> {
         Arc::new(Self {
             store,
+            clock,
             rules,
-            in_flight: Mutex::default(),
         })
     }
 
-    /// Admits a call whose estimated cost is `estimate`.
+    /// Admits a call that costs at most `amount`.
     ///
     /// # Errors
     /// [`ModelFault::BudgetSpent`], or [`ModelFault::Unreachable`] if the store is unavailable.
@@ -89,41 +108,72 @@ impl PersonLedger {
         self: &Arc<Self>,
         account: Uuid,
         day: NaiveDate,
-        estimate: Spending,
+        amount: Spending,
     ) -> Result<PersonCall, ModelError> {
-        let mut spent = {
-            let mut in_flight = self.in_flight.lock();
-            let theirs = in_flight.entry(account).or_default();
-            let before = theirs
-                .iter()
-                .fold(Spending::default(), |all, one| all + *one);
-            theirs.push(estimate);
-            before
-        };
-        let call = PersonCall {
+        let mut call = PersonCall {
             ledger: self.clone(),
             account,
             day,
-            estimate,
+            reservation: None,
         };
-        let limits = self.rules.limits;
-        if limits != PersonLimits::default() {
-            let kept = self.store.person_usage(Some(account), day).await;
-            let kept = kept.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?;
-            spent = kept.iter().fold(spent, |all, one| all + one.spent);
+        if self.rules.limits == PersonLimits::default() {
+            return Ok(call);
         }
-        if limits.are_reached(spent) {
-            let why = "this person's budget is spent for today (UTC): see limits.tokens_per_person_day and \
-                       limits.cost_per_person_day";
-            return Err(ModelError::new(ModelFault::BudgetSpent, why));
-        }
-        Ok(call)
+        // In a task of its own, so that a caller who gives up meanwhile leaves no reservation behind.
+        let reserving = tokio::spawn(async move { call.reserve(amount).await.map(|()| call) });
+        let reserved = reserving.await;
+        reserved.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?
     }
 }
 
 impl PersonCall {
-    /// Writes the call's cost to the store.
-    pub(super) async fn count(self, model: String, spent: Spending) {
+    async fn reserve(&mut self, amount: Spending) -> Result<(), ModelError> {
+        let ledger = &self.ledger;
+        let began = Instant::now();
+        let why = loop {
+            let now = ledger.clock.now();
+            let wanted = PersonReservation {
+                account: self.account,
+                day: self.day,
+                amount,
+                expires_at: now + RESERVED_FOR,
+            };
+            let result = ledger
+                .store
+                .reserve_for_person(wanted, ledger.rules.limits, now)
+                .await;
+            match result.map_err(|error| ModelError::new(ModelFault::Unreachable, error))? {
+                ReserveResult::Reserved(id) => {
+                    self.reservation = Some(id);
+                    return Ok(());
+                }
+                ReserveResult::HeldByOthers if began.elapsed() < WAIT_MAX => sleep(ASK_EVERY).await,
+                ReserveResult::HeldByOthers => break "is held for their other calls",
+                ReserveResult::Spent => break "is spent for today (UTC)",
+            }
+        };
+        let why = format!(
+            "this person's budget {why}: see limits.tokens_per_person_day and limits.cost_per_person_day"
+        );
+        Err(ModelError::new(ModelFault::BudgetSpent, why))
+    }
+
+    /// Renews the reservation for as long as this is polled.
+    pub(super) async fn keep_reserved(&self) -> Infallible {
+        let Some(id) = self.reservation else {
+            return std::future::pending().await;
+        };
+        loop {
+            sleep(RENEW_EVERY).await;
+            let expires_at = self.ledger.clock.now() + RESERVED_FOR;
+            if let Err(error) = self.ledger.store.renew_reservation(id, expires_at).await {
+                tracing::debug!(%error, "a person's reservation was not renewed");
+            }
+        }
+    }
+
+    /// Writes the call's cost to the store, and then ends its reservation.
+    pub(super) async fn count(mut self, model: String, spent: Spending) {
         let usage = PersonUsage {
             account: self.account,
             day: self.day,
@@ -133,20 +183,22 @@ impl PersonCall {
         if let Err(error) = self.ledger.store.add_person_usage(&usage).await {
             tracing::warn!(%error, "a call of a language model was not counted for its person");
         }
+        if let Some(id) = self.reservation.take() {
+            release(self.ledger.store.clone(), id).await;
+        }
     }
 }
 
 impl Drop for PersonCall {
     fn drop(&mut self) {
-        let mut in_flight = self.ledger.in_flight.lock();
-        let Some(theirs) = in_flight.get_mut(&self.account) else {
-            return;
-        };
-        if let Some(at) = theirs.iter().position(|one| *one == self.estimate) {
-            theirs.swap_remove(at);
+        if let (Some(id), Ok(runtime)) = (self.reservation, Handle::try_current()) {
+            runtime.spawn(release(self.ledger.store.clone(), id));
         }
-        if theirs.is_empty() {
-            in_flight.remove(&self.account);
-        }
+    }
+}
+
+async fn release(store: Arc<dyn UsageStore>, id: Uuid) {
+    if let Err(error) = store.release_reservation(id).await {
+        tracing::debug!(%error, "a person's reservation is left to lapse");
     }
 }

@@ -4,9 +4,11 @@ use crate::decode::{decode, decode_fields};
 use crate::parameter::query;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use chrono::NaiveDate;
+use chrono::{DateTime, NaiveDate, Utc};
 use parlor_ports::PortResult;
-use parlor_ports::person_usage::{PersonUsage, PersonUsageStore, Spending};
+use parlor_ports::person_usage::{
+    PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult, Spending,
+};
 use uuid::Uuid;
 
 const ADD_SQL: &str = "
@@ -20,6 +22,20 @@ WHERE account = $1 AND day >= $2 ORDER BY day DESC, model";
 const OF_ALL_SQL: &str = "
 SELECT account, day, model, calls, tokens_in, tokens_out, cost_micros FROM person_usage
 WHERE $1::uuid IS NULL AND day >= $2 ORDER BY day DESC, account, model";
+/// Makes one person's reservations take turns, without holding up rows that refer to the account.
+const LOCK_SQL: &str = "SELECT FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
+const LAPSE_SQL: &str = "DELETE FROM person_reservations WHERE account = $1 AND expires_at <= $2";
+const RESERVED_SQL: &str = "
+SELECT 0::bigint, coalesce(sum(tokens_in), 0)::bigint, coalesce(sum(tokens_out), 0)::bigint,
+    coalesce(sum(cost_micros), 0)::bigint
+FROM person_reservations WHERE account = $1 AND day = $2";
+const SPENT_SQL: &str = "
+SELECT 0::bigint, coalesce(sum(tokens_in), 0)::bigint, coalesce(sum(tokens_out), 0)::bigint,
+    coalesce(sum(cost_micros), 0)::bigint
+FROM person_usage WHERE account = $1 AND day = $2";
+const RESERVE_SQL: &str = "INSERT INTO person_reservations VALUES (gen_random_uuid(), $1, $2, $3, $4, $5, $6) RETURNING id";
+const RENEW_SQL: &str = "UPDATE person_reservations SET expires_at = $2 WHERE id = $1";
+const RELEASE_SQL: &str = "DELETE FROM person_reservations WHERE id = $1";
 
 decode_fields! {
     Spending: calls, tokens_in, tokens_out, cost_micros;
@@ -28,6 +44,56 @@ decode_fields! {
 
 #[async_trait]
 impl PersonUsageStore for PostgresStore {
+    async fn reserve_for_person(
+        &self,
+        wanted: PersonReservation,
+        limits: PersonLimits,
+        now: DateTime<Utc>,
+    ) -> PortResult<ReserveResult> {
+        const WHAT: &str = "can't reserve a person's budget";
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let lock = query!(LOCK_SQL, wanted.account);
+            if lock.fetch_optional(&mut *transaction).await?.is_none() {
+                transaction.commit().await?;
+                return Ok(ReserveResult::Spent);
+            }
+            let lapse = query!(LAPSE_SQL, wanted.account, now);
+            transaction.run(lapse).await?;
+            // In this order a call that ends in between counts twice, and never not at all.
+            let reserved = query!(RESERVED_SQL, wanted.account, wanted.day);
+            let reserved = decode(&reserved.fetch_one(&mut *transaction).await?)?;
+            let spent = query!(SPENT_SQL, wanted.account, wanted.day);
+            let spent = decode(&spent.fetch_one(&mut *transaction).await?)?;
+            if let Some(refusal) = limits.refusal(spent, reserved) {
+                transaction.commit().await?;
+                return Ok(refusal);
+            }
+            let reserve = query!(
+                RESERVE_SQL,
+                wanted.account,
+                wanted.day,
+                wanted.amount.tokens_in.cast_signed(),
+                wanted.amount.tokens_out.cast_signed(),
+                wanted.amount.cost_micros.cast_signed(),
+                wanted.expires_at,
+            );
+            let id = decode(&reserve.fetch_one(&mut *transaction).await?)?;
+            transaction.commit().await?;
+            Ok(ReserveResult::Reserved(id))
+        })
+        .await
+    }
+
+    async fn renew_reservation(&self, id: Uuid, expires_at: DateTime<Utc>) -> PortResult<()> {
+        let renew = query!(RENEW_SQL, id, expires_at);
+        self.execute("can't renew a reservation", renew).await
+    }
+
+    async fn release_reservation(&self, id: Uuid) -> PortResult<()> {
+        let release = query!(RELEASE_SQL, id);
+        self.execute("can't end a reservation", release).await
+    }
+
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()> {
         let add = query!(
             ADD_SQL,

@@ -33,6 +33,7 @@ mod pacing;
 mod presence;
 mod recall;
 mod relief;
+mod reservations;
 mod rooms;
 mod sessions;
 mod shared;
@@ -62,6 +63,7 @@ pub use pacing::*;
 pub use presence::*;
 pub use recall::*;
 pub use relief::*;
+pub use reservations::*;
 pub use rooms::*;
 pub use sessions::*;
 pub use shared::*;
@@ -203,6 +205,7 @@ macro_rules! store_conformance {
             a_guest_says_ten_lines_and_becomes_an_account
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
+            reservations_at_once_stay_within_a_persons_budget
             batches_are_claimed_once_until_the_claim_ends
             a_batch_is_written_once
             what_companions_said_goes_with_the_account

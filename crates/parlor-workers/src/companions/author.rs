@@ -7,11 +7,12 @@ use crate::lease::LeaseTerm;
 use futures::StreamExt;
 use parlor_engine::sentiment;
 use parlor_model::Character;
-use parlor_ports::companions::{BatchResult, BulkTalk, TalkParticipant};
+use parlor_ports::companions::{BatchResult, BulkTalk, GenerationRun, TalkParticipant};
 use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// Conversations that a worker writes concurrently; each model limits its own calls.
 const AT_ONCE: usize = 16;
@@ -40,14 +41,19 @@ impl Producer {
         }
     }
 
-    /// Has the authors' models rewrite the conversations.
-    pub(super) async fn write(&self, parts: &mut [BatchResult]) {
+    /// Has the authors' models rewrite the conversations. A run for one person alone, outside the schedule, is paid
+    /// from that person's budget.
+    pub(super) async fn write(&self, run: &GenerationRun, parts: &mut [BatchResult]) {
         if self.authors.is_empty() {
             return;
         }
         let households = parts.iter_mut().flat_map(|part| &mut part.households);
-        let talks = households.filter_map(|household| household.talk.as_mut());
-        let calls = talks.filter_map(|talk| Some(self.rewrite(self.author_of(talk)?, talk)));
+        let is_personal = run.planned == 1 && run.due_at.is_none();
+        let calls = households.filter_map(|household| {
+            let payer = is_personal.then_some(household.owner.0);
+            let talk = household.talk.as_mut()?;
+            Some(self.rewrite(self.author_of(talk)?, talk, payer))
+        });
         let calls: Vec<_> = calls.collect();
         let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
         let (mut failed, mut reason) = (0_u32, String::new());
@@ -79,8 +85,13 @@ impl Producer {
         &self,
         author: &Arc<dyn DecisionModel>,
         talk: &mut BulkTalk,
+        payer: Option<Uuid>,
     ) -> Result<(), DecisionError> {
-        let reply = author.decide(&self.question(talk)).await?;
+        let question = DecisionRequest {
+            payer,
+            ..self.question(talk)
+        };
+        let reply = author.decide(&question).await?;
         let lines = reply["lines"].as_array().into_iter().flatten();
         for (line, text) in talk.lines.iter_mut().zip(lines.filter_map(Value::as_str)) {
             let text = tidy(text);

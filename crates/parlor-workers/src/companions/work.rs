@@ -164,7 +164,7 @@ impl RunWork {
         let decided = self.timed("decide", decision).await;
         let mut decided = decided
             .map_err(|error| PortError::terminal("a part of the run can't be decided", error))?;
-        self.producer.write(&mut decided).await;
+        self.producer.write(&self.run, &mut decided).await;
         let mut tallies: BTreeMap<u32, RunTotals> = decided
             .iter()
             .map(|batch| (batch.number, batch.tally.clone()))
