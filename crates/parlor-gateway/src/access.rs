@@ -128,10 +128,9 @@ impl Viewer {
         }
     }
 
-    /// The id of the sign-in that the request belongs to.
-    pub(crate) fn sign_in(&self) -> Option<Uuid> {
+    pub(crate) fn person(&self) -> Option<&Person> {
         match &self.who {
-            Identity::Person { person, .. } => Some(person.sign_in),
+            Identity::Person { person, .. } => Some(person),
             Identity::Nobody(_) | Identity::Key(_) => None,
         }
     }

@@ -56,7 +56,7 @@ pub(crate) struct EventsQuery {
 /// | `world.paused`, `world.resumed` | WorldPaused |
 ///
 /// Without `Last-Event-ID` and `after` it begins now. Comments keep the connection alive. Ids grow
-/// along the stream. For somebody who is signed in it ends when they are signed out.
+/// along the stream. For somebody who is signed in it ends when they are signed out, or their token expires.
 #[utoipa::path(get, path = "/api/events", tag = "events",
     params(
         EventsQuery,
@@ -90,14 +90,14 @@ pub(crate) async fn events(
         conversation,
         closed: viewer.is_admin(),
     };
-    let signed_in = viewer.sign_in().map(|id| app.auth.ended.watch(id));
+    let signed_in = viewer.person().map(|person| app.auth.watch(person));
     let reader = app.live.join(filter, after).await?;
     let shutdown = app.shutdown.clone();
     let over = async move {
         let signed_out = OptionFuture::from(signed_in.as_ref().map(SignInWatch::ended));
         tokio::select! {
             () = shutdown.cancelled() => {}
-            Some(()) = signed_out => {}
+            Some(_) = signed_out => {}
         }
     };
     let stream = reader.stream().map(Ok::<_, Infallible>).take_until(over);

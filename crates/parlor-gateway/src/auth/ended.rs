@@ -99,8 +99,8 @@ impl EndedSignIns {
         let _ = self.read(false).await;
     }
 
-    /// Watches for the end of this sign-in until the result is dropped.
-    pub(crate) fn watch(self: &Arc<Self>, sign_in: Uuid) -> SignInWatch {
+    /// Watches for the end of this sign-in until the result is dropped. Its token expires after `valid_for`.
+    pub(super) fn watch(self: &Arc<Self>, sign_in: Uuid, valid_for: Duration) -> SignInWatch {
         let mut known = self.known.lock();
         let connected = known.connected.entry(sign_in).or_default();
         connected.count += 1;
@@ -117,6 +117,8 @@ impl EndedSignIns {
             shared: self.clone(),
             sign_in,
             over,
+            began_at: Instant::now(),
+            valid_for,
         }
     }
 
@@ -164,15 +166,35 @@ async fn follow(shared: Weak<EndedSignIns>) {
     }
 }
 
-/// Signals when a sign-in ends.
+/// Why a connection is no longer signed in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SignInEnd {
+    SignedOut,
+    /// The token or cookie that opened it has expired.
+    Expired,
+}
+
+/// Signals when a sign-in ends, or the token that opened a connection expires.
 pub(crate) struct SignInWatch {
     shared: Arc<EndedSignIns>,
     sign_in: Uuid,
     over: CancellationToken,
+    began_at: Instant,
+    valid_for: Duration,
 }
 
 impl SignInWatch {
-    pub(crate) async fn ended(&self) {
+    /// For a connection that would last for ever.
+    pub(crate) async fn ended(&self) -> SignInEnd {
+        let left = self.valid_for.saturating_sub(self.began_at.elapsed());
+        tokio::select! {
+            () = self.signed_out() => SignInEnd::SignedOut,
+            () = sleep(left) => SignInEnd::Expired,
+        }
+    }
+
+    /// For a request that waits for one answer, and gets it even if its token expires meanwhile.
+    pub(crate) async fn signed_out(&self) {
         self.over.cancelled().await;
     }
 }

@@ -18,7 +18,7 @@ use uuid::Uuid;
 const NO_PASSWORD: &str = "!";
 /// Maximum number of the subject's characters used in the username.
 const SHOWN_CHARS_MAX: usize = 48;
-/// A connection outlives the token that opened it, so the sign-in that can end it has to as well.
+/// A request under way outlives its token, so the sign-in that can end it has to as well.
 const GRANT_OUTLASTS: TimeDelta = TimeDelta::hours(12);
 
 impl Auth {
@@ -72,6 +72,7 @@ impl Auth {
             username: account.username,
             role: account.role,
             sign_in: claims.token_id,
+            expires_at: claims.ends_at,
             name: None,
         };
         Ok(VerifiedToken {

@@ -44,7 +44,7 @@ pub use submitted::Proxies;
 pub use token::{AUDIENCE, ISSUER, Signer, TokenError, VerifiedToken, Verifier, key_set};
 
 pub(crate) use api_key::invalid_key;
-pub(crate) use ended::SignInWatch;
+pub(crate) use ended::{SignInEnd, SignInWatch};
 pub(crate) use person::{NamedPerson, PresentedCredential, bearer, sign_in_required};
 pub(crate) use service::{Credentials, SignUpRequest, TokenPair, forget_silent_guests, no_guests};
 pub(crate) use submitted::{ClientAddress, FormOrJson};
@@ -121,6 +121,12 @@ impl Auth {
         let checked = self.read(token).await?;
         self.refuse_if_ended(checked.person.sign_in).await?;
         Ok(checked)
+    }
+
+    /// Watches for the end of a person's sign-in, or of the token that they presented, until the result is dropped.
+    pub(crate) fn watch(&self, person: &Person) -> SignInWatch {
+        let left = (person.expires_at - self.clock.now()).to_std();
+        self.ended.watch(person.sign_in, left.unwrap_or_default())
     }
 
     /// Rechecks with the store that a person is still signed in, before an irreversible action.

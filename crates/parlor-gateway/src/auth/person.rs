@@ -7,6 +7,7 @@ use crate::problem::Problem;
 use axum::extract::{FromRef, FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
+use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::{AccountRole, Username};
 use parlor_ports::accounts::GrantKind;
@@ -30,6 +31,8 @@ pub struct Person {
     pub role: AccountRole,
     /// The id of the sign-in they are using.
     pub sign_in: Uuid,
+    /// When the token or cookie that they presented expires.
+    pub expires_at: DateTime<Utc>,
     /// The name that characters may call them. Only looked up for a [`NamedPerson`] or a cookie.
     pub name: Option<String>,
 }
@@ -169,6 +172,7 @@ impl Auth {
             username: account.username,
             role: account.role,
             sign_in: grant.id,
+            expires_at: grant.expires_at,
         }))
     }
 }

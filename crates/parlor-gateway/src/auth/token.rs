@@ -182,6 +182,7 @@ impl Claims {
                 username: self.username,
                 role: self.role,
                 sign_in: self.sid,
+                expires_at: ends,
                 name: None,
             },
             ends_at: ends,

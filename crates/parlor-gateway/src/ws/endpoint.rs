@@ -112,7 +112,7 @@ async fn upgrade_connection(
 
 impl ChatEndpoint {
     async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
-        let signed_in = self.auth.ended.watch(person.sign_in);
+        let signed_in = self.auth.watch(&person);
         let viewer = Viewer::from(person.clone());
         // What is boxed here takes no room in the task for as long as the connection is open.
         let joining = Box::pin(self.join(&person, &viewer, character, &query));

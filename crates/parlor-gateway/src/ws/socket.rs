@@ -1,6 +1,7 @@
 //! A person's WebSocket, whatever it carries, with limits on send time, silence and malformed frames.
 
 use crate::access_log;
+use crate::auth::SignInEnd;
 use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
@@ -37,7 +38,11 @@ impl CloseReason {
     pub(crate) const INTERNAL: Self = Self(1011, "internal server error");
     pub(crate) const LATER: Self = Self(1013, "try again in a moment");
     pub(crate) const NOBODY: Self = Self(4401, "sign in: the token is missing, wrong or expired");
-    pub(crate) const SIGNED_OUT: Self = Self(4401, "you are signed out: sign in again");
+    const SIGNED_OUT: Self = Self(4401, "you are signed out: sign in again");
+    const EXPIRED: Self = Self(
+        4401,
+        "the token has expired: renew it, and reconnect with 'after'",
+    );
     pub(crate) const FORBIDDEN: Self = Self(4403, "a page on another site may not connect");
     pub(crate) const UNKNOWN: Self = Self(4404, "there is no such character or session");
     pub(crate) const LEFT: Self = Self(
@@ -62,6 +67,15 @@ impl CloseReason {
             Self::LATER
         } else {
             Self::INTERNAL
+        }
+    }
+}
+
+impl From<SignInEnd> for CloseReason {
+    fn from(end: SignInEnd) -> Self {
+        match end {
+            SignInEnd::SignedOut => Self::SIGNED_OUT,
+            SignInEnd::Expired => Self::EXPIRED,
         }
     }
 }

@@ -45,7 +45,7 @@ impl Connection {
         loop {
             tokio::select! {
                 () = self.endpoint.shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
-                () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
+                end = &mut signed_out => return Err(Some(end.into())),
                 update = self.joined.updates.recv() => {
                     self.send_update(&update.ok_or(CloseReason::SLOW)?).await?;
                     while let Ok(update) = self.joined.updates.try_recv() {

@@ -122,7 +122,7 @@ async fn watch(
         .write_buffer_size(0)
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);
-    let signed_in = person.map(|person| app.auth.ended.watch(person.sign_in));
+    let signed_in = person.map(|person| app.auth.watch(&person));
     let (limits, shutdown) = (app.limits.chat, app.shutdown.clone());
     Ok(upgrade.on_upgrade(move |mut socket| async move {
         let end = match &signed_in {
@@ -150,7 +150,7 @@ async fn wait_for_end(
     loop {
         tokio::select! {
             () = shutdown.cancelled() => return Some(CloseReason::LEAVING),
-            () = signed_in.ended() => return Some(CloseReason::SIGNED_OUT),
+            end = signed_in.ended() => return Some(end.into()),
             heard = socket.recv() => match heard {
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard_at = Instant::now(),
                 _ => return None,

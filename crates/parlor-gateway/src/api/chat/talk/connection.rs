@@ -13,6 +13,8 @@ pub(super) struct HubConnection {
     pub(super) chat: ChatEndpoint,
     pub(super) visitor: Visitor,
     pub(super) joined: JoinResult,
+    /// True if it waits for no answer, and so ends with its token.
+    pub(super) is_endless: bool,
     signed_in: SignInWatch,
 }
 
@@ -51,7 +53,7 @@ impl HubConnection {
             choice,
             pieces,
         };
-        let (chat, signed_in) = (chat.clone(), chat.auth.ended.watch(person.sign_in));
+        let (chat, signed_in) = (chat.clone(), chat.auth.watch(person));
         // Join in a separate task, so that a request cancelled halfway doesn't leak a connection.
         let joining = tokio::spawn(async move {
             let joined = chat.chat.join(request).await?;
@@ -59,6 +61,7 @@ impl HubConnection {
                 chat,
                 visitor,
                 joined,
+                is_endless: false,
                 signed_in,
             })
         });
@@ -69,7 +72,8 @@ impl HubConnection {
     pub(super) async fn next(&mut self) -> Option<SessionUpdate> {
         tokio::select! {
             () = self.chat.shutdown.cancelled() => None,
-            () = self.signed_in.ended() => None,
+            () = self.signed_in.signed_out() => None,
+            _ = self.signed_in.ended(), if self.is_endless => None,
             update = self.joined.updates.recv() => update.filter(|update| !matches!(update, SessionUpdate::Gone)),
         }
     }

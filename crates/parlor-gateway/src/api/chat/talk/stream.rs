@@ -36,6 +36,7 @@ struct SessionStream {
 
 /// Streams the lines that the caller missed, then its live updates.
 pub(super) fn respond(mut connection: HubConnection, awaited: Option<AwaitedAnswer>) -> Response {
+    connection.is_endless = awaited.is_none();
     let session = &connection.joined.session;
     let world = connection.chat.worlds.get(&session.world);
     let crisis = world.and_then(|world| world.crisis.clone());

@@ -4,7 +4,7 @@ mod frames;
 
 use self::frames::{RoomClientFrame, RoomFrame, failure, read};
 use crate::api::rooms::json::RoomMemberShape;
-use crate::auth::Person;
+use crate::auth::{Person, SignInEnd};
 use crate::extract::{Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -86,7 +86,7 @@ async fn serve(
     (id, query): (ConversationId, RoomQuery),
 ) {
     let limits = app.limits.chat;
-    let signed_in = app.auth.ended.watch(person.sign_in);
+    let signed_in = app.auth.watch(&person);
     let connecting = async {
         let visitor = app.visitor(&person).await?;
         if let Some(invitation) = &query.invite {
@@ -174,7 +174,7 @@ impl RoomClient {
         connection: RoomConnection,
         person: &Person,
         resumed: bool,
-        signed_out: impl Future<Output = ()>,
+        signed_out: impl Future<Output = SignInEnd>,
     ) -> Result<(), Ending> {
         let (room, mut updates) = (connection.room, connection.updates);
         let greeting = RoomFrame::Connection {
@@ -196,7 +196,7 @@ impl RoomClient {
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
-                () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
+                end = &mut signed_out => return Err(Some(end.into())),
                 update = updates.recv() => self.send_update(update.ok_or(CloseReason::SLOW)?).await?,
                 incoming = next_until(&mut self.socket, self.confirm_at) => match incoming? {
                     Some(Incoming::Text(text)) => {
