@@ -14,6 +14,7 @@ use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
 use crate::openapi;
 use crate::options::{AuthMode, GatewayOptions};
+use crate::quota;
 use crate::state::AppState;
 use crate::web::page_beneath;
 use crate::ws::endpoint::{self, ChatEndpoint};
@@ -83,7 +84,7 @@ fn all_routes(app: &AppState) -> Router {
     // The prefix is the same for all worlds.
     let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
     let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
-    let router = Router::from(routes::gateway().with_state(app.clone()))
+    let router = counted(routes::gateway(), app)
         .merge(health("gateway", options))
         .merge(by_auth(&options.sign_in, routes::auth()))
         .merge(guests(options))
@@ -113,9 +114,15 @@ fn all_routes(app: &AppState) -> Router {
 pub fn characters_router(options: GatewayOptions) -> Router {
     let app = AppState::new(options);
     let guard = HostGuard::new(&app.allowed_hosts, HashSet::new());
-    let characters = Router::from(routes::chat_characters().with_state(app.clone()));
+    let characters = counted(routes::chat_characters(), &app);
     let router = characters.merge(health("characters", &app));
     layered(router, guard, app.limits)
+}
+
+/// Serves these routes, the costly ones under each person's quota.
+fn counted(routes: OpenApiRouter<AppState>, app: &AppState) -> Router {
+    let router = Router::from(routes.with_state(app.clone()));
+    router.route_layer(from_fn_with_state(app.clone(), quota::count))
 }
 
 fn health(role: &str, options: &GatewayOptions) -> Router {
@@ -149,7 +156,7 @@ fn guests(options: &GatewayOptions) -> Router {
 fn characters(app: &AppState) -> Router {
     match &app.upstreams.characters {
         Some(proxy) => proxy.router(routes::chat_characters()),
-        None => routes::chat_characters().with_state(app.clone()).into(),
+        None => counted(routes::chat_characters(), app),
     }
 }
 

@@ -41,6 +41,7 @@ pub mod options;
 pub mod person_usage;
 pub mod problem;
 pub mod proxy;
+mod quota;
 mod serve;
 mod state;
 pub mod usage;

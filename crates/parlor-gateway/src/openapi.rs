@@ -5,6 +5,7 @@ pub(crate) mod errors;
 use crate::auth::COOKIE;
 use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};
+use axum::http::Method;
 use std::collections::BTreeSet;
 use utoipa::OpenApi as _;
 use utoipa::openapi::path::{HttpMethod, Operation, OperationBuilder, PathItem};
@@ -96,17 +97,19 @@ pub(crate) fn complete(document: &mut OpenApi, aliases: BTreeSet<&String>) {
             paths.insert(alias.clone(), item);
         }
     }
-    for item in paths.values_mut() {
-        let reads = item.get.iter_mut().map(|operation| (operation, false));
-        let writes = [
-            &mut item.post,
-            &mut item.put,
-            &mut item.patch,
-            &mut item.delete,
+    for (path, item) in paths.iter_mut() {
+        let operations = [
+            (Method::GET, &mut item.get),
+            (Method::POST, &mut item.post),
+            (Method::PUT, &mut item.put),
+            (Method::PATCH, &mut item.patch),
+            (Method::DELETE, &mut item.delete),
         ];
-        let writes = writes.into_iter().flatten();
-        for (operation, is_write) in reads.chain(writes.map(|operation| (operation, true))) {
-            errors::add_shared(operation, is_write);
+        for (method, operation) in operations {
+            let Some(operation) = operation else {
+                continue;
+            };
+            errors::add_shared(operation, &method, path);
             add_problem_bodies(operation);
             describe_responses(operation);
             add_common(operation);

@@ -13,6 +13,7 @@ use parlor_ports::bus::Bus;
 use parlor_ports::chat::Chat;
 use parlor_ports::completion::CharacterCompletion;
 use parlor_ports::director::Director;
+use parlor_ports::quota::RequestQuota;
 use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
@@ -60,6 +61,8 @@ pub struct GatewayOptions {
     /// What `/metrics` shows.
     pub metrics: Arc<Registry>,
     pub limits: RequestLimits,
+    /// Counts each person's costly requests.
+    pub quota: Arc<dyn RequestQuota>,
     /// Whether to serve the web page as well as the API.
     pub web: bool,
     /// Who may stop and start roles, replay and drop dead letters.

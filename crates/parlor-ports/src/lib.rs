@@ -48,6 +48,7 @@ pub mod page;
 pub mod person_usage;
 pub mod presence;
 pub mod private;
+pub mod quota;
 pub mod recall;
 pub mod recent_messages;
 pub mod room_store;

@@ -3,6 +3,8 @@
 //! A route lists only its own codes. For each guard that it calls, it names one of the sets below in its
 //! `responses(..)`. The errors that follow from its method, query, body and `security` are added by [`add_shared`].
 
+use crate::quota::is_counted;
+use axum::http::Method;
 use std::collections::{BTreeMap, BTreeSet};
 use utoipa::IntoResponses;
 use utoipa::openapi::path::{Operation, ParameterIn};
@@ -59,12 +61,15 @@ error_sets! {
 }
 
 /// Appends the codes of the operation's sets, and those that its shape implies, to its own.
-pub(super) fn add_shared(operation: &mut Operation, is_write: bool) {
+pub(super) fn add_shared(operation: &mut Operation, method: &Method, path: &str) {
     let implied = implied(operation);
     let responses = &mut operation.responses.responses;
     let mut errors: BTreeSet<String> = responses.keys().cloned().collect();
     errors.extend(implied.into_iter().map(str::to_owned));
-    if is_write {
+    if is_counted(method, path) {
+        errors.insert("429 too_fast".to_owned());
+    }
+    if method != Method::GET {
         errors.insert("403 cross_site".to_owned());
         if errors.contains("401 sign_in_required") {
             errors.insert("403 csrf".to_owned());

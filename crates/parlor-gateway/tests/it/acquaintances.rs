@@ -8,12 +8,16 @@ use parlor_model::account::Account;
 use parlor_model::{AccountId, ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
+use parlor_ports::chat::ChatError;
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::guests::{GuestSpending, Guests};
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
 use parlor_ports::memories::{Acquaintance, Memories, PersonMemory};
-use parlor_ports::person_usage::{PersonUsage, PersonUsageStore};
+use parlor_ports::person_usage::{
+    PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult,
+};
+use parlor_ports::quota::RequestQuota;
 use parlor_ports::session_edits::{LineReplacement, SessionEdits, SessionState};
 use parlor_ports::webhooks::{Webhook, WebhookDelivery, Webhooks};
 use uuid::Uuid;
@@ -82,7 +86,31 @@ impl CheckIns for House {
 }
 
 #[async_trait]
+impl RequestQuota for House {
+    async fn count_request(&self, _: Uuid, _: &str) -> Result<(), ChatError> {
+        Ok(())
+    }
+}
+
+#[async_trait]
 impl PersonUsageStore for House {
+    async fn reserve_for_person(
+        &self,
+        _: PersonReservation,
+        _: PersonLimits,
+        _: DateTime<Utc>,
+    ) -> PortResult<ReserveResult> {
+        not_here()
+    }
+
+    async fn renew_reservation(&self, _: Uuid, _: DateTime<Utc>) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn release_reservation(&self, _: Uuid) -> PortResult<()> {
+        not_here()
+    }
+
     async fn add_person_usage(&self, _: &PersonUsage) -> PortResult<()> {
         not_here()
     }

@@ -710,6 +710,7 @@ pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
         ids: counting_ids(),
         metrics: Arc::default(),
         limits: RequestLimits::default(),
+        quota: house.clone(),
         web: true,
         ops: Ops::Loopback,
         sign_in: AuthMode::Here(auth_service(&house)),

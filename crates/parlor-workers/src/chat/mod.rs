@@ -37,5 +37,6 @@ pub use dispatcher::{DispatcherOptions, DispatcherRole};
 pub use hub::{Hub, LocalCourier};
 pub use limits::ChatOptions;
 pub use parts::ChatParts;
+pub use quota::request_quota;
 pub use responder::ResponderWorker;
 pub use service::ChatService;

@@ -1,9 +1,11 @@
 //! Limits how many lines a person may say per minute. Lines are counted across all processes, and some are reserved
 //! in advance so that not every line waits for the cache.
 
+use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_ports::cache::Cache;
 use parlor_ports::chat::ChatError;
+use parlor_ports::quota::RequestQuota;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -56,6 +58,18 @@ impl LineQuota {
         };
         let has_line = allowances.take(account);
         has_line.then_some(()).ok_or(ChatError::TooFast(ends_in))
+    }
+}
+
+/// Allows each person `per_minute_max` requests of each kind, apart from their lines.
+pub fn request_quota(cache: Arc<dyn Cache>, per_minute_max: u64) -> Arc<dyn RequestQuota> {
+    Arc::new(LineQuota::new(cache, per_minute_max))
+}
+
+#[async_trait]
+impl RequestQuota for LineQuota {
+    async fn count_request(&self, account: Uuid, kind: &str) -> Result<(), ChatError> {
+        self.take(Uuid::new_v5(&account, kind.as_bytes())).await
     }
 }
 

@@ -7,6 +7,7 @@ use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::chat::Chat;
 use parlor_workers::CompletionService;
+use parlor_workers::chat::request_quota;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpListener;
@@ -78,6 +79,7 @@ impl Server {
             bundled_worlds: None,
             models: parts.models.clone(),
             store: parts.store.clone(),
+            quota: request_quota(parts.cache.clone(), settings.limits.lines_per_minute),
             bus: parts.bus.clone(),
             director: parts.director.clone(),
             // More at once would only wait their turn at the provider.

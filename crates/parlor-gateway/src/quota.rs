@@ -1,0 +1,64 @@
+//! Limits how often one person may call the routes that cost as much as a line, and say none.
+
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::extract::{MatchedPath, Request, State};
+use axum::http::{HeaderValue, Method, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use parlor_ports::chat::ChatError;
+
+/// Each has a count of its own, so that many searches keep nobody from exporting or from talking.
+const COUNTED: [(Method, &str); 12] = [
+    (Method::GET, "/me/search"),
+    (Method::GET, "/me/export"),
+    (Method::PATCH, "/me"),
+    (Method::PATCH, "/me/sessions/{id}"),
+    (Method::PUT, "/me/memories/{id}"),
+    (Method::DELETE, "/me/memories/{id}"),
+    (Method::PUT, "/me/check-ins/{id}"),
+    (Method::POST, "/me/rooms/{id}/invite"),
+    (Method::POST, "/api/characters"),
+    (Method::PATCH, "/api/characters/id/{id}"),
+    (Method::PUT, "/api/characters/id/{id}/picture"),
+    (Method::POST, "/api/chatroom/companions"),
+];
+
+pub(crate) fn is_counted(method: &Method, route: &str) -> bool {
+    let mut counted = COUNTED.iter();
+    counted.any(|(its_method, its_route)| its_method == method && *its_route == route)
+}
+
+/// Whoever is not signed in passes, and is refused by the route.
+pub(crate) async fn count(
+    State(app): State<AppState>,
+    route: MatchedPath,
+    request: Request,
+    next: Next,
+) -> Response {
+    let (parts, body) = request.into_parts();
+    // The handler of GET answers HEAD too, at the same cost.
+    let method = match parts.method {
+        Method::HEAD => Method::GET,
+        _ => parts.method.clone(),
+    };
+    if is_counted(&method, route.as_str())
+        && let Ok(Some(person)) = app.auth.person_of(&method, &parts.headers).await
+    {
+        let kind = format!("{method} {}", route.as_str());
+        if let Err(error) = app.quota.count_request(person.account.0, &kind).await {
+            return refusal(error).into_response();
+        }
+    }
+    next.run(Request::from_parts(parts, body)).await
+}
+
+fn refusal(error: ChatError) -> Problem {
+    let ChatError::TooFast(wait) = error else {
+        return error.into();
+    };
+    let seconds = wait.as_millis().div_ceil(1_000).max(1) as u64;
+    let detail = format!("too many requests of this kind: try again in {seconds} s");
+    Problem::new(StatusCode::TOO_MANY_REQUESTS, "too_fast", detail)
+        .with_header(header::RETRY_AFTER, HeaderValue::from(seconds))
+}
