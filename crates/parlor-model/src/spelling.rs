@@ -14,10 +14,7 @@ pub fn suggest<'c>(
 }
 
 /// The candidate most similar to `word`, if any is close enough.
-pub(crate) fn nearest<'c>(
-    word: &str,
-    candidates: impl IntoIterator<Item = &'c str>,
-) -> Option<&'c str> {
+pub fn nearest<'c>(word: &str, candidates: impl IntoIterator<Item = &'c str>) -> Option<&'c str> {
     /// Longer words are not misspelt names, and a comparison costs the product of the lengths.
     const WORD_CHARS_MAX: usize = 80;
     /// More candidates than anybody could have in mind.

@@ -23,9 +23,6 @@ pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
     for (key, value, origin) in &rows {
         say(format!("{key:keys$}  {value:values$}  {origin}").trim_end())?;
     }
-    for name in config.unknown_variables() {
-        eprintln!("note: {name} is not a setting");
-    }
     Ok(ExitStatus::Well)
 }
 

@@ -3,10 +3,12 @@
 //! step below Parlor's own.
 
 pub(crate) mod bus_prefix;
+mod known;
 mod people;
 mod redact;
 mod urls;
 
+use self::known::KnownSettings;
 use self::people::IssuerSettings;
 pub(crate) use self::redact::redact;
 use self::urls::{SERVERS, password, with_password, without_driver};
@@ -27,11 +29,17 @@ use std::path::{Path, PathBuf};
 /// Silences the bus libraries, which log errors that the buses handle themselves.
 const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
 /// Parlor's variables that are not settings.
-const NOT_SETTINGS: [&str; 7] = [
+const NOT_SETTINGS: [&str; 13] = [
     "PARLOR_API_KEY",
+    "PARLOR_BENCH_PEERS",
+    "PARLOR_BINARY",
+    "PARLOR_CHAT_PORT",
     "PARLOR_CONFIG",
+    "PARLOR_IMAGE",
     "PARLOR_INSTALL_TOOLS",
     "PARLOR_LESSON",
+    "PARLOR_PACKAGE_PROFILE",
+    "PARLOR_PORT",
     "PARLOR_TOKEN",
     "PARLOR_URL",
     "PARLOR_WEB_DIR",
@@ -183,6 +191,8 @@ pub(crate) struct Config {
     pub(crate) settings: Settings,
     figment: Figment,
     env: Environment,
+    /// One for each variable that has Parlor's prefix but is no setting.
+    warnings: Vec<String>,
 }
 
 /// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
@@ -217,9 +227,15 @@ impl Config {
             figment = figment.merge(Toml::file_exact(file));
         }
         let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
+        let known = KnownSettings::new()?;
         let own = env
             .keys()
             .filter_map(|name| Some((name.as_str(), setting_of(name)?)));
+        let (own, unknown): (Vec<_>, Vec<_>) = own.partition(|(_, key)| known.has(key));
+        let unknown = unknown
+            .iter()
+            .map(|(name, _)| known.warning(name, env[*name].1));
+        let warnings = unknown.collect();
         for (variable, key) in aliases.into_iter().chain(own) {
             if let Some((value, origin)) = env.get(variable) {
                 let name = format!("{variable} in {origin}");
@@ -252,6 +268,7 @@ impl Config {
             settings,
             figment,
             env,
+            warnings,
         })
     }
 
@@ -312,12 +329,11 @@ impl Config {
             .map_or("nowhere", |(_, origin)| origin)
     }
 
-    /// Variables that have Parlor's prefix but match no setting.
-    pub(crate) fn unknown_variables(&self) -> Vec<String> {
-        let values = self.values().unwrap_or_default();
-        let is_known = |key: &str| values.iter().any(|(k, _)| k == key);
-        let is_unknown = |name: &&String| setting_of(name).is_some_and(|key| !is_known(&key));
-        self.env.keys().filter(is_unknown).cloned().collect()
+    /// Logs the variables that have Parlor's prefix but are no setting.
+    pub(crate) fn warn_of_unknown_variables(&self) {
+        for warning in &self.warnings {
+            tracing::warn!("{warning}");
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use parlor_ports::person_usage::PersonLimits;
 use serde::{Deserialize, Serialize};
 
 /// An identity provider whose tokens are accepted here.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct IssuerSettings {
     /// The `iss` claim of its tokens.

@@ -124,9 +124,6 @@ pub(crate) async fn assemble(
         USUAL_BROKER.clone_into(&mut settings.bus);
     }
     let cache = resolve::cache(&settings)?;
-    for name in config.unknown_variables() {
-        tracing::warn!(variable = %name, "is not a setting; `parlor config` lists them");
-    }
     let mut files = settings.bus_prefix.on(worlds::load_all(purpose.worlds)?);
     let metrics = telemetry::metrics()?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
