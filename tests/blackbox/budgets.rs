@@ -1,0 +1,103 @@
+//! A person's calls are paid from their budget, wherever and however they end.
+
+use crate::with_model::{ModelChat, text};
+use futures::future::join_all;
+use parlor_blackbox::{Setting, Signed, Socket, until};
+use parlor_dialect::testkit::Fault;
+use reqwest::{Method, RequestBuilder};
+use serde_json::{Value, json};
+use std::time::Duration;
+
+/// The first call uses it up.
+const TINY: &str = "[limits]\ntokens_per_person_day = 50";
+
+fn over_v1(chat: &ModelChat, who: &Signed, stream: bool) -> RequestBuilder {
+    let model = format!("{}/tony-stark", chat.scratch.world.name);
+    let messages = [json!({ "role": "user", "content": "Hello." })];
+    let request = chat.api.request(Method::POST, "/v1/chat/completions");
+    let body = json!({ "model": model, "messages": messages, "stream": stream });
+    request.bearer_auth(&who.token).json(&body)
+}
+
+fn calls(chat: &ModelChat) -> usize {
+    chat.prompts().len()
+}
+
+async fn usage(chat: &ModelChat, who: &Signed) -> Value {
+    who.get(&chat.api, "/me/usage").await.expect(200)["items"][0].clone()
+}
+
+async fn calls_at_once_get_no_further_than_calls_in_a_row(setting: Setting) {
+    let chat = ModelChat::start(setting, TINY, |world| world).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let wish = json!({ "characters": ["tony-stark"] });
+    let room = chat
+        .ask(&ann.token, Method::POST, "/me/rooms", wish)
+        .await
+        .expect(201);
+    let path = format!("rooms/{}?token={}", text(&room["id"]), ann.token);
+    let mut socket = Socket::connect(&chat.api.base, &path).await;
+    socket.until("connection").await;
+    let talks = join_all((0..4).map(|_| chat.talk(&ann))).await;
+    chat.provider.set_latency(Duration::from_secs(1));
+
+    socket.say("Hello.").await.unwrap();
+    tokio::join!(
+        socket.until("ai_response"),
+        join_all(talks.iter().map(|talk| talk.say("Hello."))),
+        join_all((0..4).map(|_| over_v1(&chat, &ann, false).send())),
+    );
+
+    assert_eq!(calls(&chat), 1);
+    until("it is paid", || async {
+        usage(&chat, &ann).await["calls"] == 1
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn calls_at_once_overdraw_no_budget_in_one_process() {
+    calls_at_once_get_no_further_than_calls_in_a_row(Setting::Embedded).await;
+}
+
+#[tokio::test]
+async fn calls_at_once_overdraw_no_budget_in_roles() {
+    calls_at_once_get_no_further_than_calls_in_a_row(Setting::Split).await;
+}
+
+#[tokio::test]
+async fn a_call_that_is_abandoned_or_comes_to_nothing_is_paid() {
+    let settings = "llm_attempts_max = 1\n[limits]\ntokens_per_person_day = 100000";
+    let chat = ModelChat::start(Setting::Embedded, settings, |world| world).await;
+    let faults = [Fault::Stall, Fault::Silence, Fault::Reset, Fault::Refused];
+    for (before, fault) in faults.into_iter().enumerate() {
+        let who = Signed::up(&chat.api, &format!("person-{before}")).await;
+        let hangs = matches!(fault, Fault::Stall | Fault::Silence);
+        chat.provider.fail_next([Some(fault.clone())]);
+        let request = over_v1(&chat, &who, true);
+        let asking = tokio::spawn(async { request.send().await?.text().await });
+        until("the model is asked", || async { calls(&chat) > before }).await;
+        if hangs {
+            asking.abort();
+        }
+        let is_paid = || async { usage(&chat, &who).await["tokensIn"].as_u64() > Some(0) };
+        until(&format!("{fault:?} is paid"), is_paid).await;
+    }
+}
+
+#[tokio::test]
+async fn the_reservation_of_a_killed_process_lapses() {
+    let mut chat = ModelChat::start(Setting::Embedded, TINY, |world| world).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    chat.provider.fail_next([Some(Fault::Silence)]);
+    tokio::spawn(over_v1(&chat, &ann, false).send());
+    until("the model is asked", || async { calls(&chat) == 1 }).await;
+
+    chat.crash_and_restart().await;
+
+    until("the model is asked again", || async {
+        over_v1(&chat, &ann, false).send().await.unwrap();
+        calls(&chat) == 2
+    })
+    .await;
+}
