@@ -24,6 +24,7 @@ use parlor_ports::{exemplar, metric};
 
 use super::gate::Gate;
 use super::keys::ProviderKeys;
+use super::listing;
 use super::options::ClientOptions;
 use super::spec::NamedModel;
 use super::tokens::estimate;
@@ -38,6 +39,20 @@ pub(super) struct ClientSetup {
     pub(super) dice: Dice,
 }
 
+impl ClientSetup {
+    /// Fails if the model needs a key and there is none, or if the HTTP client can't be created.
+    pub(super) fn transport(&self, named: &NamedModel) -> Result<Transport, ClientBuildError> {
+        let key = self.keys.of(named);
+        if key.is_none() && named.is_official() {
+            return Err(ClientBuildError::NoKey {
+                model: named.name(),
+                variable: named.provider().key_variable(),
+            });
+        }
+        Transport::new(named.clone(), key, &self.options)
+    }
+}
+
 /// A [`Model`] behind a provider's API.
 pub(super) struct Client {
     pub(super) transport: Transport,
@@ -48,21 +63,13 @@ pub(super) struct Client {
 }
 
 impl Client {
-    /// Fails if the model needs a key and there is none, or if the HTTP client can't be created.
     pub(super) fn new(
         named: &NamedModel,
         gate: &Arc<Gate>,
         setup: &Arc<ClientSetup>,
     ) -> Result<Self, ClientBuildError> {
-        let key = setup.keys.get(named.provider());
-        if key.is_none() && named.is_official() {
-            return Err(ClientBuildError::NoKey {
-                model: named.name(),
-                variable: named.provider().key_variable(),
-            });
-        }
         Ok(Self {
-            transport: Transport::new(named.clone(), key, &setup.options)?,
+            transport: setup.transport(named)?,
             gate: Arc::clone(gate),
             setup: Arc::clone(setup),
             calls: AtomicU64::new(0),
@@ -72,6 +79,11 @@ impl Client {
     /// A client for another model at the same endpoint.
     pub(super) fn sibling(&self, named: &NamedModel) -> Result<Self, ClientBuildError> {
         Self::new(named, &self.gate, &self.setup)
+    }
+
+    /// The names of the models at the same endpoint.
+    pub(super) async fn listed(&self) -> Result<Vec<String>, ModelError> {
+        listing::names(&self.transport, self.setup.clock.now()).await
     }
 
     fn error(&self, kind: ModelFault, what: &str) -> ModelError {

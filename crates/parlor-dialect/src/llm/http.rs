@@ -74,15 +74,24 @@ pub(super) async fn json<T: DeserializeOwned>(
 ) -> Result<T, String> {
     let without_url = |error: reqwest::Error| error.without_url().to_string();
     let response = request.send().await.and_then(Response::error_for_status);
-    let mut response = response.map_err(without_url)?;
+    let body = body(response.map_err(without_url)?, bytes_max).await;
+    let body = body.map_err(without_url)?.ok_or("it is too long")?;
+    serde_json::from_slice(&body).map_err(|error| error.to_string())
+}
+
+/// Reads a response to its end. `None` if it has more than `bytes_max` bytes.
+pub(super) async fn body(
+    mut response: Response,
+    bytes_max: usize,
+) -> reqwest::Result<Option<Vec<u8>>> {
     let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await.map_err(without_url)? {
+    while let Some(chunk) = response.chunk().await? {
         body.extend_from_slice(&chunk);
         if body.len() > bytes_max {
-            return Err("it is too long".to_owned());
+            return Ok(None);
         }
     }
-    serde_json::from_slice(&body).map_err(|error| error.to_string())
+    Ok(Some(body))
 }
 
 /// Uses Mozilla's roots and ring, like all of Parlor's connections, rather than the process's default TLS provider.

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::io::Read;
 
-use super::spec::Provider;
+use super::spec::{NamedModel, Provider};
 
 /// Maximum length of a key, in bytes.
 const KEY_BYTES_MAX: usize = 4_096;
+/// A word that has this many consecutive characters of a key counts as an echo of it.
+const ECHO_CHARS_MIN: usize = 8;
 
 /// A provider's key. It always prints as `***`.
 #[derive(Clone, PartialEq, Eq)]
@@ -34,13 +36,25 @@ impl ProviderKey {
         Ok(Self(text.to_owned()))
     }
 
-    /// The key itself, for the header that carries it.
-    pub(crate) fn expose(&self) -> &str {
+    /// The key itself, for the header that carries it or the private file that keeps it.
+    pub fn expose(&self) -> &str {
         &self.0
     }
 
     pub(crate) fn is_in(&self, text: &str) -> bool {
         text.contains(&self.0)
+    }
+
+    /// A provider's `text` with `***` for every word that echoes this key: whole, in part, or masked in the middle.
+    pub fn hidden_in(&self, text: &str) -> String {
+        let length = ECHO_CHARS_MIN.min(self.0.len());
+        // A key is ASCII, so it can be cut anywhere.
+        let pieces = (0..=self.0.len() - length).map(|at| &self.0[at..at + length]);
+        let is_echo =
+            |word: &str| word.contains("**") || pieces.clone().any(|piece| word.contains(piece));
+        let words = text.split_whitespace();
+        let words = words.map(|word| if is_echo(word) { "***" } else { word });
+        words.collect::<Vec<_>>().join(" ")
     }
 }
 
@@ -59,6 +73,15 @@ impl fmt::Display for ProviderKey {
 #[derive(Debug, Clone, Default)]
 pub struct ProviderKeys {
     held: BTreeMap<Provider, KeyEntry>,
+    endpoint: Option<EndpointKey>,
+}
+
+/// An endpoint that gets a key of its own, or none, in place of its provider's.
+#[derive(Debug, Clone)]
+struct EndpointKey {
+    at: NamedModel,
+    key: Option<ProviderKey>,
+    from: String,
 }
 
 #[derive(Debug, Clone)]
@@ -124,6 +147,35 @@ impl ProviderKeys {
         self
     }
 
+    /// Sends `key` to the endpoint of `at` and nowhere else, and keeps the provider's key away from there.
+    #[must_use]
+    pub fn with_endpoint(mut self, at: NamedModel, key: Option<ProviderKey>, from: &str) -> Self {
+        let from = from.to_owned();
+        self.endpoint = Some(EndpointKey { at, key, from });
+        self
+    }
+
+    fn endpoint_of(&self, model: &NamedModel) -> Option<&EndpointKey> {
+        let endpoint = self.endpoint.as_ref();
+        endpoint.filter(|endpoint| endpoint.at.shares_endpoint_with(model))
+    }
+
+    /// The key that is sent with requests to `model`.
+    pub fn of(&self, model: &NamedModel) -> Option<&ProviderKey> {
+        match self.endpoint_of(model) {
+            Some(endpoint) => endpoint.key.as_ref(),
+            None => self.get(model.provider()),
+        }
+    }
+
+    /// Where the access to `model` was given, for display.
+    pub fn origin_of(&self, model: &NamedModel) -> Option<&str> {
+        match self.endpoint_of(model) {
+            Some(endpoint) => Some(&endpoint.from),
+            None => self.origin(model.provider()),
+        }
+    }
+
     pub fn get(&self, provider: Provider) -> Option<&ProviderKey> {
         self.held.get(&provider).map(|held| &held.key)
     }
@@ -172,6 +224,16 @@ mod tests {
         assert_eq!(keys.get(Provider::OpenAi).unwrap().expose(), "sk-from-file");
         assert_eq!(keys.origin(Provider::OpenAi), Some("OPENAI_API_KEY_FILE"));
         assert_eq!(keys.get(Provider::Ollama), None);
+    }
+
+    #[test]
+    fn an_echo_of_a_key_is_hidden_whole_in_part_or_masked() {
+        let key = ProviderKey::new("sk-proj-Zebra0123456789").unwrap();
+        for echo in ["'sk-proj-Zebra0123456789'.", "Zebra012…", "sk-***6789"] {
+            let said = format!("Incorrect key: {echo} Try again.");
+
+            assert_eq!(key.hidden_in(&said), "Incorrect key: *** Try again.");
+        }
     }
 
     #[test]

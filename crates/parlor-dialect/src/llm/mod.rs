@@ -28,6 +28,7 @@ mod frames;
 mod gate;
 mod http;
 mod keys;
+mod listing;
 mod meter;
 pub mod model;
 mod models;

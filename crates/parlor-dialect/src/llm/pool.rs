@@ -10,9 +10,10 @@ use parlor_model::{Clock, Dice};
 use super::client::{Client, ClientSetup};
 use super::gate::Gate;
 use super::keys::ProviderKeys;
-use super::model::Model;
+use super::listing;
+use super::model::{Model, ModelError};
 use super::options::ClientOptions;
-use super::spec::ModelSpec;
+use super::spec::{ModelSpec, NamedModel};
 use super::successor::ModelWithSuccessor;
 
 /// Maximum number of distinct models per process.
@@ -46,6 +47,17 @@ impl Clients {
         });
         let cache = Mutex::default();
         Self { setup, cache }
+    }
+
+    /// The request for the names of all models at the endpoint of `at`. It is sent when it is awaited.
+    pub fn list(
+        &self,
+        at: &NamedModel,
+    ) -> Result<impl Future<Output = Result<Vec<String>, ModelError>> + use<>, ClientBuildError>
+    {
+        let transport = self.setup.transport(at)?;
+        let now = self.setup.clock.now();
+        Ok(async move { listing::names(&transport, now).await })
     }
 
     /// The client for `spec`; the same one each time.

@@ -131,6 +131,20 @@ impl ModelSpec {
 }
 
 impl NamedModel {
+    /// A model from its parts. Without `url` it is at the provider's own address.
+    pub fn new(provider: &str, model: &str, url: Option<&str>) -> Result<Self, SpecError> {
+        let provider = Provider::ALL
+            .into_iter()
+            .find(|known| known.as_str() == provider)
+            .ok_or_else(|| SpecError::Provider(shown(provider)))?;
+        check_model(provider, model)?;
+        Ok(Self {
+            provider,
+            model: model.to_owned(),
+            url: url.map(check_url).transpose()?,
+        })
+    }
+
     pub fn provider(&self) -> Provider {
         self.provider
     }
@@ -157,6 +171,16 @@ impl NamedModel {
     /// True at a hosted provider's own endpoint, which needs a key and keeps reasoning out of its replies.
     pub(super) fn is_official(&self) -> bool {
         self.url.is_none() && self.provider != Provider::Ollama
+    }
+
+    /// True at the provider's own address, whether or not the spec spells it out.
+    pub fn is_at_home(&self) -> bool {
+        self.base() == self.provider.home()
+    }
+
+    /// True if both are asked through the same API at the same address.
+    pub fn shares_endpoint_with(&self, other: &Self) -> bool {
+        self.provider == other.provider && self.base() == other.base()
     }
 
     /// Provider and model, without the address: `gemini:gemini-3.5-flash-lite`.
@@ -194,24 +218,12 @@ impl FromStr for ModelSpec {
         }
         let (name, url) = match text.split_once('@') {
             None => (text, None),
-            Some((name, url)) if url.starts_with("http://") || url.starts_with("https://") => {
-                (name, Some(url))
-            }
-            Some(_) => return Err(wrong_url("must begin with http:// or https://")),
+            Some((name, url)) => (name, Some(check_scheme(url)?)),
         };
         let (provider, model) = name
             .split_once(':')
             .ok_or_else(|| SpecError::Form(shown(name)))?;
-        let provider = Provider::ALL
-            .into_iter()
-            .find(|known| known.as_str() == provider)
-            .ok_or_else(|| SpecError::Provider(shown(provider)))?;
-        check_model(provider, model)?;
-        Ok(Self::Named(NamedModel {
-            provider,
-            model: model.to_owned(),
-            url: url.map(check_url).transpose()?,
-        }))
+        NamedModel::new(provider, model, url).map(Self::Named)
     }
 }
 
@@ -277,9 +289,16 @@ fn check_model(provider: Provider, model: &str) -> Result<(), SpecError> {
     Ok(())
 }
 
+fn check_scheme(url: &str) -> Result<&str, SpecError> {
+    if url.starts_with("http://") || url.starts_with("https://") {
+        return Ok(url);
+    }
+    Err(wrong_url("must begin with http:// or https://"))
+}
+
 /// Validates and normalizes an address, removing any trailing slash.
 fn check_url(text: &str) -> Result<String, SpecError> {
-    if text.len() > URL_BYTES_MAX {
+    if check_scheme(text)?.len() > URL_BYTES_MAX {
         return Err(wrong_url("is longer than 500 bytes"));
     }
     let url =

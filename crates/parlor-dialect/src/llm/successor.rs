@@ -5,11 +5,9 @@ use super::model::{
 };
 
 use async_trait::async_trait;
-use serde::Deserialize;
 use tokio::sync::OnceCell;
 
 use super::client::Client;
-use super::http;
 use super::spec::NamedModel;
 
 /// Used when a Gemini key is set and no model is named: stable, fast, and cheap enough for chat.
@@ -18,8 +16,6 @@ pub const DEFAULT_MODEL: &str = "gemini:gemini-3.5-flash-lite";
 /// The previous default, a name that Google never released. Files copied from our manual still use it.
 const OLD_DEFAULT_MODEL: &str = "gemini:gemini-3-flash";
 
-/// Maximum size of a model list, in bytes.
-const LIST_BYTES_MAX: usize = 4 << 20;
 /// Aliases that Google keeps pointed at a current model of this kind, preferred one first.
 const ALIASES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
 
@@ -60,7 +56,8 @@ impl ModelWithSuccessor {
     }
 
     async fn find(&self) -> Result<Option<Client>, String> {
-        let (listed, retired) = (self.listed().await?, &self.first.transport.model);
+        let listed = self.first.listed().await.map_err(|error| error.message)?;
+        let retired = &self.first.transport.model;
         let newest = newest(&listed, retired.model()).and_then(|name| retired.renamed(name));
         let successor = newest.map(|named| self.first.sibling(&named)).transpose();
         let successor = successor.map_err(|error| error.to_string())?;
@@ -76,14 +73,6 @@ impl ModelWithSuccessor {
             ),
         }
         Ok(successor)
-    }
-
-    async fn listed(&self) -> Result<Vec<GeminiModel>, String> {
-        let transport = &self.first.transport;
-        let url = format!("{}/models?pageSize=1000", transport.model.base());
-        let request = transport.http.get(url).timeout(transport.options.timeout);
-        let list: GeminiModelList = http::json(request, LIST_BYTES_MAX).await?;
-        Ok(list.models)
     }
 }
 
@@ -123,32 +112,10 @@ impl Model for ModelWithSuccessor {
     }
 }
 
-/// The response to `GET /v1beta/models` in Gemini's API.
-#[derive(Deserialize)]
-struct GeminiModelList {
-    #[serde(default)]
-    models: Vec<GeminiModel>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct GeminiModel {
-    /// `models/gemini-3.5-flash`.
-    name: String,
-    supported_generation_methods: Option<Vec<String>>,
-}
-
-/// The newest stable "flash" model that generates text, other than `gone`. On a tie the cheaper one wins. Google
+/// The newest stable "flash" model other than `gone`. On a tie the cheaper one wins. Google
 /// names stable models by version and kind only; previews and image or voice models have longer names.
-fn newest<'l>(listed: &'l [GeminiModel], gone: &str) -> Option<&'l str> {
-    let writes = |model: &&GeminiModel| {
-        let methods = model.supported_generation_methods.as_ref();
-        methods.is_none_or(|methods| methods.iter().any(|method| method == "generateContent"))
-    };
-    let names = listed.iter().filter(writes).map(|model| {
-        let name = model.name.as_str();
-        name.strip_prefix("models/").unwrap_or(name)
-    });
+fn newest<'l>(listed: &'l [String], gone: &str) -> Option<&'l str> {
+    let names = listed.iter().map(String::as_str);
     let names: Vec<&str> = names.filter(|name| *name != gone).collect();
     let newest = names
         .iter()
@@ -175,13 +142,7 @@ mod tests {
     use crate::llm::{ModelSpec, Provider};
 
     fn chosen(names: &[&str]) -> Option<String> {
-        let listed: Vec<_> = names
-            .iter()
-            .map(|name| GeminiModel {
-                name: format!("models/{name}"),
-                supported_generation_methods: None,
-            })
-            .collect();
+        let listed: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
         newest(&listed, "gemini-3.5-flash-lite").map(str::to_owned)
     }
 

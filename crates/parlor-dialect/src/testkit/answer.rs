@@ -95,7 +95,7 @@ pub(super) fn failed(wire: &'static dyn Wire, status: u16) -> Response {
     with_status(status, &body)
 }
 
-fn with_status(status: u16, body: &Value) -> Response {
+pub(super) fn with_status(status: u16, body: &Value) -> Response {
     let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let mut response = typed("application/json", whole(body.to_string()));
     *response.status_mut() = status;
@@ -184,6 +184,11 @@ pub(super) fn gemini_models(names: &[String]) -> Value {
         json!({"name": format!("models/{name}"), "supportedGenerationMethods": ["generateContent"]})
     });
     json!({"models": models.collect::<Vec<_>>()})
+}
+
+/// The list of models, in Ollama's format.
+pub(super) fn ollama_models() -> Value {
+    json!({"models": [{"name": "fake:latest", "model": "fake:latest"}]})
 }
 
 /// The list of models, in OpenAI's format.

@@ -16,10 +16,10 @@ use axum::response::Response;
 use axum::routing::{get, post};
 use futures::StreamExt;
 use parking_lot::Mutex;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use super::answer::{answer, failed, gemini_models, models};
+use super::answer::{answer, failed, gemini_models, models, ollama_models, with_status};
 use super::fault::{Fault, Script};
 use super::wire::{FakeReply, RecordedRequest, Wire};
 use super::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
@@ -238,7 +238,14 @@ fn router(shared: Arc<Shared>) -> Router {
         .route("/api/chat", post(ollama))
         .route("/v1beta/models/{call}", post(gemini))
         .route("/v1beta/models", get(listed))
-        .route("/v1/models", get(async || axum::Json(models())))
+        .route(
+            "/v1/models",
+            get(async |sent: HeaderMap| list(&sent, models())),
+        )
+        .route(
+            "/api/tags",
+            get(async |sent: HeaderMap| list(&sent, ollama_models())),
+        )
         .with_state(shared)
 }
 
@@ -261,8 +268,22 @@ async fn gemini(State(shared): State<Arc<Shared>>, Path(call): Path<String>, got
     serve(shared, Provider::Gemini, &Gemini, got, Some(call)).await
 }
 
-async fn listed(State(shared): State<Arc<Shared>>) -> axum::Json<Value> {
-    axum::Json(gemini_models(&shared.gemini.lock()))
+async fn listed(State(shared): State<Arc<Shared>>, sent: HeaderMap) -> Response {
+    list(&sent, gemini_models(&shared.gemini.lock()))
+}
+
+/// A list of models needs no key. A wrong one is refused with an echo of it, as OpenAI does.
+fn list(sent: &HeaderMap, models: Value) -> Response {
+    let names = ["authorization", "x-api-key", "x-goog-api-key"];
+    let key = names.iter().find_map(|name| sent.get(*name)?.to_str().ok());
+    match key.map(|key| key.trim_start_matches("Bearer ")) {
+        None | Some(FAKE_KEY) => with_status(200, &models),
+        Some(wrong) => {
+            let message = format!("Incorrect API key provided: {wrong}.");
+            let error = json!({"error": {"code": "invalid_api_key", "message": message}});
+            with_status(401, &error)
+        }
+    }
 }
 
 /// Records a request and answers it. `call` is Gemini's `MODEL:METHOD`.

@@ -1,0 +1,114 @@
+//! Asks a provider which models it has.
+
+use super::fault::{ErrorContext, NOT_JSON};
+use super::http;
+use super::keys::ProviderKey;
+use super::model::{ModelError, ModelFault};
+use super::provider_error::complaint;
+use super::spec::{NamedModel, Provider};
+use super::transport::Transport;
+use chrono::{DateTime, Utc};
+use serde_json::Value;
+
+/// Maximum size of a model list, in bytes.
+const LIST_BYTES_MAX: usize = 8 << 20;
+
+/// The names of the models that write text at the transport's endpoint, in the provider's order.
+pub(super) async fn names(
+    transport: &Transport,
+    now: DateTime<Utc>,
+) -> Result<Vec<String>, ModelError> {
+    let errors = ErrorContext {
+        name: "the provider",
+        ..transport.errors(now)
+    };
+    let request = transport.http.get(address(&transport.model));
+    let response = request.timeout(transport.options.timeout).send().await;
+    let response = response.map_err(|error| errors.connection(&error))?;
+    let status = response.status();
+    let headers = response.headers().clone();
+    let body = http::body(response, LIST_BYTES_MAX).await;
+    let body = body.map_err(|error| errors.connection(&error))?;
+    let body = body.ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a list"))?;
+    let body = String::from_utf8_lossy(&body);
+    let no_list = || {
+        let what = "has no list of models; is it the right address?";
+        errors.error(ModelFault::BadRequest, what)
+    };
+    if !status.is_success() {
+        let error = errors.rejection(status, &body, &headers).error;
+        return Err(match error.kind {
+            ModelFault::UnknownModel => no_list(),
+            _ => with_reason(error, &body, errors.key),
+        });
+    }
+    let list = serde_json::from_str(&body);
+    let list = list.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
+    let mut names = names_in(&list, transport.model.provider()).ok_or_else(no_list)?;
+    names.retain(|name| !errors.key.is_some_and(|key| key.is_in(name)));
+    Ok(names)
+}
+
+fn address(endpoint: &NamedModel) -> String {
+    let path = match endpoint.provider() {
+        Provider::OpenAi => "models",
+        Provider::Anthropic => "models?limit=1000",
+        Provider::Gemini => "models?pageSize=1000",
+        Provider::Ollama => "api/tags",
+    };
+    format!("{}/{path}", endpoint.base())
+}
+
+/// `None` if this is not the provider's form of a list.
+fn names_in(list: &Value, provider: Provider) -> Option<Vec<String>> {
+    let (entries, field) = match provider {
+        Provider::OpenAi | Provider::Anthropic => (list.get("data").unwrap_or(list), "id"),
+        Provider::Gemini | Provider::Ollama => (list.get("models")?, "name"),
+    };
+    let writes = |entry: &&Value| {
+        let methods = entry["supportedGenerationMethods"].as_array();
+        methods.is_none_or(|methods| methods.iter().any(|method| method == "generateContent"))
+    };
+    let names = entries.as_array()?.iter().filter(writes);
+    let names = names.filter_map(|entry| entry[field].as_str());
+    let names = names.map(|name| match provider {
+        Provider::Gemini => name.strip_prefix("models/").unwrap_or(name),
+        _ => name,
+    });
+    Some(names.map(str::to_owned).collect())
+}
+
+/// Adds the provider's own words. Other errors leave them out, but this request holds nothing that a person said.
+fn with_reason(error: ModelError, body: &str, key: Option<&ProviderKey>) -> ModelError {
+    let is_json = serde_json::from_str::<Value>(body).is_ok();
+    let reason = complaint(body);
+    if !is_json || reason.trim().is_empty() {
+        return error;
+    }
+    let reason = key.map_or_else(|| reason.clone(), |key| key.hidden_in(&reason));
+    ModelError::new(error.kind, format!("{error}. It says: {reason}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn every_form_of_a_list_is_read() {
+        let gemini = json!({"models": [
+            {"name": "models/a", "supportedGenerationMethods": ["generateContent"]},
+            {"name": "models/b", "supportedGenerationMethods": ["embedContent"]},
+        ]});
+        for (provider, list) in [
+            (Provider::Gemini, gemini),
+            (Provider::OpenAi, json!({"data": [{"id": "a"}]})),
+            (Provider::OpenAi, json!([{"id": "a"}])),
+            (Provider::Anthropic, json!({"data": [{"id": "a"}]})),
+            (Provider::Ollama, json!({"models": [{"name": "a"}]})),
+        ] {
+            assert_eq!(names_in(&list, provider), Some(vec!["a".to_owned()]));
+            assert_eq!(names_in(&json!({"hello": 1}), provider), None);
+        }
+    }
+}
