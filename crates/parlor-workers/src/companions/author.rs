@@ -2,7 +2,7 @@
 //! outcome are decided beforehand; the model gets them as drafts and supplies the wording. If the model is
 //! unavailable or returns something else, the drafts are used.
 
-use super::{GenerationOptions, Producer};
+use super::{Authors, GenerationOptions, Producer};
 use crate::lease::LeaseTerm;
 use futures::StreamExt;
 use parlor_engine::sentiment;
@@ -31,7 +31,7 @@ const SETTING: &str = "You write what small companions of one person say among t
 impl Producer {
     /// Adjusts the options for runs that call models: small parts with long leases.
     pub(super) fn options(&self, options: GenerationOptions) -> GenerationOptions {
-        if self.authors.is_empty() {
+        if (self.authors)().is_empty() {
             return options;
         }
         GenerationOptions {
@@ -44,7 +44,8 @@ impl Producer {
     /// Has the authors' models rewrite the conversations. A run for one person alone, outside the schedule, is paid
     /// from that person's budget.
     pub(super) async fn write(&self, run: &GenerationRun, parts: &mut [BatchResult]) {
-        if self.authors.is_empty() {
+        let authors = (self.authors)();
+        if authors.is_empty() {
             return;
         }
         let households = parts.iter_mut().flat_map(|part| &mut part.households);
@@ -52,7 +53,7 @@ impl Producer {
         let calls = households.filter_map(|household| {
             let payer = is_personal.then_some(household.owner.0);
             let talk = household.talk.as_mut()?;
-            Some(self.rewrite(self.author_of(talk)?, talk, payer))
+            Some(self.rewrite(self.author_of(talk, &authors)?, talk, payer))
         });
         let calls: Vec<_> = calls.collect();
         let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
@@ -70,9 +71,13 @@ impl Producer {
     }
 
     /// The model that writes the conversation: that of its first speaker.
-    fn author_of(&self, talk: &BulkTalk) -> Option<&Arc<dyn DecisionModel>> {
+    fn author_of<'a>(
+        &self,
+        talk: &BulkTalk,
+        authors: &'a Authors,
+    ) -> Option<&'a Arc<dyn DecisionModel>> {
         let opener = self.character(talk.participants.first()?)?;
-        self.authors.get(&opener.dialect)
+        authors.get(&opener.dialect)
     }
 
     fn character(&self, participant: &TalkParticipant) -> Option<&Character> {

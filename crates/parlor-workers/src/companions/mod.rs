@@ -57,13 +57,18 @@ impl Default for GenerationOptions {
     }
 }
 
+/// The language models that write whole conversations, by dialect.
+pub type Authors = BTreeMap<String, Arc<dyn DecisionModel>>;
+
+/// Returns the authors of the moment: a model may be connected while a server runs.
+pub type CurrentAuthors = Arc<dyn Fn() -> Authors + Send + Sync>;
+
 /// Decides a world's turns and puts them into words.
 pub struct Producer {
     world: Arc<World>,
     generator: Generator,
     wording: Wording,
-    /// Language models that write whole conversations, by dialect.
-    authors: BTreeMap<String, Arc<dyn DecisionModel>>,
+    authors: CurrentAuthors,
     /// A companion that runs away whatever the dice say.
     runaway: Option<Uuid>,
     pooled: topic_cache::TopicCache,
@@ -96,15 +101,15 @@ impl Producer {
             world,
             generator,
             wording,
-            authors: BTreeMap::new(),
+            authors: Arc::new(Authors::new),
             runaway: None,
             pooled: topic_cache::TopicCache::default(),
         })
     }
 
-    /// Has language models, keyed by dialect, write the conversations.
+    /// Has language models write the conversations.
     #[must_use]
-    pub fn with_authors(mut self, authors: BTreeMap<String, Arc<dyn DecisionModel>>) -> Self {
+    pub fn with_authors(mut self, authors: CurrentAuthors) -> Self {
         self.authors = authors;
         self
     }

@@ -190,7 +190,7 @@ pub struct StepRunner {
     /// The same worlds, for read-only users.
     worlds: Worlds,
     /// The models that decide where a world's characters go; in other worlds the rules decide.
-    decision_models: OnceLock<HashMap<Slug, Arc<dyn DecisionModel>>>,
+    decision_models: RwLock<HashMap<Slug, Arc<dyn DecisionModel>>>,
     /// The characters that those models are currently choosing from.
     reservations: reservations::Reservations,
     /// The characters leaving on moves that are being written.
@@ -269,7 +269,7 @@ impl StepRunner {
         Self {
             runtimes: RwLock::new(names.zip(running).collect()),
             worlds: worlds.into(),
-            decision_models: OnceLock::new(),
+            decision_models: RwLock::default(),
             reservations: reservations::Reservations::default(),
             leaving: reservations::Reservations::default(),
             place_cache: place_cache::PlaceCache::default(),
@@ -307,13 +307,13 @@ impl StepRunner {
         self.decision_model(world).is_some() || self.running(world).is_some_and(|p| p.is_slow)
     }
 
-    /// Has models decide where the characters of these worlds go. Only the first call has an effect.
+    /// Has models decide where the characters of these worlds go, and the rules in all others.
     pub fn let_decide(&self, decision_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
-        let _ = self.decision_models.set(decision_models);
+        *self.decision_models.write() = decision_models;
     }
 
-    fn decision_model(&self, world: &Slug) -> Option<&Arc<dyn DecisionModel>> {
-        self.decision_models.get()?.get(world)
+    fn decision_model(&self, world: &Slug) -> Option<Arc<dyn DecisionModel>> {
+        self.decision_models.read().get(world).cloned()
     }
 
     /// A world's current pace: the pause between lines, and before a move arrives.

@@ -305,7 +305,7 @@ impl StepRunner {
                     people: free.here.iter().map(|here| here.slug.clone()).collect(),
                     limit: world.memory.window.min(REMEMBERED_MAX),
                 },
-                decision_model: decision_model.clone(),
+                decision_model,
             };
             return defer(DeferredWork::Arrival(pending));
         }

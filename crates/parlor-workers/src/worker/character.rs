@@ -169,7 +169,7 @@ impl CharacterRole {
             Some(listening) => listening?,
             None => self.subscribe().await?,
         };
-        let (load, slow_max) = (self.factory.load, self.slow_max());
+        let load = self.factory.load;
         let lane = Lane {
             world: self.world,
             runner: self.factory.runner,
@@ -179,7 +179,8 @@ impl CharacterRole {
             chain: load.chain,
         };
         let batch_max = load.batch_max.max(1);
-        let (slow, spoken) = SlowPath::new(lane.runner.clone(), slow_max.into(), batch_max);
+        // Also in a world that has no slow lines yet: a model may be connected later.
+        let (slow, spoken) = SlowPath::new(lane.runner.clone(), load.slow_max.into(), batch_max);
         let weak = slow.downgrade();
         let again = move |delivery, deferred| {
             if let Some(slow) = weak.upgrade() {

@@ -165,5 +165,5 @@ fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
 fn local_source(world: &World, rules: &CompanionRules) -> Option<Arc<dyn TopicSource>> {
     let is_local = |source: &&String| !source.contains("://") && *source != topics::MODEL;
     rules.pool.source.as_ref().filter(is_local)?;
-    topics::source(&rules.pool, &world.about, &BTreeMap::new())
+    topics::source(&rules.pool, &world.about, Arc::new(BTreeMap::new))
 }

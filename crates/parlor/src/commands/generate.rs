@@ -6,17 +6,20 @@ use crate::config::Config;
 use crate::output::say;
 use crate::server::models::{self, ModelUse};
 use crate::server::schedule::producer;
-use crate::server::wiring::{self, Authors};
+use crate::server::wiring;
 use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use clap::Args;
 use parlor_dialect::llm::UsageMeter;
+use parlor_dialect::registry;
 use parlor_model::world::DialectKind;
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
 use parlor_ports::store::Store;
-use parlor_workers::companions::{GenerationOptions, Producer, TopicSource, work};
+use parlor_workers::companions::{
+    Authors, CurrentAuthors, GenerationOptions, Producer, TopicSource, work,
+};
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
@@ -79,7 +82,12 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let meter = UsageMeter::new(store.clone(), clock.clone());
     let only = SingleAccount::of(&*store, &world, &args).await?;
     let authors = authors(config, &world, &meter, &clock)?;
-    let source = topics::source(&scripted.generator().rules().pool, &world.about, &authors);
+    let authors: CurrentAuthors = Arc::new(move || authors.clone());
+    let source = topics::source(
+        &scripted.generator().rules().pool,
+        &world.about,
+        authors.clone(),
+    );
     let producer = Arc::new(scripted.with_authors(authors).with_runaway(only.runaway));
     let seed = wiring::seed_of(&config.settings, &world);
     let new = NewCompanionRun {
@@ -127,8 +135,8 @@ fn authors(
         return Ok(Authors::new());
     }
     let models = models::assemble(config, ModelUse::BySettings, meter, clock.clone())?;
-    let all = wiring::authors_of(std::slice::from_ref(world), models.as_ref())?;
-    Ok(all.into_values().next().unwrap_or_default())
+    let authors = registry::authors(world, models.as_deref());
+    authors.with_context(|| format!("world '{}'", world.name))
 }
 
 /// The person that a run is limited to, if any.

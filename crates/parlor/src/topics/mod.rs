@@ -10,10 +10,9 @@ use async_trait::async_trait;
 use parlor_engine::settings::pool::Pool;
 use parlor_model::World;
 use parlor_model::world::Topic;
-use parlor_ports::decision::{DecisionModel, DecisionRequest};
-use parlor_workers::companions::TopicSource;
+use parlor_ports::decision::DecisionRequest;
+use parlor_workers::companions::{CurrentAuthors, TopicSource};
 use serde_json::json;
-use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
@@ -52,12 +51,12 @@ struct NamedSource {
 pub(crate) fn source(
     pool: &Pool,
     about: &str,
-    authors: &BTreeMap<String, Arc<dyn DecisionModel>>,
+    authors: CurrentAuthors,
 ) -> Option<Arc<dyn TopicSource>> {
     let source = pool.source.clone()?;
     if source == MODEL {
         return Some(Arc::new(ModelSource {
-            model: authors.values().next().cloned(),
+            authors,
             about: about.to_owned(),
             categories: pool.weights.keys().cloned().collect(),
         }));
@@ -70,7 +69,7 @@ pub(crate) fn source(
 
 /// Gets topics from one of the world's language models.
 struct ModelSource {
-    model: Option<Arc<dyn DecisionModel>>,
+    authors: CurrentAuthors,
     about: String,
     /// The categories that the world has weights for.
     categories: Vec<String>,
@@ -80,7 +79,7 @@ struct ModelSource {
 impl TopicSource for ModelSource {
     async fn fetch(&self) -> Result<Vec<Topic>, String> {
         let missing = "there is no language model to ask: set --llm, and a dialect of kind \"llm\"";
-        let model = self.model.as_ref().ok_or(missing)?;
+        let model = (self.authors)().into_values().next().ok_or(missing)?;
         let reply = model.decide(&self.question()).await;
         let reply = reply.map_err(|undecided| undecided.reason)?;
         let topics = reply["topics"].as_array().into_iter().flatten();
