@@ -6,19 +6,19 @@ use crate::limits::RequestLimits;
 use crate::operator::Ops;
 use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
-use parlor_model::{Clock, Slug};
+use parlor_model::Clock;
 use parlor_ports::bots::BotApi;
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::bus::Bus;
 use parlor_ports::chat::Chat;
 use parlor_ports::completion::CharacterCompletion;
 use parlor_ports::director::Director;
+use parlor_ports::model_connector::ModelConnector;
 use parlor_ports::quota::RequestQuota;
 use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
 use prometheus_client::registry::Registry;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -47,8 +47,8 @@ pub struct GatewayOptions {
     pub worlds: Worlds,
     /// Opens and closes bundled worlds; `None` where the worlds can't change.
     pub bundled_worlds: Option<Arc<dyn BundledWorlds>>,
-    /// Each world's language model, by slug. Worlds not listed here use scripted dialects.
-    pub models: BTreeMap<Slug, String>,
+    /// Says which language models speak, and connects another.
+    pub models: Arc<dyn ModelConnector>,
     pub store: Arc<dyn Store>,
     /// Used for readiness, inbox status, dead letters, faults and bots' subscriptions.
     pub bus: Arc<dyn Bus>,

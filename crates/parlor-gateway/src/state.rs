@@ -192,7 +192,7 @@ impl AppState {
         let pace = self.store.pace(&world.name).await?;
         let pace = pace.or_else(|| self.director.own_pace(&world.name));
         let pace = pace.unwrap_or_default();
-        let model = self.models.get(&world.name).cloned();
+        let model = self.models.model_of(world);
         Ok(json::World::seen_by(viewer, world, paused, pace, model))
     }
 

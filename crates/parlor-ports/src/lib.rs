@@ -43,6 +43,7 @@ pub mod keys;
 pub mod log_quota;
 pub mod memories;
 pub mod metric;
+pub mod model_connector;
 pub mod pacing;
 pub mod page;
 pub mod person_usage;

@@ -63,7 +63,7 @@ pub(crate) async fn look(
     }
     // A run never ends, and the model can't be switched off for a single run.
     let is_free =
-        !app.models.contains_key(&world.name) || world.trigger.when_watched == WhenWatched::Model;
+        app.models.model_of(&world).is_none() || world.trigger.when_watched == WhenWatched::Model;
     if may_begin && is_free && app.store.run(&world.name).await?.is_none() {
         let key = key_after(&app, &world, None).await?;
         app.director.begin_run(&world.name, key).await?;

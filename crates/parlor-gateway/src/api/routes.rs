@@ -7,7 +7,7 @@ use super::bots::{directory, programs};
 use super::chat::{self, check_ins, memories, sessions, talk};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
-use super::operations::{dead_letters, faults, inboxes, inspect, roles, stats, usage};
+use super::operations::{dead_letters, faults, inboxes, inspect, model, roles, stats, usage};
 use super::rooms::{self, members};
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, events, feeds, knows,
@@ -115,6 +115,10 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(usage::model_usage))
         .routes(routes!(usage::my_usage))
         .routes(routes!(usage::usage_of_people))
+        .routes(routes!(model::model_state, model::connect_model, model::disconnect_model))
+        .routes(routes!(model::discover_models))
+        .routes(routes!(model::list_provider_models))
+        .routes(routes!(model::test_model))
         .routes(routes!(inspect::message))
         .routes(routes!(inboxes::inboxes))
         .routes(routes!(roles::roles))

@@ -48,6 +48,8 @@ error_sets! {
     AdminErrors = SIGN_IN, &["403 not_admin"];
     /// The extractor `Operator`, and `Viewer::operate`.
     OperatorErrors = ["403 not_operator", "403 ops_off"];
+    /// A request to the model connector.
+    ConnectErrors = ["409 model_is_set", "409 roles_apart", "409 recording", "422 invalid_model"];
     /// `AppState::enter`.
     WorldErrors = SIGN_IN, &["403 not_admin", "404 unknown_world"];
     /// `CompanionWorld::of`.

@@ -701,7 +701,7 @@ pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
             world("club", Access::Session, &["/knock"]),
         ]
         .into(),
-        models: BTreeMap::from([(slug("club"), "gemini:gemini-3-flash".to_owned())]),
+        models: house.clone(),
         store: house.clone(),
         bus: house.clone(),
         director: house.clone(),

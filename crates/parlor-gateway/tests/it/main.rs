@@ -20,6 +20,7 @@ mod house;
 mod journeys;
 mod keys;
 mod live;
+mod model;
 mod ops;
 mod ops_data;
 mod people;

@@ -7,6 +7,7 @@ pub(crate) mod inboxes;
 pub(crate) mod inspect;
 pub(crate) mod json;
 pub(crate) mod metrics;
+pub(crate) mod model;
 pub(crate) mod roles;
 pub(crate) mod stats;
 pub(crate) mod usage;

@@ -1,0 +1,284 @@
+//! The server's language model, which the operator may change while it runs. No response contains a key.
+
+use crate::extract::JsonBody;
+use crate::openapi::errors::{ConnectErrors, OperatorErrors};
+use crate::operator::Operator;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use parlor_ports::model_connector::{ConnectError, ConnectObstacle, ProviderAccess};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+
+/// Which language model speaks, and whether another can be connected.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ModelState {
+    /// The model for worlds that name none; null if there is none.
+    #[schema(required = true)]
+    current: Option<CurrentModel>,
+    /// It was connected with `PUT /api/model`, and does not come from the settings.
+    connected: bool,
+    /// A key was given with it, and is kept for its address.
+    keeps_key: bool,
+    /// Why no model can be connected here; null if one can.
+    #[schema(required = true)]
+    obstacle: Option<ModelObstacle>,
+    /// By provider, the variable that holds its key, where one is set. That key is used at the provider's own address.
+    key_variables: BTreeMap<String, String>,
+    /// The worlds whose characters stay scripted with any model, because none has a dialect of kind `llm`.
+    scripted_worlds: Vec<String>,
+}
+
+/// A model in use.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct CurrentModel {
+    /// `gemini`, `openai`, `anthropic` or `ollama`.
+    provider: String,
+    /// Its name at the provider.
+    model: String,
+    /// Null at the provider's own address.
+    #[schema(required = true)]
+    address: Option<String>,
+}
+
+/// Why no model can be connected.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ModelObstacle {
+    /// `model_is_set`, `roles_apart` or `recording`.
+    code: String,
+    /// The reason and the remedy, for people.
+    detail: String,
+}
+
+/// A provider, and how to get in.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"provider": "openai"}))]
+pub(crate) struct ProviderRequest {
+    /// `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`.
+    provider: String,
+    /// Such as `http://gpu:8000/v1`; left out for the provider's own address.
+    address: Option<String>,
+    /// If it is left out, the key that the server has for this very address is used.
+    key: Option<String>,
+}
+
+/// A model, its provider, and how to get in.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"provider": "openai", "model": "gpt-4o-mini"}))]
+pub(crate) struct ConnectRequest {
+    /// `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`.
+    provider: String,
+    /// Its name at the provider.
+    model: String,
+    /// Such as `http://gpu:8000/v1`; left out for the provider's own address.
+    address: Option<String>,
+    /// If it is left out, the key that the server has for this very address is used.
+    key: Option<String>,
+}
+
+/// The programs on the server's machine that serve models.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct FoundProviders {
+    items: Vec<FoundProvider>,
+}
+
+/// A program that serves models.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct FoundProvider {
+    /// `Ollama`, `LM Studio` or `llama.cpp`.
+    title: String,
+    /// The provider to connect it as.
+    provider: String,
+    address: String,
+    /// The names of its models.
+    models: Vec<String>,
+}
+
+/// The names of a provider's models, in its order.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ProviderModels {
+    items: Vec<String>,
+}
+
+/// How a model answered "Hello!".
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct TestResult {
+    /// Null if it answered with nothing that a character could say.
+    #[schema(required = true)]
+    reply: Option<String>,
+    elapsed_ms: u64,
+}
+
+/// The language model
+///
+/// Asks no provider.
+#[utoipa::path(get, path = "/api/model", tag = "operation",
+    responses((status = 200, body = ModelState, description = "As it is now."), OperatorErrors))]
+pub(crate) async fn model_state(_: Operator, State(app): State<AppState>) -> Json<ModelState> {
+    state(&app)
+}
+
+/// Connect a model
+///
+/// Tests it first. If it answers, characters use it from their next line on, and after a restart.
+#[utoipa::path(put, path = "/api/model", tag = "operation",
+    request_body = ConnectRequest,
+    responses(
+        (status = 200, body = ModelState, description = "It is connected."),
+        (status = 409, description = "`not_saved`"),
+        (status = 422, description = "`model_failed`"),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn connect_model(
+    _: Operator,
+    State(app): State<AppState>,
+    JsonBody(request): JsonBody<ConnectRequest>,
+) -> Result<Json<ModelState>, Problem> {
+    let (access, model) = request.into_parts();
+    app.models.connect(&access, &model).await?;
+    Ok(state(&app))
+}
+
+/// Disconnect the model
+///
+/// Forgets the model that was connected, and its key.
+#[utoipa::path(delete, path = "/api/model", tag = "operation",
+    responses(
+        (status = 200, body = ModelState, description = "None is connected."),
+        (status = 409, description = "`not_saved`"),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn disconnect_model(
+    _: Operator,
+    State(app): State<AppState>,
+) -> Result<Json<ModelState>, Problem> {
+    app.models.disconnect().await?;
+    Ok(state(&app))
+}
+
+/// Find local models
+///
+/// Looks for Ollama, LM Studio and llama.cpp at the addresses in the setting `llm_local`.
+#[utoipa::path(post, path = "/api/model/discover", tag = "operation",
+    responses(
+        (status = 200, body = FoundProviders, description = "Those that answered."),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn discover_models(
+    _: Operator,
+    State(app): State<AppState>,
+) -> Result<Json<FoundProviders>, Problem> {
+    let found = app.models.discover().await?.into_iter();
+    let items = found.map(|local| FoundProvider {
+        title: local.title,
+        provider: local.provider,
+        address: local.address,
+        models: local.models,
+    });
+    let items = items.collect();
+    Ok(Json(FoundProviders { items }))
+}
+
+/// List a provider's models
+#[utoipa::path(post, path = "/api/model/list", tag = "operation",
+    request_body = ProviderRequest,
+    responses(
+        (status = 200, body = ProviderModels, description = "The provider's own list."),
+        (status = 422, description = "`model_failed`"),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn list_provider_models(
+    _: Operator,
+    State(app): State<AppState>,
+    JsonBody(request): JsonBody<ProviderRequest>,
+) -> Result<Json<ProviderModels>, Problem> {
+    let access = ProviderAccess {
+        provider: request.provider,
+        address: request.address,
+        key: request.key,
+    };
+    let items = app.models.list(&access).await?;
+    Ok(Json(ProviderModels { items }))
+}
+
+/// Test a model
+///
+/// Asks it for one word, which costs a few tokens. Changes nothing.
+#[utoipa::path(post, path = "/api/model/test", tag = "operation",
+    request_body = ConnectRequest,
+    responses(
+        (status = 200, body = TestResult, description = "It answered."),
+        (status = 422, description = "`model_failed`"),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn test_model(
+    _: Operator,
+    State(app): State<AppState>,
+    JsonBody(request): JsonBody<ConnectRequest>,
+) -> Result<Json<TestResult>, Problem> {
+    let (access, model) = request.into_parts();
+    let trial = app.models.test(&access, &model).await?;
+    Ok(Json(TestResult {
+        reply: trial.reply,
+        elapsed_ms: u64::try_from(trial.elapsed.as_millis()).unwrap_or(u64::MAX),
+    }))
+}
+
+impl ConnectRequest {
+    fn into_parts(self) -> (ProviderAccess, String) {
+        let access = ProviderAccess {
+            provider: self.provider,
+            address: self.address,
+            key: self.key,
+        };
+        (access, self.model)
+    }
+}
+
+fn state(app: &AppState) -> Json<ModelState> {
+    let status = app.models.status();
+    let scripted = status.scripted_worlds.iter().map(ToString::to_string);
+    Json(ModelState {
+        scripted_worlds: scripted.collect(),
+        current: status.model.map(|model| CurrentModel {
+            provider: model.provider,
+            model: model.name,
+            address: model.address,
+        }),
+        connected: status.is_connected,
+        keeps_key: status.keeps_key,
+        obstacle: status.obstacle.map(|obstacle| ModelObstacle {
+            code: code_of(&obstacle).to_owned(),
+            detail: obstacle.to_string(),
+        }),
+        key_variables: status.key_variables,
+    })
+}
+
+fn code_of(obstacle: &ConnectObstacle) -> &'static str {
+    match obstacle {
+        ConnectObstacle::Setting(_) => "model_is_set",
+        ConnectObstacle::RolesApart => "roles_apart",
+        ConnectObstacle::Recording => "recording",
+    }
+}
+
+impl From<ConnectError> for Problem {
+    fn from(error: ConnectError) -> Self {
+        let detail = error.to_string();
+        match error {
+            ConnectError::Obstacle(obstacle) => Self::conflict(code_of(&obstacle), detail),
+            ConnectError::Invalid(_) => Self::refused("invalid_model", detail),
+            ConnectError::Provider { fault, .. } => {
+                Self::refused("model_failed", detail).with("fault", fault)
+            }
+            ConnectError::NotSaved(_) => Self::conflict("not_saved", detail),
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! A connector whose provider accepts everything, and that keeps nothing.
+
+use crate::house::House;
+use async_trait::async_trait;
+use parlor_model::World;
+use parlor_ports::model_connector::{
+    ConnectError, LocalProvider, ModelConnector, ModelStatus, ModelTrial, ProviderAccess,
+};
+use std::time::Duration;
+
+#[async_trait]
+impl ModelConnector for House {
+    fn model_of(&self, world: &World) -> Option<String> {
+        (world.name.as_str() == "club").then(|| "gemini:gemini-3-flash".to_owned())
+    }
+
+    fn status(&self) -> ModelStatus {
+        ModelStatus::default()
+    }
+
+    async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError> {
+        Ok(vec![LocalProvider {
+            title: "Ollama".to_owned(),
+            provider: "ollama".to_owned(),
+            address: "http://gpu.example:11434".to_owned(),
+            models: vec!["llama3.2".to_owned()],
+        }])
+    }
+
+    async fn list(&self, _: &ProviderAccess) -> Result<Vec<String>, ConnectError> {
+        Ok(vec!["llama3.2".to_owned()])
+    }
+
+    async fn test(&self, _: &ProviderAccess, _: &str) -> Result<ModelTrial, ConnectError> {
+        Ok(ModelTrial {
+            reply: Some("Hello".to_owned()),
+            elapsed: Duration::ZERO,
+        })
+    }
+
+    async fn connect(&self, _: &ProviderAccess, _: &str) -> Result<(), ConnectError> {
+        Ok(())
+    }
+
+    async fn disconnect(&self) -> Result<(), ConnectError> {
+        Ok(())
+    }
+}

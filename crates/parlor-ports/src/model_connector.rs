@@ -1,0 +1,127 @@
+//! The language model of a running server: which one speaks, and connecting another without a restart.
+
+use async_trait::async_trait;
+use parlor_model::{Slug, World};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// Where a provider is, and how to get in. It has no `Debug`, because it holds a key.
+pub struct ProviderAccess {
+    /// `gemini`, `openai`, `anthropic` or `ollama`.
+    pub provider: String,
+    /// `None` for the provider's own address.
+    pub address: Option<String>,
+    /// `None` for the key that the server already has for this very address, if it has one.
+    pub key: Option<String>,
+}
+
+/// The model for worlds that name none.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DefaultModel {
+    pub provider: String,
+    /// Its name, as the provider knows it.
+    pub name: String,
+    /// `None` at the provider's own address.
+    pub address: Option<String>,
+}
+
+/// Which model speaks, and whether another can be connected.
+#[derive(Debug, Clone, Default)]
+pub struct ModelStatus {
+    pub model: Option<DefaultModel>,
+    /// The model was connected through this port, and does not come from the settings.
+    pub is_connected: bool,
+    /// A key was given with it, and is kept.
+    pub keeps_key: bool,
+    pub obstacle: Option<ConnectObstacle>,
+    /// By provider, the variable that holds its key, where one is set.
+    pub key_variables: BTreeMap<String, String>,
+    /// The worlds in which no character has a dialect that asks a model.
+    pub scripted_worlds: Vec<Slug>,
+}
+
+/// Why no model can be connected to this server while it runs.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ConnectObstacle {
+    /// The setting `llm` is given, at this place: a flag, a variable or a file.
+    #[error(
+        "the model is chosen by {0}, which wins: change it there, or start the server without it"
+    )]
+    Setting(String),
+    #[error(
+        "this server's roles run apart: give each of them the setting llm (--llm or PARLOR_LLM) and \
+         the provider's key, and start them again"
+    )]
+    RolesApart,
+    #[error(
+        "this run is being recorded, so its model can't change: start the server with --llm, or \
+         without --record"
+    )]
+    Recording,
+}
+
+/// Why a request failed. Nothing has changed then. No message contains a key.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ConnectError {
+    #[error(transparent)]
+    Obstacle(#[from] ConnectObstacle),
+    /// The provider, address, key or model can't be used as given.
+    #[error("{0}")]
+    Invalid(String),
+    /// The provider was asked, and refused or did not answer.
+    #[error("{reason}")]
+    Provider {
+        /// The kind of failure in one word, as in the metrics: `bad_key`, `unreachable`.
+        fault: &'static str,
+        /// What happened, and the remedy.
+        reason: String,
+    },
+    /// The choice can't be written to the data directory, or removed from it.
+    #[error("{0}")]
+    NotSaved(String),
+}
+
+/// A program on this machine that serves models.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LocalProvider {
+    /// What people call it: `LM Studio`.
+    pub title: String,
+    /// The API that it speaks.
+    pub provider: String,
+    pub address: String,
+    pub models: Vec<String>,
+}
+
+/// How a model answered a greeting.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ModelTrial {
+    /// `None` if it answered, but with nothing that a character could say.
+    pub reply: Option<String>,
+    pub elapsed: Duration,
+}
+
+/// Shows and changes the language model of a process. A key is only ever sent to the address that it was given for.
+#[async_trait]
+pub trait ModelConnector: Send + Sync {
+    /// The names of the models that the world's characters speak through now; `None` if all of them are scripted.
+    fn model_of(&self, world: &World) -> Option<String>;
+
+    /// Asks no provider.
+    fn status(&self) -> ModelStatus;
+
+    /// Looks for programs on this machine that serve models. Sends no key.
+    async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError>;
+
+    /// The provider's own list of its models, in its order.
+    async fn list(&self, access: &ProviderAccess) -> Result<Vec<String>, ConnectError>;
+
+    /// Asks a model for one word, which costs a few tokens. Changes nothing.
+    async fn test(&self, access: &ProviderAccess, model: &str) -> Result<ModelTrial, ConnectError>;
+
+    /// Tests a model and, if it answers, keeps the choice across restarts and has every world use it from its next
+    /// line on.
+    async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError>;
+
+    /// Forgets the connected model and its key, if there is one. The settings alone decide again.
+    async fn disconnect(&self) -> Result<(), ConnectError>;
+}
