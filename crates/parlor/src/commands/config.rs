@@ -1,7 +1,7 @@
 //! `parlor config`: the settings in force and where each comes from.
 
 use crate::ExitStatus;
-use crate::config::Config;
+use crate::config::{Config, connected_model};
 use crate::output::say;
 use parlor_dialect::llm::Provider;
 
@@ -29,11 +29,17 @@ pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
 /// Which language model keys are set, and where. Never shows their values.
 fn keys(config: &Config) -> anyhow::Result<(String, String, String)> {
     let keys = config.keys()?;
-    let set: Vec<String> = Provider::ALL
+    let mut set: Vec<String> = Provider::ALL
         .into_iter()
         .filter_map(|provider| keys.origin(provider))
         .map(|variable| format!("{variable} in {}", config.origin_of(variable)))
         .collect();
+    if config
+        .connected_model()
+        .is_some_and(|model| model.key.is_some())
+    {
+        set.push(connected_model::ORIGIN.to_owned());
+    }
     let variables = Provider::ALL.map(Provider::key_variable).join(", ");
     Ok(if set.is_empty() {
         let origin = format!("none of {variables}, nor one of them with _FILE");

@@ -1,13 +1,15 @@
-//! Settings: defaults < settings file < `.env` < environment < flags. Each value knows where it came
+//! Settings: defaults < the model connected on the page < settings file < `.env` < environment < flags. Each value knows where it came
 //! from. The names that other programs use (`RABBITMQ_URL`, `DATABASE_URL`, ..) are read as well, one
 //! step below Parlor's own.
 
 pub(crate) mod bus_prefix;
+pub(crate) mod connected_model;
 mod known;
 mod people;
 mod redact;
 mod urls;
 
+use self::connected_model::ConnectedModel;
 use self::known::KnownSettings;
 use self::people::IssuerSettings;
 pub(crate) use self::redact::redact;
@@ -65,6 +67,9 @@ const PASSWORDS: [(&str, &str); 3] = [
     ("store", "PARLOR_STORE_PASSWORD"),
 ];
 
+/// The name of the layer of flags.
+const FLAG: &str = "flag";
+
 /// The value of `llm` that leaves the choice to the keys that are there.
 pub(crate) const AUTO: &str = "auto";
 
@@ -93,6 +98,7 @@ pub(crate) struct Settings {
     pub(crate) llm_concurrency_max: usize,
     /// Addresses of models that world files may name.
     pub(crate) llm_endpoints: Vec<String>,
+    pub(crate) llm_local: LocalAddresses,
     /// Directory for the SQLite database and the server's other files.
     pub(crate) data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
@@ -148,6 +154,15 @@ pub(crate) struct Settings {
     pub(crate) tuning: Tuning,
 }
 
+/// Where "Connect a model" looks for programs that serve models. With `none` it doesn't look for that one.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LocalAddresses {
+    pub(crate) ollama: String,
+    pub(crate) lm_studio: String,
+    pub(crate) llama_cpp: String,
+}
+
 /// Limits on incoming requests.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -193,6 +208,8 @@ pub(crate) struct Config {
     env: Environment,
     /// One for each variable that has Parlor's prefix but is no setting.
     warnings: Vec<String>,
+    /// Only there while nothing else sets `llm`.
+    connected: Option<ConnectedModel>,
 }
 
 /// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
@@ -264,17 +281,55 @@ impl Config {
                     .with_context(|| format!("{variable} is set, but '{key}' names no user"))?;
             }
         }
-        Ok(Self {
+        let config = Self {
             settings,
             figment,
             env,
             warnings,
+            connected: None,
+        };
+        if config.is_set("llm") {
+            return Ok(config);
+        }
+        let connected = ConnectedModel::load(&config.settings.data_dir)?;
+        Ok(config.with_connected_model(connected))
+    }
+
+    /// The model that was connected on the page, if it is the one in force.
+    pub(crate) fn connected_model(&self) -> Option<&ConnectedModel> {
+        self.connected.as_ref()
+    }
+
+    /// These settings with another connected model, or with none. For settings in which nothing else sets `llm`.
+    pub(crate) fn with_connected_model(&self, connected: Option<ConnectedModel>) -> Self {
+        let mut config = self.clone();
+        config.settings.llm = match &connected {
+            Some(connected) => connected.model.to_string(),
+            None => AUTO.to_owned(),
+        };
+        config.connected = connected;
+        config
+    }
+
+    /// The flag, variable or settings file that sets `llm`, if one does.
+    pub(crate) fn source_of_llm(&self) -> Option<String> {
+        let metadata = self.figment.find_metadata("llm");
+        let name = layer_name(metadata.filter(|metadata| !is_default(metadata))?);
+        Some(if name == FLAG {
+            "the flag --llm".to_owned()
+        } else {
+            name
         })
     }
 
     /// Every setting with its value (secrets redacted) and its origin.
     pub(crate) fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
         let row = |(key, value): (String, String)| {
+            if key == "llm" && self.connected.is_some() {
+                let file = ConnectedModel::path(&self.settings.data_dir);
+                let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
+                return (key, self.settings.llm.clone(), origin);
+            }
             let origin = match self.figment.find_metadata(&key) {
                 Some(metadata) if !is_default(metadata) => layer_name(metadata),
                 _ => "default".to_owned(),
@@ -312,14 +367,21 @@ impl Config {
         metadata.is_some_and(|metadata| !is_default(metadata))
     }
 
-    /// The keys of language models, from the environment, `.env`, or the files that they name.
+    /// The keys of language models, from the environment, `.env`, or the files that they name. An address that was
+    /// connected on the page gets only the key that was given with it.
     ///
     /// # Errors
     /// Fails if a key can't be read or used. The message never contains a key.
     pub(crate) fn keys(&self) -> anyhow::Result<ProviderKeys> {
-        Ok(ProviderKeys::from_lookup(|name| {
-            self.env.get(name).map(|(value, _)| value.clone())
-        })?)
+        let lookup = |name: &str| self.env.get(name).map(|(value, _)| value.clone());
+        let keys = ProviderKeys::from_lookup(lookup)?;
+        let Some(ConnectedModel { model, key }) = self.connected.clone() else {
+            return Ok(keys);
+        };
+        if model.is_at_home() && keys.get(model.provider()).is_some() {
+            return Ok(keys);
+        }
+        Ok(keys.with_endpoint(model, key, connected_model::ORIGIN))
     }
 
     /// Where a variable was set.
@@ -380,6 +442,11 @@ impl Settings {
             llm_attempts_max: llm.attempts_max,
             llm_concurrency_max: llm.concurrency_max,
             llm_endpoints: Vec::new(),
+            llm_local: LocalAddresses {
+                ollama: "http://127.0.0.1:11434".into(),
+                lm_studio: "http://127.0.0.1:1234/v1".into(),
+                llama_cpp: "http://127.0.0.1:8080/v1".into(),
+            },
             data_dir,
             spare_disk: false,
             wait: Pace::NONE,
@@ -467,7 +534,7 @@ fn flags(args: &SettingsArgs) -> anyhow::Result<Layer> {
     if args.no_web {
         values.insert("web".into(), false.into());
     }
-    let name = "flag".into();
+    let name = FLAG.into();
     Ok(Layer { name, values })
 }
 

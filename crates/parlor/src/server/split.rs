@@ -71,6 +71,10 @@ pub(crate) async fn run(
     let seed = parts.seeds.first().copied().unwrap_or_default();
     let program = std::env::current_exe().context("can't find the path of this program")?;
     let mut env = environment(settings, flags, &parts.worlds, seed);
+    if config.connected_model().is_some() {
+        // The roles read it from the data directory, with its key; the variable would hide both.
+        env.retain(|(variable, _)| *variable != "PARLOR_LLM");
+    }
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
     let places = parts.worlds.iter().flat_map(|world| &world.places);

@@ -2,7 +2,7 @@
 //! it is asked for lines; that costs a few tokens.
 
 use super::Finding;
-use crate::config::Config;
+use crate::config::{Config, connected_model};
 use crate::server::models;
 use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{Model, ModelFault};
@@ -36,7 +36,7 @@ pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Find
     for (spec, world) in named.into_iter().take(ASKED_MAX) {
         let Some(world) = world else { continue };
         findings.push(match models.get(world, &spec) {
-            Ok(model) => ask(&*model, &spec, world).await,
+            Ok(model) => ask(&*model, &spec, world, config).await,
             Err(error) => Finding::bad(CHECK, error, "set the key"),
         });
     }
@@ -75,7 +75,7 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
     (specs.into_values().collect(), findings)
 }
 
-async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World) -> Finding {
+async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config) -> Finding {
     let started = Instant::now();
     let answer = try_out(model, world).await;
     let name = model.name();
@@ -85,7 +85,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World) -> Finding {
         Err(error) if error.kind == ModelFault::Refused => {
             format!("{name} answers, but not to hello: {error}")
         }
-        Err(error) => return Finding::bad(CHECK, &error, remedy(error.kind, spec)),
+        Err(error) => return Finding::bad(CHECK, &error, remedy(error.kind, spec, config)),
     };
     let refused = model.habits().refused_settings;
     if !refused.is_empty() {
@@ -95,10 +95,15 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World) -> Finding {
     Finding::good(CHECK, detail)
 }
 
-fn remedy(fault: ModelFault, spec: &ModelSpec) -> String {
+fn remedy(fault: ModelFault, spec: &ModelSpec, config: &Config) -> String {
+    let keys = config.keys().unwrap_or_default();
+    let origin = spec.named().and_then(|named| keys.origin_of(named));
     let provider = spec.named().map(|named| named.provider());
     let variable = provider.map_or("the key's variable", Provider::key_variable);
     match fault {
+        ModelFault::BadKey if origin == Some(connected_model::ORIGIN) => {
+            "connect it again on the page, with a key that the provider accepts".to_owned()
+        }
         ModelFault::BadKey => format!("set {variable} to a key that the provider accepts"),
         ModelFault::UnknownModel => "check the model's name with the provider".to_owned(),
         ModelFault::RateLimited => "wait, or raise the limit at the provider".to_owned(),
