@@ -18,6 +18,7 @@ mod chatter;
 mod clients;
 mod commands;
 mod companions;
+mod connecting;
 mod deploy;
 mod docs;
 mod doctor;

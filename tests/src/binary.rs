@@ -39,6 +39,10 @@ pub fn command(dir: &Path) -> Command {
         .env("HOME", dir)
         .env("RUST_BACKTRACE", "1")
         .env("PARLOR_SEED", printed_seed().to_string())
+        // No test looks for the models that this machine happens to serve.
+        .env("PARLOR_LLM_LOCAL__OLLAMA", "none")
+        .env("PARLOR_LLM_LOCAL__LM_STUDIO", "none")
+        .env("PARLOR_LLM_LOCAL__LLAMA_CPP", "none")
         .stdin(Stdio::null());
     command
 }

@@ -2,6 +2,7 @@
 
 use crate::args::OpsSetting;
 use crate::ids::random_id;
+use crate::server::connector::LiveConnector;
 use crate::server::process::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
@@ -77,7 +78,12 @@ impl Server {
         Ok(GatewayOptions {
             worlds: parts.runner.worlds().clone(),
             bundled_worlds: None,
-            models: parts.models.clone(),
+            models: Arc::new(LiveConnector {
+                slot: parts.models.clone(),
+                worlds: parts.runner.worlds().clone(),
+                clock: parts.clock.clone(),
+                follower: parts.model_follower.clone(),
+            }),
             store: parts.store.clone(),
             quota: request_quota(parts.cache.clone(), settings.limits.lines_per_minute),
             bus: parts.bus.clone(),

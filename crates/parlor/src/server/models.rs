@@ -1,5 +1,6 @@
 //! Chooses the language model from the setting and the keys in the environment, and describes the choice for people.
 
+use crate::config::connected_model::{self, ConnectedModel};
 use crate::config::{AUTO, Config, Settings};
 use crate::early_end::EarlyEnd;
 use crate::ids::random_id;
@@ -9,10 +10,10 @@ use parlor_dialect::llm::{
     UsageMeter, Wrap,
 };
 use parlor_model::world::DialectKind;
-use parlor_model::{Clock, Dice, Slug, SystemClock, World};
+use parlor_model::{Clock, Dice, SystemClock, World};
 use parlor_ports::store::Store;
-use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// When a process uses language models.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -20,7 +21,7 @@ pub(crate) enum ModelUse {
     /// As the settings say.
     BySettings,
     /// Only if a model is named explicitly, so that repeatable runs stay repeatable even with a key in the
-    /// environment.
+    /// environment or a model connected on the page.
     OnlyByName,
 }
 
@@ -52,8 +53,8 @@ fn wrapped(
     wrap: Wrap,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
-    let is_auto = config.settings.llm == AUTO;
-    if is_off(&config.settings) || is_auto && model_use == ModelUse::OnlyByName {
+    let is_unnamed = config.settings.llm == AUTO || config.connected_model().is_some();
+    if is_off(&config.settings) || is_unnamed && model_use == ModelUse::OnlyByName {
         return Ok(None);
     }
     let models = unmetered(config, clock)?;
@@ -68,12 +69,36 @@ pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resul
     let dice = Dice::new(0, random_id());
     let clients = Clients::new(keys, options(settings), clock, dice);
     if !default.is_none() {
-        clients.get(&default).context("setting 'llm'")?;
+        clients
+            .get(&default)
+            .with_context(|| match config.connected_model() {
+                Some(_) => format!(
+                    "the model that was {} (to do without it, delete '{}')",
+                    connected_model::ORIGIN,
+                    ConnectedModel::path(&settings.data_dir).display()
+                ),
+                None => "setting 'llm'".to_owned(),
+            })?;
     }
     Models::new(clients)
         .with_default(default)
         .with_endpoints(&settings.llm_endpoints)
         .context("setting 'llm_endpoints'")
+}
+
+/// Clients that give up after one attempt of at most `timeout`, for somebody who is waiting to see the outcome.
+pub(crate) fn for_one_attempt(
+    keys: ProviderKeys,
+    timeout: Duration,
+    clock: Arc<dyn Clock>,
+) -> Clients {
+    let options = ClientOptions {
+        timeout,
+        deadline: timeout,
+        attempts_max: 1,
+        ..ClientOptions::default()
+    };
+    Clients::new(keys, options, clock, Dice::new(0, random_id()))
 }
 
 /// Records the usage of each world's models, and enforces the world's budget.
@@ -132,24 +157,26 @@ pub(crate) fn uses_model(world: &World) -> bool {
     world.dialects.values().any(|d| d.kind == DialectKind::Llm)
 }
 
-fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
-    let provider = model.provider();
-    model.url().is_none() && provider != Provider::Ollama && keys.get(provider).is_none()
+/// True if a model, where there is one, speaks for somebody in the cast.
+pub(crate) fn may_speak_in(world: &World) -> bool {
+    let mut dialects = world
+        .cast
+        .iter()
+        .filter_map(|c| world.dialects.get(&c.dialect));
+    dialects.any(|dialect| dialect.kind == DialectKind::Llm)
 }
 
-/// The models that each world uses, for the API. Worlds with only scripted dialects are omitted.
-pub(crate) fn of_worlds(
-    worlds: &[Arc<World>],
-    config: &Config,
-) -> anyhow::Result<BTreeMap<Slug, String>> {
-    let keys = config.keys()?;
-    let models = worlds.iter().filter_map(|world| {
-        let models = named(world, &config.settings, &keys);
-        let usable = models.iter().filter(|model| !lacks_key(model, &keys));
-        let names: Vec<String> = usable.map(NamedModel::name).collect();
-        (!names.is_empty()).then(|| (world.name.clone(), names.join(", ")))
-    });
-    Ok(models.collect())
+fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
+    let provider = model.provider();
+    model.url().is_none() && provider != Provider::Ollama && keys.of(model).is_none()
+}
+
+/// The models that a world's characters use, for the API. `None` if all of them are scripted.
+pub(crate) fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Option<String> {
+    let models = named(world, settings, keys);
+    let usable = models.iter().filter(|model| !lacks_key(model, keys));
+    let names: Vec<String> = usable.map(NamedModel::name).collect();
+    (!names.is_empty()).then(|| names.join(", "))
 }
 
 /// Where there is a cost limit, refuses a model without a price that people talk with: it would count as free.
@@ -177,7 +204,7 @@ pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &Provid
     let mut texts: Vec<String> = Vec::new();
     for model in worlds.iter().flat_map(|w| named(w, settings, keys)) {
         let (name, variable) = (model.name(), model.provider().key_variable());
-        let text = match keys.origin(model.provider()) {
+        let text = match keys.origin_of(&model) {
             _ if lacks_key(&model, keys) => {
                 format!("{name} (silent: set {variable}; its fallback speaks)")
             }

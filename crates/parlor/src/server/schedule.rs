@@ -1,6 +1,7 @@
 //! Lets a world's companions talk at the times of its schedule.
 
 use crate::ids::random_id;
+use crate::server::model_slot::ModelSlot;
 use crate::server::process::Server;
 use crate::server::wiring;
 use crate::topics;
@@ -9,7 +10,7 @@ use parlor_engine::companions::CompanionRules;
 use parlor_model::World;
 use parlor_model::world::TriggerStart;
 use parlor_workers::companions::schedule::ScheduleRole;
-use parlor_workers::companions::{GenerationOptions, Producer};
+use parlor_workers::companions::{CurrentAuthors, GenerationOptions, Producer};
 use std::sync::Arc;
 
 impl Server {
@@ -27,8 +28,8 @@ impl Server {
             return Ok(());
         };
         let parts = &self.parts;
-        let authors = parts.authors.get(&world.name).cloned().unwrap_or_default();
-        let source = topics::source(&rules.pool, &world.about, &authors);
+        let authors = current_authors(world.clone(), parts.models.clone());
+        let source = topics::source(&rules.pool, &world.about, authors.clone());
         let role = ScheduleRole {
             schedule: world.schedule.clone().filter(|_| is_timed),
             seed: wiring::seed_of(&parts.settings, world),
@@ -43,6 +44,11 @@ impl Server {
         self.lifecycle.helper(role.run(self.shutdown()));
         Ok(())
     }
+}
+
+fn current_authors(world: Arc<World>, models: Arc<ModelSlot>) -> CurrentAuthors {
+    // The world's dialects were built from the same models, which would have failed in the same way.
+    Arc::new(move || registry::authors(&world, models.models().as_deref()).unwrap_or_default())
 }
 
 /// The producer that decides a world's conversations and puts them into words.

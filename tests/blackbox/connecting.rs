@@ -1,0 +1,369 @@
+//! The operator connects a language model to a running server.
+
+use parlor_blackbox::{
+    Answer, Api, Scratch, Server, Setting, Signed, Socket, TestWorld, command, until,
+};
+use parlor_dialect::llm::Provider;
+use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
+use reqwest::Method;
+use serde_json::{Value, json};
+use std::os::unix::fs::PermissionsExt;
+use std::path::PathBuf;
+use tokio::net::TcpSocket;
+
+const MARK: &str = "Quillwort";
+const WRONG_KEY: &str = "sk-wrong-tamarisk-0123456789";
+
+async fn provider() -> FakeProvider {
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("Quillwort number {}.");
+    provider
+}
+
+fn choice(provider: &FakeProvider, api: Provider) -> Value {
+    json!({ "provider": api.as_str(), "model": "fake", "address": provider.url(api), "key": FAKE_KEY })
+}
+
+fn with(mut request: Value, field: &str, value: Value) -> Value {
+    request[field] = value;
+    request
+}
+
+/// A request for the list of models at the same place.
+fn without_model(mut request: Value) -> Value {
+    request.as_object_mut().unwrap().remove("model");
+    request
+}
+
+/// No answer, whatever its status, may hold a key.
+async fn ask(api: &Api, method: Method, path: &str, body: &Value) -> Answer {
+    let answer = Api::send(api.request(method, path).json(body)).await;
+    for key in [FAKE_KEY, WRONG_KEY] {
+        assert!(!answer.text.contains(key), "{}", answer.text);
+    }
+    answer
+}
+
+async fn connect(api: &Api, choice: &Value) -> Answer {
+    ask(api, Method::PUT, "/api/model", choice).await
+}
+
+async fn state(api: &Api) -> Value {
+    let answer = ask(api, Method::GET, "/api/model", &json!({})).await;
+    answer.expect(200)
+}
+
+/// Whether the model wrote this character's answer over the OpenAI API.
+async fn model_answers(api: &Api, character: &str) -> bool {
+    let body = json!({ "model": character, "messages": [{ "role": "user", "content": "Hi." }] });
+    let answer = ask(api, Method::POST, "/v1/chat/completions", &body).await;
+    answer.expect(200).to_string().contains(MARK)
+}
+
+async fn model_answers_in(talk: &mut Socket, line: &str) -> bool {
+    talk.say(line).await.unwrap();
+    talk.until("ai_response").await.to_string().contains(MARK)
+}
+
+fn model_file(scratch: &Scratch) -> PathBuf {
+    scratch.dir().join("data/model.json")
+}
+
+async fn up_with(scratch: &Scratch, variables: &[(&str, &str)], flags: &[&str]) -> Server {
+    let mut up = command(&scratch.dir());
+    up.args(["up", "--listen=127.0.0.1:0", "--no-start"]);
+    up.args(flags).args(scratch.flags());
+    up.envs(variables.iter().copied());
+    let mut server = Server::start("parlor up", up);
+    server.ready().await;
+    server
+}
+
+#[tokio::test]
+async fn open_talks_go_on_with_the_model_at_every_door() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let server = scratch.up(&["companions", "--pace=0"]).await;
+    let api = server.api().await;
+    let ann = Signed::up(&api, "ann").await;
+    let mut chat = Socket::connect(&api.base, &format!("tony-stark?token={}", ann.token)).await;
+    let wish = json!({ "world": "friends", "characters": ["ross"] });
+    let request = api.request(Method::POST, "/me/rooms").json(&wish);
+    let room = Api::send(request.bearer_auth(&ann.token)).await.expect(201);
+    let path = format!("rooms/{}?token={}", room["id"].as_str().unwrap(), ann.token);
+    let mut room = Socket::connect(&api.base, &path).await;
+    assert!(!model_answers_in(&mut chat, "Hello.").await);
+    assert!(!model_answers_in(&mut room, "Hello.").await);
+
+    let connected = connect(&api, &choice(&provider, Provider::OpenAi)).await;
+    assert_eq!(connected.expect(200)["current"]["model"], "fake");
+    assert!(model_answers_in(&mut chat, "And now?").await);
+    assert!(model_answers_in(&mut room, "And now?").await);
+    assert!(model_answers(&api, "friends/ross").await);
+    let conversation = api.start("friends", &json!({})).await;
+    let lines = api.until_lines(&conversation, 2).await;
+    assert!(lines[1].to_string().contains(MARK), "{}", lines[1]);
+    let world = api.get("/api/worlds/friends").await.expect(200);
+    assert_eq!(world["model"], "openai:fake");
+    let export = ann.get(&api, "/me/export").await.text;
+    assert!(export.contains(MARK) && !export.contains(FAKE_KEY));
+
+    let gone = ask(&api, Method::DELETE, "/api/model", &json!({})).await;
+    assert_eq!(gone.expect(200)["current"], Value::Null);
+    assert!(!model_answers_in(&mut chat, "And then?").await);
+    assert!(!model_answers_in(&mut room, "And then?").await);
+    assert!(!model_file(&scratch).exists());
+}
+
+#[tokio::test]
+async fn every_provider_is_listed_tested_and_connected() {
+    let provider = provider().await;
+    provider.list(&["fake"]);
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let server = scratch.up(&[]).await;
+    let api = server.api().await;
+    for kind in Provider::ALL {
+        let choice = choice(&provider, kind);
+        let access = without_model(choice.clone());
+        let listed = ask(&api, Method::POST, "/api/model/list", &access).await;
+        let listed = listed.expect(200);
+        assert!(listed["items"][0].as_str().unwrap().starts_with("fake"));
+        let before = state(&api).await;
+        let tested = ask(&api, Method::POST, "/api/model/test", &choice).await;
+        assert!(tested.expect(200)["reply"].as_str().unwrap().contains(MARK));
+        assert_eq!(state(&api).await, before, "a test changes nothing");
+        connect(&api, &choice).await.expect(200);
+        assert!(model_answers(&api, "friends/ross").await);
+        assert_eq!(provider.requests().pop().unwrap().provider, kind);
+    }
+}
+
+#[tokio::test]
+async fn the_choice_outlasts_a_crash_and_its_key_is_in_one_private_file() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let mut first = scratch.up(&["--log=trace"]).await;
+    let choice = choice(&provider, Provider::OpenAi);
+    connect(&first.api().await, &choice).await.expect(200);
+    first.log_with("changed the language model").await;
+    first.kill();
+
+    let second = scratch.up(&[]).await;
+    assert!(model_answers(&second.api().await, "friends/ross").await);
+    let banner = second.log_with("openai:fake (connected on the page)").await;
+    let config = scratch.parlor(&["config"]).await.well();
+    let row = |name: &str| config.lines().find(|row| row.starts_with(name)).unwrap();
+    assert!(row("llm  ").contains("openai:fake@") && row("llm  ").contains("model.json"));
+    assert!(row("llm key").contains("connected on the page"));
+    let doctor = scratch.parlor(&["doctor"]).await.out;
+    assert!(doctor.contains("openai:fake answers"), "{doctor}");
+    let play = scratch.parlor(&["play", "--pace=0"]).await.well();
+    assert!(!play.contains(MARK), "a play stays repeatable");
+    scratch.parlor(&["backup", "all.db"]).await.well();
+    let backup = std::fs::read(scratch.dir().join("all.db")).unwrap();
+    let backup = String::from_utf8_lossy(&backup).into_owned();
+    for shown in [first.log(), banner, config, doctor, backup] {
+        assert!(!shown.contains(FAKE_KEY));
+    }
+    let mode = model_file(&scratch)
+        .metadata()
+        .unwrap()
+        .permissions()
+        .mode();
+    assert_eq!(mode & 0o777, 0o600);
+}
+
+#[tokio::test]
+async fn what_fails_gets_the_reason_and_the_remedy_and_changes_nothing() {
+    let broke = provider().await;
+    let provider = provider().await;
+    broke.fail(Script::new(1).share(Fault::Status(402), 1.0));
+    // Bound but not listening: connections are refused, and no other test gets the port.
+    let dead = TcpSocket::new_v4().unwrap();
+    dead.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let dead_address = format!("http://{}", dead.local_addr().unwrap());
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let server = scratch.up(&[]).await;
+    let api = server.api().await;
+    let good = choice(&provider, Provider::OpenAi);
+    let before = connect(&api, &good).await.expect(200);
+    let file = std::fs::read(model_file(&scratch)).unwrap();
+    let broke_address = broke.url(Provider::OpenAi);
+    for (field, value, reason) in [
+        ("key", WRONG_KEY, "401 (invalid_api_key); set a key"),
+        ("key", "two words", "that is not a key"),
+        (
+            "address",
+            &dead_address,
+            "listening there; check the address",
+        ),
+        ("address", &broke_address, "used up: add more"),
+        ("address", "gpu:8000", "must begin with http"),
+        ("model", "a b", "not a valid model name"),
+        ("provider", "nobody", "the providers are"),
+    ] {
+        let answer = connect(&api, &with(good.clone(), field, json!(value))).await;
+        assert!(answer.text.contains(reason), "{}", answer.text);
+        answer.expect(422);
+    }
+    let access = without_model(with(good, "key", json!(WRONG_KEY)));
+    let listed = ask(&api, Method::POST, "/api/model/list", &access).await;
+    assert!(listed.text.contains("Incorrect API key provided: ***"));
+    assert_eq!(listed.expect(422)["fault"], "bad_key");
+    assert_eq!(state(&api).await, before);
+    assert_eq!(std::fs::read(model_file(&scratch)).unwrap(), file);
+    assert!(model_answers(&api, "friends/ross").await);
+    assert!(!server.printed(WRONG_KEY));
+}
+
+#[tokio::test]
+async fn a_key_goes_only_to_the_address_that_it_was_given_for() {
+    let first = provider().await;
+    let other = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let variables = [("OLLAMA_API_KEY", WRONG_KEY)];
+    let mut server = up_with(&scratch, &variables, &[]).await;
+    let api = server.api().await;
+    let given = choice(&first, Provider::Ollama);
+    connect(&api, &given).await.expect(200);
+    let again = connect(&api, &with(given, "key", Value::Null)).await;
+    assert_eq!(again.expect(200)["keepsKey"], true);
+    let elsewhere = with(choice(&other, Provider::Ollama), "key", Value::Null);
+    let access = without_model(elsewhere.clone());
+    let listed = ask(&api, Method::POST, "/api/model/list", &access).await;
+    listed.expect(200);
+    let moved = connect(&api, &elsewhere).await.expect(200);
+    assert_eq!(moved["keepsKey"], false);
+    server.kill();
+    let server = up_with(&scratch, &variables, &[]).await;
+    assert!(model_answers(&server.api().await, "friends/ross").await);
+
+    let bearer = format!("Bearer {FAKE_KEY}");
+    for (provider, key) in [(first, Some(bearer.as_str())), (other, None)] {
+        assert!(provider.count() >= 2);
+        for asked in provider.requests() {
+            assert_eq!(asked.header("authorization"), key);
+        }
+    }
+}
+
+#[tokio::test]
+async fn programs_on_this_machine_are_found_where_the_settings_say() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let ollama = provider.url(Provider::Ollama);
+    let studio = provider.url(Provider::OpenAi);
+    let no_list = format!("{ollama}/nothing");
+    let variables = [
+        ("PARLOR_LLM_LOCAL__OLLAMA", ollama.as_str()),
+        ("PARLOR_LLM_LOCAL__LM_STUDIO", &studio),
+        ("PARLOR_LLM_LOCAL__LLAMA_CPP", &no_list),
+        // The provider would refuse it.
+        ("OPENAI_API_KEY", WRONG_KEY),
+    ];
+    let server = up_with(&scratch, &variables, &[]).await;
+    let found = server.api().await.post("/api/model/discover").await;
+    let expected = json!([
+        { "title": "Ollama", "provider": "ollama", "address": ollama, "models": ["fake:latest"] },
+        { "title": "LM Studio", "provider": "openai", "address": studio, "models": ["fake"] },
+    ]);
+    assert_eq!(found.expect(200)["items"], expected);
+}
+
+#[tokio::test]
+async fn neither_a_visitor_nor_a_page_of_another_origin_reaches_a_provider() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let server = scratch.up(&[]).await;
+    let api = server.api().await;
+    let choice = choice(&provider, Provider::OpenAi);
+    for (header, value, code) in [
+        ("x-forwarded-for", "203.0.113.9", "not_operator"),
+        ("origin", "https://elsewhere.example", "cross_site"),
+        ("origin", "http://localhost:1", "cross_site"),
+    ] {
+        for (method, path) in [
+            (Method::GET, "/api/model"),
+            (Method::PUT, "/api/model"),
+            (Method::DELETE, "/api/model"),
+            (Method::POST, "/api/model/discover"),
+            (Method::POST, "/api/model/list"),
+            (Method::POST, "/api/model/test"),
+        ] {
+            let request = api.request(method, path).header(header, value);
+            let answer = Api::send(request.json(&choice)).await;
+            assert_eq!(answer.expect(403)["code"], code, "{path} {value}");
+        }
+    }
+    assert_eq!(provider.count(), 0);
+}
+
+#[tokio::test]
+async fn a_flag_a_variable_or_the_settings_file_wins_and_is_named() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let choice = choice(&provider, Provider::OpenAi);
+    let mut first = scratch.up(&[]).await;
+    connect(&first.api().await, &choice).await.expect(200);
+    first.kill();
+    std::fs::write(scratch.dir().join("own.toml"), "llm = \"none\"").unwrap();
+    for (variables, flags, source) in [
+        (&[][..], &["--llm=none"][..], "the flag --llm"),
+        (
+            &[("PARLOR_LLM", "none")],
+            &[],
+            "PARLOR_LLM in the environment",
+        ),
+        (&[], &["--config=own.toml"], "own.toml"),
+    ] {
+        let server = up_with(&scratch, variables, flags).await;
+        let api = server.api().await;
+        let obstacle = state(&api).await["obstacle"].to_string();
+        assert!(obstacle.contains(source), "{obstacle}");
+        let refused = connect(&api, &choice).await.expect(409);
+        assert_eq!(refused["code"], "model_is_set");
+        assert!(!model_answers(&api, "friends/ross").await);
+    }
+}
+
+#[tokio::test]
+async fn roles_that_run_apart_name_the_setting_to_give_them() {
+    let provider = provider().await;
+    let scratch = Scratch::new(Setting::Split).await;
+    let gateway = scratch.role("gateway", &[]).await;
+    let api = gateway.api().await;
+    let obstacle = &state(&api).await["obstacle"];
+    assert!(obstacle["detail"].as_str().unwrap().contains("PARLOR_LLM"));
+    let refused = connect(&api, &choice(&provider, Provider::OpenAi)).await;
+    assert_eq!(refused.expect(409)["code"], "roles_apart");
+    assert_eq!(provider.count(), 0);
+}
+
+#[tokio::test]
+async fn a_model_without_a_price_is_refused_where_costs_are_limited() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let limit = [("PARLOR_LIMITS__COST_PER_PERSON_DAY", "1")];
+    let server = up_with(&scratch, &limit, &["companions"]).await;
+    let refused = connect(&server.api().await, &choice(&provider, Provider::OpenAi)).await;
+    assert!(refused.text.contains("has no price"), "{}", refused.text);
+    assert!(!model_file(&scratch).exists());
+}
+
+#[tokio::test]
+async fn the_model_also_decides_journeys_and_the_worlds_that_stay_scripted_are_named() {
+    let provider = provider().await;
+    let scratch = Scratch::bundled(Setting::Embedded, TestWorld::bundled("hogwarts")).await;
+    let server = scratch.up(&["chatlings", "--pace=10ms"]).await;
+    let api = server.api().await;
+    let connected = connect(&api, &choice(&provider, Provider::OpenAi)).await;
+    let scripted = connected.expect(200)["scriptedWorlds"].to_string();
+    assert!(scripted.contains("chatlings"), "{scripted}");
+    assert!(model_answers(&api, "hogwarts/harry").await);
+    assert!(api.get("/initiate").await.status.is_success());
+    until("the model is asked for a decision", || async {
+        let requests = provider.requests();
+        requests.iter().any(|asked| asked.schema.is_some())
+    })
+    .await;
+}
