@@ -1,8 +1,6 @@
 //! The operator connects a language model to a running server.
 
-use parlor_blackbox::{
-    Answer, Api, Scratch, Server, Setting, Signed, Socket, TestWorld, command, until,
-};
+use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, command, until};
 use parlor_dialect::llm::Provider;
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
 use reqwest::Method;
@@ -351,14 +349,16 @@ async fn a_model_without_a_price_is_refused_where_costs_are_limited() {
 }
 
 #[tokio::test]
-async fn the_model_also_decides_journeys_and_the_worlds_that_stay_scripted_are_named() {
+async fn a_world_that_is_opened_later_uses_the_model_and_those_that_stay_scripted_are_named() {
     let provider = provider().await;
-    let scratch = Scratch::bundled(Setting::Embedded, TestWorld::bundled("hogwarts")).await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
     let server = scratch.up(&["chatlings", "--pace=10ms"]).await;
     let api = server.api().await;
     let connected = connect(&api, &choice(&provider, Provider::OpenAi)).await;
     let scripted = connected.expect(200)["scriptedWorlds"].to_string();
     assert!(scripted.contains("chatlings"), "{scripted}");
+    let opened = api.request(Method::PUT, "/api/bundled-worlds/hogwarts");
+    assert!(Api::send(opened).await.status.is_success());
     assert!(model_answers(&api, "hogwarts/harry").await);
     assert!(api.get("/initiate").await.status.is_success());
     until("the model is asked for a decision", || async {

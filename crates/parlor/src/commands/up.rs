@@ -59,7 +59,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let mut bundled: Option<Arc<dyn BundledWorlds>> = None;
     // A recording is of one world.
     if args.record.is_none() {
-        let opener = WorldOpener::new(&server, config, roles.clone());
+        let opener = WorldOpener::new(&server, roles.clone());
         opener.reopen().await;
         bundled = Some(Arc::new(opener));
     }

@@ -1,6 +1,5 @@
 //! Opens and closes bundled worlds while a server runs, and remembers which are open.
 
-use crate::config::Config;
 use crate::server::lifecycle::Lifecycle;
 use crate::server::process::Server;
 use crate::server::workers::WorldRoles;
@@ -19,7 +18,6 @@ pub(crate) struct WorldOpener(Arc<OpenerState>);
 struct OpenerState {
     /// The process, with the worlds that it was started with.
     server: Server,
-    config: Config,
     roles: WorldRoles,
     /// Read when they are first asked for, so that the start doesn't wait for them.
     bundled: OnceCell<Vec<Arc<World>>>,
@@ -28,13 +26,12 @@ struct OpenerState {
 }
 
 impl WorldOpener {
-    pub(crate) fn new(server: &Server, config: &Config, roles: WorldRoles) -> Self {
+    pub(crate) fn new(server: &Server, roles: WorldRoles) -> Self {
         Self(Arc::new(OpenerState {
             server: Server {
                 parts: server.parts.handles(),
                 lifecycle: server.lifecycle.clone(),
             },
-            config: config.clone(),
             roles,
             bundled: OnceCell::new(),
             open: Mutex::default(),
@@ -126,7 +123,7 @@ impl OpenerState {
     /// Adds a world to the process, and starts its roles.
     async fn start(&self, name: &str) -> Result<Lifecycle, BundledWorldError> {
         check_is_bundled(name)?;
-        let parts = wiring::add_world(&self.server.parts, &self.config, name).await;
+        let parts = wiring::add_world(&self.server.parts, name).await;
         let server = Server {
             parts: parts.map_err(refused)?,
             lifecycle: self.server.lifecycle.part(),

@@ -4,8 +4,8 @@ use crate::config::{Config, Settings};
 use crate::ids::random_id;
 use crate::server::capabilities::fits;
 use crate::server::catalogue::{Casts, CatalogueFollower, Recast, declare};
-use crate::server::models::{self, ModelUse};
-use crate::server::{ownership, recording, resolve};
+use crate::server::model_slot::ModelSlot;
+use crate::server::{models, ownership, recording, resolve};
 use crate::{data_dir, telemetry, worlds};
 use anyhow::{Context, bail};
 use parlor_bus::faulty::FaultyBus;
@@ -20,12 +20,13 @@ use parlor_ports::cache::Cache;
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::director::Director;
 use parlor_ports::faults::FaultSwitches;
+use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::private;
 use parlor_ports::store::Store;
 use parlor_workers::replay::Recorder;
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
 use prometheus_client::registry::Registry;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
@@ -36,9 +37,6 @@ use tokio::sync::Mutex;
 
 /// The default pause between lines: slow enough to follow.
 pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
-
-/// The models that write whole conversations, by dialect.
-pub(crate) type Authors = BTreeMap<String, Arc<dyn DecisionModel>>;
 
 /// The parts of a server process.
 pub(crate) struct ServerParts {
@@ -54,10 +52,9 @@ pub(crate) struct ServerParts {
     pub(crate) relay: Option<Relay>,
     pub(crate) relay_handle: RelayHandle,
     pub(crate) director: Arc<dyn Director>,
-    /// The models that write companions' conversations, by world and then by dialect.
-    pub(crate) authors: HashMap<Slug, Authors>,
-    /// The names of each world's language models, for display.
-    pub(crate) models: BTreeMap<Slug, String>,
+    pub(crate) models: Arc<ModelSlot>,
+    /// What rebuilds the worlds when a model is connected, or why none can be.
+    pub(crate) model_follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
     /// Records the usage of language models.
     pub(crate) meter: Arc<UsageMeter>,
     pub(crate) recorder: Option<Recorder>,
@@ -83,8 +80,8 @@ impl ServerParts {
             relay: None,
             relay_handle: self.relay_handle.clone(),
             director: self.director.clone(),
-            authors: self.authors.clone(),
             models: self.models.clone(),
+            model_follower: self.model_follower.clone(),
             meter: self.meter.clone(),
             recorder: None,
             follower: self.follower.clone(),
@@ -196,8 +193,7 @@ pub(crate) async fn assemble(
     }
     models::check_prices(&worlds, config)?;
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
-    let models = models::assemble(config, ModelUse::BySettings, &meter, clock.clone())?;
-    let authors = authors_of(&worlds, models.as_ref())?;
+    let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
     let recorded = purpose.record.map_or(Ok(None), recording::header_in)?;
     if let Some(recorded) = &recorded {
         for world in &mut worlds {
@@ -237,7 +233,7 @@ pub(crate) async fn assemble(
         clock.clone(),
         bus.capabilities().durable,
     ));
-    runner.let_decide(decision_models(&worlds, models)?);
+    runner.let_decide(decision_models(&worlds, models.models())?);
     let follower = grows.then(|| {
         Arc::new(CatalogueFollower {
             store: store.clone(),
@@ -255,7 +251,11 @@ pub(crate) async fn assemble(
     let (relay, relay_handle) = Relay::new(runner.clone(), bus.clone(), purpose.sweeps);
     let director: Arc<dyn Director> =
         Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
-    let models = models::of_worlds(&worlds, config)?;
+    let model_follower = match &follower {
+        _ if purpose.apart => Err(ConnectObstacle::RolesApart),
+        Some(follower) if recorder.is_none() => Ok(follower.clone()),
+        _ => Err(ConnectObstacle::Recording),
+    };
     Ok(ServerParts {
         settings,
         worlds,
@@ -268,8 +268,8 @@ pub(crate) async fn assemble(
         relay: Some(relay),
         relay_handle,
         director,
-        authors,
         models,
+        model_follower,
         meter,
         recorder,
         follower,
@@ -279,11 +279,7 @@ pub(crate) async fn assemble(
 }
 
 /// Adds a bundled world to a running process, under the rules of its start. Returns the parts for that world's roles.
-pub(crate) async fn add_world(
-    parts: &ServerParts,
-    config: &Config,
-    name: &str,
-) -> anyhow::Result<ServerParts> {
+pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result<ServerParts> {
     let follower = parts.follower.as_ref().context("this run is recorded")?;
     let mut files = parts
         .settings
@@ -294,12 +290,16 @@ pub(crate) async fn add_world(
         prepare(file, &parts.settings, &*parts.store, may_invite)?;
         fits(file, parts.bus.capabilities())?;
     }
-    models::check_prices(&files, config)?;
+    models::check_prices(&files, &parts.models.current().config)?;
     ownership::claim(&*parts.bus, &*parts.store, &files).await?;
     let mut worlds = Vec::new();
     for file in files {
         worlds.push(follower.add(file).await?);
     }
+    // Held so that no other model is connected between reading the models and handing them over.
+    let _casts = follower.casts.lock().await;
+    let deciders = decision_models(&parts.runner.worlds().all(), parts.models.models())?;
+    parts.runner.let_decide(deciders);
     Ok(ServerParts {
         worlds,
         ..parts.handles()
@@ -326,12 +326,12 @@ fn prepare(
     Ok(())
 }
 
-/// Returns the function that builds a world's runtime, at startup and whenever its cast changes.
+/// Returns the function that builds a world's runtime, at startup and whenever its cast or the model changes.
 fn recast(
     settings: &Settings,
     worlds: &[Arc<World>],
     seeds: &[u64],
-    models: Option<Arc<Models>>,
+    models: Arc<ModelSlot>,
 ) -> Recast {
     let names = worlds.iter().map(|world| world.name.clone());
     let seeds: HashMap<Slug, u64> = names.zip(seeds.iter().copied()).collect();
@@ -341,7 +341,7 @@ fn recast(
         let new = || seed_of(&settings, &world);
         let seed = *seeds.lock().entry(world.name.clone()).or_insert_with(new);
         let pace = pace_of(&settings, &world);
-        runtime(world, seed, pace, models.clone())
+        runtime(world, seed, pace, models.models())
     })
 }
 
@@ -359,7 +359,7 @@ pub(crate) fn runtime(
 }
 
 /// The language models that decide where characters of these worlds go.
-fn decision_models(
+pub(crate) fn decision_models(
     worlds: &[Arc<World>],
     models: Option<Arc<Models>>,
 ) -> anyhow::Result<HashMap<Slug, Arc<dyn DecisionModel>>> {
@@ -374,22 +374,6 @@ fn decision_models(
         decision_models.extend(mind.map(|mind| (world.name.clone(), mind)));
     }
     Ok(decision_models)
-}
-
-/// The models that write whole conversations in worlds whose people have companions.
-pub(crate) fn authors_of(
-    worlds: &[Arc<World>],
-    models: Option<&Arc<Models>>,
-) -> anyhow::Result<HashMap<Slug, Authors>> {
-    let with_companions = worlds
-        .iter()
-        .filter(|world| world.mechanics.contains_key("group"));
-    let authors = with_companions.map(|world| {
-        let found = registry::authors(world, models.map(Arc::as_ref))
-            .with_context(|| format!("world '{}'", world.name))?;
-        Ok((world.name.clone(), found))
-    });
-    authors.collect()
 }
 
 /// The seed in force: setting, then world, then a new one.
