@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Component } from 'svelte';
   import { announcer } from './lib/announce.svelte';
+  import { modelOffer } from './lib/model/offer.svelte';
   import type { View } from './lib/route';
   import { router } from './lib/router.svelte';
   import { unread } from './lib/unread.svelte';
@@ -16,6 +17,7 @@
     ...talkViews,
     ops: () => import('./views/Operations.svelte'),
   };
+  const connectSheet = () => import('./parts/model/ConnectSheet.svelte');
   const view = $derived(router.route.view);
   const load = $derived(later[view]);
 
@@ -35,6 +37,8 @@
     <Visit />
   {/if}
 </main>
+
+{#if modelOffer.isOpen}<Later load={connectSheet} props={{ onclose: () => (modelOffer.isOpen = false) }} as="sheet" />{/if}
 
 <p class="hidden-text" role="status" aria-live="polite">{announcer.text}</p>
 

@@ -62,6 +62,9 @@ async function freePort() {
 /** For a server whose worlds start nothing for viewers, so that every line comes from the test. */
 export const QUIET = { PARLOR_WHEN_WATCHED: 'replay' };
 
+/** No test looks for the models that this machine happens to serve. */
+const NO_LOCAL_MODELS = { PARLOR_LLM_LOCAL__OLLAMA: 'none', PARLOR_LLM_LOCAL__LM_STUDIO: 'none', PARLOR_LLM_LOCAL__LLAMA_CPP: 'none' };
+
 /** A server of this checkout on a port and a folder of its own. */
 export class Server {
   static async start(worlds = ['friends'], args = [], env = {}) {
@@ -70,7 +73,7 @@ export class Server {
     server.folder = await mkdtemp(join(tmpdir(), 'parlor-web-'));
     server.port = await freePort();
     server.args = ['up', ...worlds, '--quiet', ...args];
-    server.env = { ...process.env, PARLOR_SEED: seed, ...env };
+    server.env = { ...process.env, ...NO_LOCAL_MODELS, PARLOR_SEED: seed, ...env };
     await server.run();
     return server;
   }

@@ -6,6 +6,7 @@
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
   import { entitle } from '../lib/title.svelte';
+  import ConnectButton from '../parts/model/ConnectButton.svelte';
   import Pace from '../parts/world/Pace.svelte';
   import PauseButton from '../parts/world/PauseButton.svelte';
 
@@ -55,6 +56,7 @@
       Their lines are put together from a script, without a language model: they keep their manner, and understand little.
     {/if}
   </p>
+  <div class="model"><ConnectButton hasModel={world.model !== null} /></div>
 
   {#if world.mayOperate}
     <section aria-labelledby="running">
@@ -90,6 +92,9 @@
     gap: var(--s2);
     padding-left: var(--s5);
     list-style: disc;
+  }
+  .model:has(:global(button)) {
+    padding-top: var(--s3);
   }
   section {
     margin-top: var(--s6);

@@ -4,6 +4,8 @@
   import { count, perSecond, plural } from '../lib/format';
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
+  import { worlds } from '../lib/worlds.svelte';
+  import ConnectButton from '../parts/model/ConnectButton.svelte';
   import DeadLetters from '../parts/operations/DeadLetters.svelte';
   import Faults from '../parts/operations/Faults.svelte';
   import Inboxes from '../parts/operations/Inboxes.svelte';
@@ -38,6 +40,7 @@
     <p class="soft state" role="status">
       {#if desk.lost}Figures stand still: {desk.lost}{:else if desk.at}Figures are new every {plural(desk.everySeconds, 'second')}{/if}
     </p>
+    <ConnectButton hasModel={worlds.all?.some(({ model }) => model !== null) ?? false} />
   </div>
   <dl class="figures">
     {#each figures as [name, value] (name)}
@@ -73,6 +76,7 @@
     letter-spacing: -0.015em;
   }
   .state {
+    margin-left: auto;
     font-size: var(--text-s);
   }
   .figures {

@@ -30,6 +30,8 @@ export class Refusal extends Error {
 
 /** How long an answer may take. */
 const ANSWER_MS_MAX = 20_000;
+/** The server waits 25 seconds for a model that is being tested. */
+const MODEL_ANSWER_MS_MAX = 35_000;
 
 /** The token sent with the cookie on every request that changes something; null while nobody is signed in. */
 export const csrf: {
@@ -52,7 +54,8 @@ export const client = createClient<paths>({
 
 function send(request: Request): Promise<Response> {
   if (csrf.token !== null && request.method !== 'GET') request.headers.set(CSRF, csrf.token);
-  return fetch(request, { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+  const asksModel = new URL(request.url).pathname.startsWith('/api/model');
+  return fetch(request, { signal: AbortSignal.timeout(asksModel ? MODEL_ANSWER_MS_MAX : ANSWER_MS_MAX) });
 }
 
 async function isStale(answer: Response): Promise<boolean> {

@@ -6,6 +6,7 @@
   import type { Passage, Reader } from '../../lib/reading/reader.svelte';
   import { to } from '../../lib/route';
   import { sized } from '../../lib/size';
+  import ConnectButton from '../model/ConnectButton.svelte';
   import PauseButton from '../world/PauseButton.svelte';
 
   interface Props {
@@ -59,6 +60,7 @@
 <section class="transcript" aria-label="What is said">
   <div class="head">
     <p class="soft voice">{world.model ? `Scripted voices, or ${world.model}` : 'Scripted voices'}</p>
+    {#if !world.model}<ConnectButton inline />{/if}
     {@render head?.()}
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
@@ -111,6 +113,9 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  .voice:has(+ :global(.inline)) {
+    flex: 0 1 auto;
   }
   .skip {
     flex: none;

@@ -2,6 +2,7 @@
   import { casts } from '../../lib/casts.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
+  import ConnectButton from '../model/ConnectButton.svelte';
   import Line from './Line.svelte';
   import TalkFace from './TalkFace.svelte';
 
@@ -36,6 +37,7 @@
     {#if world?.model === null}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
     {advice}
   </p>
+  {#if world?.model === null}<ConnectButton />{/if}
 </li>
 {#if character?.greeting}
   <Line by="ai" name={character.name} text={character.greeting}>

@@ -1,0 +1,26 @@
+<script lang="ts">
+  import { modelOffer } from '../../lib/model/offer.svelte';
+
+  /** Opens the sheet; only the operator sees it. `hasModel`: one speaks already. `inline`: as small as the text around it. */
+  let { hasModel = false, inline = false }: { hasModel?: boolean; inline?: boolean } = $props();
+
+  $effect(() => void modelOffer.check());
+</script>
+
+{#if modelOffer.isForMe}
+  <button type="button" class={inline ? 'inline' : 'button small'} aria-haspopup="dialog" onclick={() => (modelOffer.isOpen = true)}>
+    {hasModel ? 'Change the model' : 'Connect a model'}
+  </button>
+{/if}
+
+<style>
+  .inline {
+    flex: none;
+    margin-right: auto;
+    min-height: 1.75rem;
+    color: var(--brass);
+    font-weight: 500;
+    text-decoration: underline;
+    text-underline-offset: 0.2em;
+  }
+</style>

@@ -1,0 +1,119 @@
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { names } from '../../lib/format';
+  import { type ConnectRequest, type ModelState, modelRequests, reasonOf, sentence } from '../../lib/model/requests';
+  import { worlds } from '../../lib/worlds.svelte';
+  import Sheet from '../Sheet.svelte';
+  import LocalModels from './LocalModels.svelte';
+  import ProviderForm from './ProviderForm.svelte';
+
+  let { onclose }: { onclose: () => void } = $props();
+
+  let status = $state.raw<ModelState | null>(null);
+  let failure = $state<string | null>(null);
+  let isChoosing = $state(false);
+  let summary = $state<HTMLElement>();
+  const scripted = $derived(status?.scriptedWorlds.map((name) => worlds.named(name)?.title ?? name) ?? []);
+
+  modelRequests.state().then(
+    (found) => (status = found),
+    (error) => (failure = reasonOf(error)),
+  );
+
+  async function show(changed: ModelState): Promise<void> {
+    status = changed;
+    failure = null;
+    isChoosing = false;
+    // The button that was pressed is gone.
+    await tick();
+    summary?.focus();
+    await worlds.load();
+  }
+
+  const connect = async (request: ConnectRequest): Promise<void> => show(await modelRequests.connect(request));
+  const disconnect = (): Promise<unknown> => modelRequests.disconnect().then(show, (error) => (failure = reasonOf(error)));
+</script>
+
+<Sheet title="Connect a model" about="It speaks for the characters, with everybody on this server." {onclose}>
+  <div class="parts">
+    {#if status}
+      <div class="now" class:speaks={status.current}>
+        <h3 tabindex="-1" bind:this={summary}>
+          {status.current ? `${status.current.model} is connected` : 'The voices are scripted'}
+        </h3>
+        {#if status.connected}
+          <p>Characters use it from their next line on, and after a restart.</p>
+        {:else if status.current && !status.obstacle}
+          <p>It speaks because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
+        {/if}
+        {#if status.current?.address}<p class="soft">At {status.current.address}</p>{/if}
+        {#if scripted.length > 0}
+          <p class="soft">
+            In {names(scripted)} the voices stay scripted: a character asks a model only if its world file gives it a dialect of
+            kind <code>llm</code>.
+          </p>
+        {/if}
+      </div>
+      {#if status.obstacle}
+        <p>{sentence(status.obstacle.detail)}</p>
+        {#if status.obstacle.code === 'roles_apart'}
+          <pre>PARLOR_LLM=openai:gpt-4o-mini{'\n'}OPENAI_API_KEY=…</pre>
+        {/if}
+      {:else if status.connected && !isChoosing}
+        <div class="ways">
+          <button type="button" class="button primary" onclick={onclose}>Done</button>
+          <button type="button" class="button" onclick={() => { isChoosing = true; summary?.focus(); }}>Choose another</button>
+          <button type="button" class="button" onclick={disconnect}>Disconnect</button>
+        </div>
+      {:else}
+        <LocalModels {connect} />
+        <ProviderForm {status} {connect} />
+      {/if}
+    {:else if !failure}
+      <p class="soft" role="status">One moment …</p>
+    {/if}
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+  </div>
+</Sheet>
+
+<style>
+  .parts {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s5);
+  }
+  .parts :global(h3) {
+    font-size: var(--text-m);
+  }
+  .parts :global(.failure) {
+    color: var(--velvet);
+    overflow-wrap: anywhere;
+  }
+  .parts :global(.ways) {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+  }
+  .now,
+  pre {
+    padding: var(--s3) var(--s4);
+    background: var(--panel-deep);
+    border-radius: var(--round-m);
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
+  }
+  .now {
+    display: grid;
+    gap: var(--s1);
+  }
+  .speaks h3 {
+    color: var(--good);
+  }
+  pre,
+  code {
+    margin: 0;
+    font-family: var(--mono);
+    font-size: var(--text-xs);
+    white-space: pre-wrap;
+  }
+</style>

@@ -1,0 +1,172 @@
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { duration } from '../../lib/format';
+  import { type ConnectRequest, type ModelState, modelRequests, reasonOf } from '../../lib/model/requests';
+
+  let { status, connect }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void> } = $props();
+
+  /** `example` is an address, for those that people run themselves and that need no key. */
+  const PROVIDERS = [
+    { title: 'Google Gemini', api: 'gemini', example: null, needsAddress: false },
+    { title: 'OpenAI', api: 'openai', example: null, needsAddress: false },
+    { title: 'Anthropic', api: 'anthropic', example: null, needsAddress: false },
+    { title: 'Ollama', api: 'ollama', example: 'http://gpu:11434', needsAddress: true },
+    { title: 'Another server with OpenAI’s API', api: 'openai', example: 'http://gpu:8000/v1', needsAddress: true },
+  ] as const;
+  /** The entry of the list that leads back to typing a name. No model's name has a space. */
+  const UNLISTED = 'Another name …';
+
+  let provider = $state.raw<(typeof PROVIDERS)[number]>(PROVIDERS[0]);
+  let address = $state('');
+  let key = $state('');
+  let model = $state('');
+  let listed = $state.raw<string[]>([]);
+  let doing = $state<'list' | 'test' | 'connect' | null>(null);
+  let outcome = $state('');
+  let failure = $state<string | null>(null);
+  let form = $state<HTMLFormElement>();
+
+  const isAtHome = $derived(!provider.needsAddress && address.trim() === '');
+  const variable = $derived(isAtHome ? status.keyVariables[provider.api] : undefined);
+  const isKeyKept = $derived(status.keepsKey && status.current?.provider === provider.api && (status.current.address ?? '') === address.trim());
+  const access = $derived({ provider: provider.api, address, key: variable ? null : key });
+
+  function forgetAnswers(): void {
+    listed = [];
+    outcome = '';
+    failure = null;
+  }
+
+  /** A key that was typed for one provider must not go to the next. */
+  function startOver(): void {
+    address = key = model = '';
+    forgetAnswers();
+  }
+
+  async function focusModel(): Promise<void> {
+    await tick();
+    document.getElementById('model-name')?.focus();
+  }
+
+  async function attempt(what: NonNullable<typeof doing>, request: () => Promise<void>): Promise<void> {
+    if (doing !== null) return;
+    doing = what;
+    outcome = '';
+    failure = null;
+    try {
+      await request();
+    } catch (error) {
+      failure = reasonOf(error);
+    } finally {
+      doing = null;
+    }
+    await tick();
+    form?.querySelector('.answer')?.scrollIntoView({ block: 'nearest' });
+  }
+
+  async function list(): Promise<void> {
+    if (!form?.querySelector<HTMLInputElement>('#model-address')?.reportValidity()) return;
+    await attempt('list', async () => {
+      listed = (await modelRequests.list(access)).items;
+      if (listed.length === 0) outcome = 'It lists no models. Type the name of one.';
+      else if (!listed.includes(model)) model = listed.length === 1 ? (listed[0] ?? '') : '';
+      await focusModel();
+    });
+  }
+
+  async function test(): Promise<void> {
+    if (!form?.reportValidity()) return;
+    await attempt('test', async () => {
+      const { reply, elapsedMs } = await modelRequests.test({ ...access, model });
+      const time = duration(elapsedMs * 1_000);
+      outcome = reply === null ? `It answered in ${time}, but not to “Hello!”.` : `It works. To “Hello!” it said “${reply}” in ${time}.`;
+    });
+  }
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    void attempt('connect', () => connect({ ...access, model }));
+  }
+
+  function chosen(): void {
+    outcome = '';
+    if (model !== UNLISTED) return;
+    model = '';
+    listed = [];
+    void focusModel();
+  }
+</script>
+
+<form aria-labelledby="model-elsewhere" onsubmit={submit} bind:this={form}>
+  <h3 id="model-elsewhere">From a provider, or another machine</h3>
+  <div>
+    <label class="label" for="model-provider">Provider</label>
+    <select id="model-provider" class="field" bind:value={provider} onchange={startOver}>
+      {#each PROVIDERS as one (one.title)}<option value={one}>{one.title}</option>{/each}
+    </select>
+  </div>
+  <div>
+    <label class="label" for="model-address">Address</label>
+    <input id="model-address" class="field" inputmode="url" autocomplete="off" autocapitalize="off" spellcheck="false" required={provider.needsAddress} placeholder={provider.example ? `Such as ${provider.example}` : 'Only if you go through a proxy'} bind:value={address} oninput={forgetAnswers} />
+  </div>
+  {#if variable}
+    <p class="soft hint">The key in {variable} is used: a variable wins over this page.</p>
+  {:else}
+    <div>
+      <label class="label" for="model-key">API key</label>
+      <input id="model-key" class="field" type="password" autocomplete="off" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : isAtHome ? '' : 'Only if it asks for one'} bind:value={key} />
+      <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
+    </div>
+  {/if}
+  <div>
+    <label class="label" for="model-name">Model</label>
+    <div class="model">
+      {#if listed.length > 0}
+        <select id="model-name" class="field" required bind:value={model} onchange={chosen}>
+          <option value="" disabled>Choose one of {listed.length}</option>
+          {#each listed as name}<option>{name}</option>{/each}
+          <option>{UNLISTED}</option>
+        </select>
+      {:else}
+        <input id="model-name" class="field" autocomplete="off" autocapitalize="off" spellcheck="false" required placeholder="Its name" bind:value={model} />
+      {/if}
+      <button type="button" class="button" onclick={list}>{doing === 'list' ? 'Asking …' : 'List models'}</button>
+    </div>
+  </div>
+  <div class="ways">
+    <button type="submit" class="button primary">{doing === 'connect' ? 'Connecting …' : 'Connect'}</button>
+    <button type="button" class="button" onclick={test}>{doing === 'test' ? 'Testing …' : 'Test'}</button>
+  </div>
+  <div class="answer">
+    <p class="outcome" role="status">{outcome}</p>
+    {#if failure}<p class="failure" role="alert">{failure} Nothing was changed.</p>{/if}
+  </div>
+</form>
+
+<style>
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s3);
+  }
+  .hint {
+    padding-top: var(--s1);
+    font-size: var(--text-xs);
+  }
+  .model {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) 9.5rem;
+    gap: var(--s2);
+  }
+  .ways {
+    padding-top: var(--s2);
+  }
+  .answer {
+    font-size: var(--text-s);
+    scroll-margin-bottom: var(--s4);
+  }
+  .outcome {
+    color: var(--good);
+    overflow-wrap: anywhere;
+  }
+</style>

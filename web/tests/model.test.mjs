@@ -1,0 +1,131 @@
+// The operator connects a language model on the page.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { after, before, test } from 'node:test';
+import { answered, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
+
+const KEY = 'sk-right-juniper-0123456789';
+const WRONG_KEY = 'sk-wrong-tamarisk-0123456789';
+const SIZES = [
+  { width: 1280, height: 800 },
+  { width: 390, height: 844 },
+];
+
+/** The paths that were asked of the stand-in: an Ollama, and under /v1 a provider that wants a key. */
+const asked = [];
+const provider = createServer(async (request, response) => {
+  asked.push(request.url);
+  const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  const reply = async () => `Line ${asked.length} of ${(await json(request)).model}.`;
+  if (request.url === '/api/tags') return send(200, { models: [{ name: 'pebble' }, { name: 'boulder' }] });
+  if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true });
+  if (!request.url.startsWith('/v1/')) return send(404, {});
+  const key = request.headers.authorization?.replace('Bearer ', '');
+  if (key !== KEY) return send(401, { error: { code: 'invalid_api_key', message: `Incorrect API key provided: ${key}.` } });
+  if (request.url === '/v1/models') return send(200, { data: [{ id: 'wren' }, { id: 'heron' }] });
+  const choices = [{ delta: { content: await reply() }, finish_reason: 'stop' }];
+  response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
+});
+const address = () => `http://127.0.0.1:${provider.address().port}`;
+
+let browser;
+before(async () => {
+  await once(provider.listen(0, '127.0.0.1'), 'listening');
+  browser = await openBrowser();
+});
+after(async () => {
+  await browser?.close();
+  provider.closeAllConnections();
+  provider.close();
+});
+
+async function start(t, worlds, args = []) {
+  const server = await Server.start(worlds, ['--no-start', ...args], { ...QUIET, PARLOR_LLM_LOCAL__OLLAMA: address() });
+  t.after(() => server.end());
+  return server;
+}
+
+const offer = (page) => page.getByRole('button', { name: 'Connect a model' });
+
+async function checkSizes(page, name) {
+  for (const size of SIZES) {
+    await page.setViewportSize(size);
+    assert.deepEqual(await faultsOf(page, `${name}-${size.width}`), []);
+  }
+}
+
+test('a local model is connected in one click, and answers the next line of the talk', async (t) => {
+  const server = await start(t, ['companions']);
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  await say(page, 'Hello.');
+  await answered(page, 1);
+  await offer(page).waitFor();
+  await checkSizes(page, 'model-offer-talk');
+  assert.deepEqual(asked, [], 'nothing is looked for until the sheet is opened');
+  await offer(page).click();
+  await page.getByRole('button', { name: 'Use Ollama' }).waitFor();
+  await checkSizes(page, 'model-sheet');
+  await press(page, 'Use Ollama');
+  await page.getByRole('heading', { name: 'pebble is connected' }).waitFor();
+  await checkSizes(page, 'model-connected');
+  await press(page, 'Done');
+  await offer(page).waitFor({ state: 'detached' });
+  await say(page, 'And now?');
+  await until('a line of the model', async () => /^Line \d+ of pebble/.test((await lines(page)).at(-1)[1]));
+  assert.deepEqual(page.faults, []);
+});
+
+test('a wrong key gets the reason; the right one a list, a test, and a model that is there after a restart', async (t) => {
+  const server = await start(t, ['friends']);
+  const page = await visit(browser, `${server.url}/ops`, { colorScheme: 'dark' });
+  await offer(page).waitFor();
+  await checkSizes(page, 'model-offer-ops');
+  await offer(page).click();
+  await page.getByLabel('Provider', { exact: true }).selectOption('Another server with OpenAI’s API');
+  await page.getByLabel('Address').fill(`${address()}/v1`);
+  await page.getByLabel('API key').fill(WRONG_KEY);
+  await press(page, 'List models');
+  const reason = await page.getByRole('dialog').getByRole('alert').textContent();
+  assert.match(reason, /set a key that it accepts.*Incorrect API key provided: \*\*\*/);
+  await checkSizes(page, 'model-refused');
+
+  await page.getByLabel('API key').fill(KEY);
+  await press(page, 'List models');
+  await page.getByRole('combobox', { name: 'Model', exact: true }).selectOption('heron');
+  await press(page, 'Test');
+  await page.getByText(/It works.*of heron/).waitFor();
+  await checkSizes(page, 'model-tested');
+  assert.equal((await server.get('/api/worlds/friends')).model, null);
+  await press(page, 'Connect');
+  await page.getByRole('heading', { name: 'heron is connected' }).waitFor();
+
+  await server.kill();
+  await server.run();
+  await page.reload();
+  await press(page, 'Change the model');
+  await page.getByRole('heading', { name: 'heron is connected' }).waitFor();
+  await press(page, 'Disconnect');
+  await page.getByRole('heading', { name: 'The voices are scripted' }).waitFor();
+  assert.equal((await server.get('/api/worlds/friends')).model, null);
+  assert.deepEqual(page.faults, []);
+});
+
+test('the operator is told that a flag wins, and a visitor is offered nothing', async (t) => {
+  const server = await start(t, ['friends'], ['--llm', 'none']);
+  const page = await visit(browser, server.url);
+  await offer(page).waitFor();
+  await checkSizes(page, 'model-offer-stage');
+  await page.getByRole('link', { name: 'About' }).click();
+  await page.getByText('put together from a script').waitFor();
+  await offer(page).click();
+  await page.getByText('The model is chosen by the flag --llm').waitFor();
+  assert.equal(await page.getByLabel('API key').count(), 0);
+
+  const visitor = await visit(browser, server.url, { extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.9' } });
+  await visitor.getByText('Scripted voices').waitFor();
+  assert.equal(await offer(visitor).count(), 0);
+});
