@@ -9,6 +9,7 @@
 //! - something a step can do: [`effects::Effects`].
 
 pub mod account;
+pub mod branch;
 pub mod card;
 pub mod check_in;
 pub mod clock;

@@ -3,6 +3,12 @@
 //! Lines and turns refer to members by seat. Only [`RoomMember`] maps a seat to a member, so a person's name is
 //! deleted with their account.
 
+mod former;
+mod merge;
+
+pub use merge::SeatMerge;
+
+use crate::branch::TalkLineage;
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
@@ -39,13 +45,19 @@ pub struct RoomState {
     /// The title shown in lists.
     #[serde(deserialize_with = "stored_title")]
     pub title: String,
+    /// See [`Room::title_giver`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub titled_by: Option<SeatNumber>,
+    /// See [`TalkLineage::branched_from`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub branched_from: Vec<ConversationId>,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.
     pub topic: Option<String>,
     /// True if a person joined characters who were already talking, so what people say is passed on.
     pub joined_in: bool,
-    /// Digest of the invitation code that grants a seat.
+    /// Digest of the latest invitation code; [`Room::invitation`] says whether it grants a seat.
     pub invitation: Option<String>,
     /// The order of the latest line.
     pub lines: u32,
@@ -110,6 +122,12 @@ pub struct RoomMember {
     pub standing: MemberStanding,
     /// The processes that hold this person's connections.
     pub hosts: Vec<Uuid>,
+    /// This person has once given up or lost a seat here, unlike somebody whom a branch only names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub had_seat: bool,
+    /// The name that they had when the person in another seat left, if it has changed since.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub known_as: BTreeMap<SeatNumber, Name>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,7 +139,7 @@ pub enum MemberStanding {
     Away,
     /// Has no seat: has given it up, or has only heard gossip.
     Outside,
-    /// Was removed, and cannot rejoin with the invitation that was valid then.
+    /// Was removed, and no invitation has been made since.
     Removed,
 }
 
@@ -230,6 +248,14 @@ impl RoomMember {
 }
 
 impl Room {
+    pub fn lineage(&self) -> TalkLineage {
+        TalkLineage {
+            id: self.id,
+            created_at: self.created_at,
+            branched_from: self.state.branched_from.clone(),
+        }
+    }
+
     /// The member in this seat; `None` once a person's account is deleted.
     pub fn member(&self, seat: SeatNumber) -> Option<&RoomMember> {
         self.members.iter().find(|member| member.seat == seat)

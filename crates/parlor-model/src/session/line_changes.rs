@@ -58,6 +58,13 @@ impl LineChanges {
                 text.clone_from(self.versions.get(*version)?);
                 self.chosen = *version;
             }
+            LineEdit::Follow { taken_back, new } => {
+                *fallback = was_fallback && text != taken_back;
+                let all = self.versions.iter_mut().chain([&mut *text]);
+                let mut stale = all.filter(|words| *words == taken_back).peekable();
+                stale.peek()?;
+                stale.for_each(|words| words.clone_from(new));
+            }
             LineEdit::Delete => {
                 text.clear();
                 self.versions.clear();
@@ -81,6 +88,9 @@ pub enum LineEdit {
     Extend(String),
     /// Chooses this version, counted from 0.
     Choose(usize),
+    /// For a copy whose source was edited: replaces the versions that still have the words taken back. There is no
+    /// such version if the copy was rewritten in its branch.
+    Follow { taken_back: String, new: String },
     /// Deletes the text of all versions.
     Delete,
 }
@@ -88,7 +98,18 @@ pub enum LineEdit {
 impl LineEdit {
     /// True if the edit removes text that must not be remembered.
     pub fn takes_back(&self) -> bool {
-        matches!(self, Self::Replace(_) | Self::Delete)
+        matches!(self, Self::Replace(_) | Self::Follow { .. } | Self::Delete)
+    }
+
+    /// What happens to the copies of a line whose text `taken_back` was deleted, or replaced with `new`.
+    pub fn for_copies(taken_back: &str, new: &str, changes: &LineChanges) -> Option<Self> {
+        if changes.deleted {
+            return Some(Self::Delete);
+        }
+        (taken_back != new).then(|| Self::Follow {
+            taken_back: taken_back.to_owned(),
+            new: new.to_owned(),
+        })
     }
 }
 
@@ -152,6 +173,20 @@ mod tests {
         let changes = after(edited, &many).unwrap().changes;
         assert_eq!(changes.versions.len(), VERSIONS_MAX);
         assert_eq!(changes.versions[changes.chosen], "29");
+    }
+
+    #[test]
+    fn a_copy_loses_the_words_taken_back_and_keeps_its_own() {
+        let follow = LineEdit::Follow {
+            taken_back: "One.".into(),
+            new: "Uno.".into(),
+        };
+        let edits = [LineEdit::Add("Two.".into()), follow.clone()];
+        let copy = after(line("One.", false), &edits).unwrap();
+        assert_eq!(copy.text, "Two.");
+        assert_eq!(copy.changes.versions, ["Uno.", "Two."]);
+        assert_eq!(line("One.", false).edited(&follow).unwrap().text, "Uno.");
+        assert_eq!(line("Mine.", false).edited(&follow), None);
     }
 
     #[test]

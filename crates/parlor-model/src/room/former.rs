@@ -1,0 +1,100 @@
+//! People who have no seat in a room any more, or are only named by the lines that a branch has copied.
+//!
+//! They read nothing that happened without them. A line that changes leaves them out of its audience, and a member who
+//! takes a new name keeps the old one for them.
+
+use super::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
+use crate::conversation::SpeakerRole;
+use crate::name::Name;
+use crate::session::title_of;
+use uuid::Uuid;
+
+impl Room {
+    /// The digest of the invitation that gives a seat. One that a removed person knows gives none.
+    pub fn invitation(&self) -> Option<&str> {
+        let is_removed =
+            |member: &RoomMember| member.is_person() && member.standing == MemberStanding::Removed;
+        let is_ended = self.members.iter().any(is_removed);
+        self.state.invitation.as_deref().filter(|_| !is_ended)
+    }
+
+    /// True if this number is that of a person who has no seat.
+    pub fn is_unseated_person(&self, seat: SeatNumber) -> bool {
+        let member = self.member(seat);
+        member.is_some_and(|member| member.is_person() && !member.has_seat())
+    }
+
+    /// Records that a person gives up or loses their seat, and knows everybody by their present name.
+    pub fn note_departure(&mut self, seat: SeatNumber) {
+        for member in &mut self.members {
+            member.known_as.remove(&seat);
+            member.had_seat |= member.seat == seat;
+        }
+    }
+
+    /// Gives a member a name, of which those who have left learn nothing.
+    pub fn rename(&mut self, seat: SeatNumber, name: Name) {
+        let members = self.members.iter();
+        let former = members.filter(|member| member.had_seat && !member.has_seat());
+        let former: Vec<_> = former.map(|member| member.seat).collect();
+        let Some(member) = self.member_mut(seat).filter(|member| member.name != name) else {
+            return;
+        };
+        let before = std::mem::replace(&mut member.name, name);
+        if !before.is_empty() {
+            for reader in former {
+                member.known_as.entry(reader).or_insert(before.clone());
+            }
+        }
+    }
+
+    /// The room with the names that this person knows. If their departure is not on record, nobody can tell which
+    /// names are newer, so other people have none.
+    #[must_use]
+    pub fn as_known_to(&self, reader: &RoomMember) -> Self {
+        let mut known = self.clone();
+        if reader.has_seat() {
+            return known;
+        }
+        let members = &mut known.members;
+        members.retain(|member| reader.had_seat || !member.is_person() || member == reader);
+        for member in members {
+            if let Some(name) = member.known_as.remove(&reader.seat) {
+                member.name = name;
+            }
+        }
+        known
+    }
+
+    /// True if this person said or heard the line as it is now. Somebody whom a branch only names has no part in it.
+    pub fn is_known_to(&self, reader: &RoomMember, line: &RoomLine) -> bool {
+        let is_own = line.role == SpeakerRole::User && line.account == reader.account;
+        let is_heard = line.audience.contains(&reader.seat);
+        if reader.has_seat() || reader.had_seat {
+            return is_own || is_heard;
+        }
+        // If they left before departures were recorded, any change may have come after it.
+        let was_said_here = self.created_at <= line.at;
+        was_said_here && (is_own || (is_heard && line.changes.is_none()))
+    }
+
+    /// The seat of the person who gave the title: whoever made the room, or the room that it is a branch of.
+    pub fn title_giver(&self) -> Option<SeatNumber> {
+        let first_person = self.members.iter().find(|member| member.is_person());
+        let first_person = first_person.map(|member| member.seat);
+        self.state.titled_by.or(first_person)
+    }
+
+    /// Replaces a title that this person gave with the names of the characters. False if they gave none.
+    pub fn forget_title_by(&mut self, account: Uuid) -> bool {
+        let giver = self.title_giver();
+        if giver.is_none() || giver != self.person(account).map(|member| member.seat) {
+            return false;
+        }
+        let characters = self.seated().filter(|member| !member.is_person());
+        let names: Vec<_> = characters.map(|member| member.name.as_str()).collect();
+        self.state.title = title_of(&names.join(", "));
+        self.state.titled_by = giver;
+        true
+    }
+}

@@ -1,0 +1,75 @@
+//! One person with two seats in a room: a guest signs in to an account that is a member too.
+
+use super::{MemberStanding, Room, RoomLine, SeatNumber};
+use std::collections::BTreeMap;
+use uuid::Uuid;
+
+/// Moves everything from a guest's seat to their account's.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SeatMerge {
+    /// The guest's seat, which is gone afterwards.
+    pub from: SeatNumber,
+    into: SeatNumber,
+}
+
+impl Room {
+    /// Makes one member of a guest and an account, if both are members. The caller then applies the result to the
+    /// lines that the guest heard. A removed account gets no seat this way, unless the room is now its own.
+    pub fn merge_guest(&mut self, guest: Uuid, account: Uuid) -> Option<SeatMerge> {
+        let guest = self.person(guest)?.clone();
+        let merge = SeatMerge {
+            from: guest.seat,
+            into: self.person(account)?.seat,
+        };
+        let is_owner = self.owner == account;
+        self.state.titled_by = self.title_giver().map(|seat| merge.seat(seat));
+        self.members.retain(|member| member.seat != merge.from);
+        let kept = self.member_mut(merge.into)?;
+        let may_return = kept.standing != MemberStanding::Removed || is_owner;
+        if guest.has_seat() && !kept.has_seat() && may_return {
+            kept.standing = MemberStanding::Seated;
+        }
+        kept.had_seat &= guest.had_seat || guest.has_seat();
+        for member in &mut self.members {
+            merge.keys(&mut member.known_as);
+        }
+        let state = &mut self.state;
+        merge.keys(&mut state.partners);
+        state.bonds.values_mut().for_each(|bonds| merge.keys(bonds));
+        for turn in &mut state.turns {
+            turn.to = merge.seat(turn.to);
+            turn.asker = merge.seat(turn.asker);
+            merge.list(&mut turn.audience);
+        }
+        Some(merge)
+    }
+}
+
+impl SeatMerge {
+    /// Puts the account's seat wherever a line has the guest's.
+    pub fn apply(self, line: &mut RoomLine) {
+        line.seat = self.seat(line.seat);
+        self.list(&mut line.to);
+        self.list(&mut line.audience);
+    }
+
+    fn seat(self, seat: SeatNumber) -> SeatNumber {
+        if seat == self.from { self.into } else { seat }
+    }
+
+    fn list(self, seats: &mut Vec<SeatNumber>) {
+        if seats.contains(&self.into) {
+            seats.retain(|seat| *seat != self.from);
+        }
+        for seat in seats {
+            *seat = self.seat(*seat);
+        }
+    }
+
+    /// Where both seats have a value, the account's stays.
+    fn keys<T>(self, by_seat: &mut BTreeMap<SeatNumber, T>) {
+        if let Some(value) = by_seat.remove(&self.from) {
+            by_seat.entry(self.into).or_insert(value);
+        }
+    }
+}
