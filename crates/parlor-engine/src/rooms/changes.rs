@@ -1,5 +1,5 @@
-//! Regenerating and editing lines after they were said. A line keeps its audience: only those who heard it learn of
-//! the change.
+//! Regenerating and editing lines after they were said. Only those who heard a line learn of a change, and of those
+//! only the people who still have a seat.
 
 use super::{RoomRules, queue, turn_after};
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
@@ -18,6 +18,8 @@ impl RoomRules {
     pub fn edit(room: &mut Room, line: &RoomLine, edit: &LineEdit) -> Option<RoomLine> {
         let mut edited = line.edited(edit)?;
         edited.text = printable(edited.text);
+        let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
+        edited.audience.retain(reads_on);
         let state = &mut room.state;
         state.changes += 1;
         state.changed.push(line.id);

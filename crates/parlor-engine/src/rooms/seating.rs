@@ -8,6 +8,7 @@ use parlor_model::room::{
 };
 use parlor_model::{Name, Slug};
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -85,11 +86,9 @@ impl RoomRules {
         let cast = cast.flat_map(|me| [me.name.as_str(), me.address().as_str()]);
         let reserved = RESERVED_NAMES.into_iter().chain(cast).collect();
         let name = free_name(room, seat, name.unwrap_or(&guest), reserved);
-        if let Some(member) = room.member_mut(seat) {
-            member.name = name;
-            if !member.has_seat() {
-                member.standing = MemberStanding::Seated;
-            }
+        room.rename(seat, name);
+        if let Some(member) = room.member_mut(seat).filter(|member| !member.has_seat()) {
+            member.standing = MemberStanding::Seated;
         }
         Ok(seat)
     }
@@ -198,6 +197,8 @@ fn add(
         character,
         standing,
         hosts: Vec::new(),
+        had_seat: false,
+        known_as: BTreeMap::new(),
     });
     room.state.seats
 }
