@@ -1,7 +1,7 @@
 //! Where rooms are stored. Part of the store; like sessions, they appear in no list, search or live view of a world.
 //!
 //! Deleting an account deletes its rooms. Other rooms lose its member and the lines that name it as
-//! [`RoomLine::account`], and their revision is incremented.
+//! [`RoomLine::account`] and a title that it gave ([`Room::forget_title_by`]), and their revision is incremented.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -10,6 +10,10 @@ use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
 use uuid::Uuid;
+
+/// How many lines, and about how many bytes, are read at once by whoever goes through a room.
+pub const PIECE_LINES: u32 = 200;
+const PIECE_BYTES: u32 = 512 << 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RoomLineFilter {
@@ -25,6 +29,8 @@ pub struct RoomLineFilter {
     /// If more than `limit` match: true returns the latest, false the earliest.
     pub latest: bool,
     pub limit: u32,
+    /// No further line is read once the lines so far, as they are stored, have this many bytes.
+    pub bytes_max: Option<u32>,
 }
 
 impl RoomLineFilter {
@@ -38,6 +44,16 @@ impl RoomLineFilter {
             before: u32::MAX,
             latest: false,
             limit,
+            bytes_max: None,
+        }
+    }
+
+    /// The same, bounded in bytes too. Fewer lines than `limit` then don't mean that there are no more.
+    #[must_use]
+    pub fn in_pieces(self) -> Self {
+        Self {
+            bytes_max: Some(PIECE_BYTES),
+            ..self
         }
     }
 
@@ -47,6 +63,23 @@ impl RoomLineFilter {
             heard_by: Some(seat),
             latest: true,
             ..Self::first(room, limit)
+        }
+    }
+}
+
+/// One room's part of [`RoomStore::commit_rooms`].
+#[derive(Debug, Clone, PartialEq)]
+pub struct RoomCommit {
+    pub room: Room,
+    pub lines: Vec<RoomLine>,
+}
+
+impl RoomCommit {
+    /// The members to write: all of a new room, none of another.
+    pub fn new_members(&self) -> &[RoomMember] {
+        match self.room.revision {
+            1 => &self.room.members,
+            _ => &[],
         }
     }
 }
@@ -68,11 +101,26 @@ pub trait RoomStore: Send + Sync {
         lines: &[RoomLine],
     ) -> PortResult<bool>;
 
+    /// Like [`Self::commit_room`] for several rooms in one transaction: all are written, or none.
+    async fn commit_rooms(&self, commits: Vec<RoomCommit>) -> PortResult<bool>;
+
     /// One room with all its members.
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>>;
 
-    /// The rooms of which a person is or was a member, most recently active first.
+    /// The rooms in which a person has a seat, most recently active first.
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>>;
+
+    /// The ids of the rooms that name a person who has no seat there, newest first. Other people's branches are among
+    /// them, of which the person must not learn: ask [`Room::is_known_to`].
+    async fn rooms_without_seat(&self, account: Uuid) -> PortResult<Vec<ConversationId>>;
+
+    /// Those of the rooms that name a person, with or without a seat, that have a line with this id; each with that
+    /// line, as they were at one moment.
+    async fn rooms_with_line(
+        &self,
+        account: Uuid,
+        line: MessageId,
+    ) -> PortResult<Vec<(Room, RoomLine)>>;
 
     /// The revisions of rooms, in any order; those that are gone are left out.
     async fn room_revisions(

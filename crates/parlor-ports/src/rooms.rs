@@ -2,6 +2,7 @@
 
 use crate::chat::{ChatError, Visitor};
 use crate::error::PortError;
+use crate::room_store::RoomLineFilter;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber};
@@ -12,7 +13,7 @@ use uuid::Uuid;
 
 /// Maximum number of rooms in which one person has a seat.
 pub const ROOMS_PER_PERSON_MAX: usize = 200;
-/// Maximum number of a person's rooms that are read, including those they have left.
+/// Maximum number of a person's rooms that are read; signing in as a guest can add to those above.
 pub const ROOMS_LISTED_MAX: u32 = 10_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,7 +47,8 @@ pub enum RoomCommand {
     Stop,
     /// Adds a character; only for the owner.
     Bring(RoomCharacter, Name),
-    /// Removes a seat: the member's own, or any seat if they are the owner.
+    /// Removes a seat: the member's own, or any seat if they are the owner. Removing another person ends the
+    /// invitation.
     Remove(SeatNumber),
     /// Revokes the invitation; only for the owner.
     RevokeInvitation,
@@ -131,15 +133,25 @@ pub enum RoomUpdate {
     },
     /// The status of the answer being written, and whether it is over.
     Status(AnswerState, bool),
+    /// Earlier lines, names or the title have changed in ways that are not told one by one.
+    Outdated,
     /// The room or the person's seat is gone; no more updates follow.
     Gone,
+}
+
+/// Lines that somebody heard and doesn't have.
+#[derive(Debug, Default)]
+pub struct MissedLines {
+    /// Finds those before `latest`, if there are too many bytes to hold at once.
+    pub earlier: Option<RoomLineFilter>,
+    /// Oldest first.
+    pub latest: Vec<NamedRoomLine>,
 }
 
 pub struct RoomConnection {
     pub slot: RoomSlot,
     pub room: Arc<Room>,
-    /// Lines that they heard and don't have, oldest first.
-    pub missed: Vec<NamedRoomLine>,
+    pub missed: MissedLines,
     /// Updates from now on. Ends with [`RoomUpdate::Gone`], or without it if they read too slowly.
     pub updates: mpsc::Receiver<RoomUpdate>,
 }
@@ -208,7 +220,8 @@ pub trait RoomApi: Send + Sync {
     ) -> Result<Arc<Room>, RoomError>;
 
     /// Runs a command on a line: the person's own, or a character's that was said because of them or in a room that
-    /// they created. Anybody may branch off at a line that they heard.
+    /// they created. Anybody may branch off at a line that they heard. Somebody who has lost their seat may still
+    /// delete what they said or caused.
     async fn command_line(
         &self,
         visitor: &Visitor,

@@ -1,8 +1,11 @@
-//! What people do to a session besides saying lines: changing one, and stopping an answer. Part of the store.
+//! What people do to a session besides saying lines: changing one, branching off at one, and stopping an answer.
+//! Part of the store.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
-use parlor_model::{AnswerTask, ConversationId, SessionEvent, SessionLine};
+use chrono::{DateTime, Utc};
+use parlor_model::branch::TalkLineage;
+use parlor_model::{AnswerTask, ConversationId, LineEdit, SessionEvent, SessionLine};
 
 /// The state of a session, for a worker that is writing an answer in it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -42,6 +45,43 @@ pub struct LineReplacement {
     pub taken_back: Option<String>,
 }
 
+impl LineReplacement {
+    /// The replacements that take the text back from the line's copies too. `holders` are the owner's sessions that
+    /// have a line with its id and time, this one among them.
+    pub fn of_copies(&self, holders: &[(TalkLineage, SessionLine)]) -> Vec<Self> {
+        let line = &self.line;
+        let edit = self.taken_back.as_ref();
+        let edit = edit.and_then(|text| LineEdit::for_copies(text, &line.text, &line.changes));
+        let source = holders.iter().find(|(talk, _)| talk.id == self.session);
+        let (Some(edit), Some((source, _))) = (edit, source) else {
+            return Vec::new();
+        };
+        let is_copy = |(talk, _): &&(TalkLineage, SessionLine)| source.is_source_of(talk, line.at);
+        let replacement = |(talk, copy): &(TalkLineage, SessionLine)| {
+            Some(Self {
+                session: talk.id,
+                line: copy.edited(&edit)?,
+                taken_back: Some(copy.text.clone()),
+            })
+        };
+        holders
+            .iter()
+            .filter(is_copy)
+            .filter_map(replacement)
+            .collect()
+    }
+}
+
+/// A session that is to begin with copies of another's lines.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SessionBranch {
+    pub id: ConversationId,
+    pub source: ConversationId,
+    /// The last line to copy.
+    pub last: SessionLine,
+    pub now: DateTime<Utc>,
+}
+
 /// Edits to sessions. A change is on disk when its call returns.
 #[async_trait]
 pub trait SessionEdits: Send + Sync {
@@ -51,7 +91,20 @@ pub trait SessionEdits: Send + Sync {
     /// Records that the person stopped the answer being written.
     async fn stop_session(&self, id: ConversationId) -> PortResult<()>;
 
-    /// Replaces a line in one transaction. Returns false and does nothing if the stored line is not at the previous
+    /// Replaces a line, and takes its text back from its copies ([`LineReplacement::of_copies`]), in one transaction.
+    /// Returns what became of the copies. Returns `None` and does nothing if the stored line is not at the previous
     /// revision, so only one of several concurrent edits wins.
-    async fn replace_line(&self, replacement: &LineReplacement) -> PortResult<bool>;
+    async fn replace_line(
+        &self,
+        replacement: &LineReplacement,
+    ) -> PortResult<Option<Vec<LineReplacement>>>;
+
+    /// The size of a branch that ends at the order `through`: the bytes of its texts, and
+    /// [`parlor_model::branch::BRANCH_BYTES_PER_LINE`] for each.
+    async fn branch_bytes(&self, source: ConversationId, through: u32) -> PortResult<u64>;
+
+    /// Begins a closed session with the source's owner, character, title and undeleted lines, in one transaction.
+    /// Text that is taken back at the same moment is not in it afterwards. Does nothing if the source is gone or the
+    /// id is taken.
+    async fn branch_session(&self, branch: &SessionBranch) -> PortResult<()>;
 }

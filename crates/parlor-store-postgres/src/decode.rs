@@ -84,7 +84,8 @@ decode_column! {
     RoomLine, RoomState, Vec<RoomMember>, Vec<(String, String)> =>
         |row, at| row.try_get(at).map(|Json(value)| value);
     WebhookKind => |row, at| row.try_get(at).map(Self::of_word);
-    LineChanges => |row, at| Ok(row.try_get::<Option<Json<Self>>, _>(at)?.unwrap_or_default().0);
+    LineChanges, Vec<ConversationId> =>
+        |row, at| Ok(row.try_get::<Option<Json<Self>>, _>(at)?.unwrap_or_default().0);
 }
 
 decode_fields! {

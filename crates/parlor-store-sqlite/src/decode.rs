@@ -79,7 +79,7 @@ decode_column! {
     CheckIn, RecoveryRecord, RoleReport, Topic => |row, at| codec::json(row, at);
     RoomLine, RoomState, Vec<RoomMember> => |row, at| codec::json(row, at);
     WebhookKind => |row, at| codec::text(row, at).map(Self::of_word);
-    LineChanges => |row, at| codec::json_or_default(row, at);
+    LineChanges, Vec<ConversationId> => |row, at| codec::json_or_default(row, at);
 }
 
 decode_fields! {

@@ -18,7 +18,7 @@ use parlor_ports::person_usage::{
     PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult,
 };
 use parlor_ports::quota::RequestQuota;
-use parlor_ports::session_edits::{LineReplacement, SessionEdits, SessionState};
+use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionEdits, SessionState};
 use parlor_ports::webhooks::{Webhook, WebhookDelivery, Webhooks};
 use uuid::Uuid;
 
@@ -32,7 +32,15 @@ impl SessionEdits for House {
         not_here()
     }
 
-    async fn replace_line(&self, _: &LineReplacement) -> PortResult<bool> {
+    async fn replace_line(&self, _: &LineReplacement) -> PortResult<Option<Vec<LineReplacement>>> {
+        not_here()
+    }
+
+    async fn branch_bytes(&self, _: ConversationId, _: u32) -> PortResult<u64> {
+        not_here()
+    }
+
+    async fn branch_session(&self, _: &SessionBranch) -> PortResult<()> {
         not_here()
     }
 }

@@ -7,7 +7,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{RoomLineFilter, RoomStore};
+use parlor_ports::room_store::{RoomCommit, RoomLineFilter, RoomStore};
 use parlor_ports::witnesses::{PrivateSearch, Witnesses};
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
@@ -19,12 +19,24 @@ impl RoomStore for House {
         not_here()
     }
 
+    async fn commit_rooms(&self, _: Vec<RoomCommit>) -> PortResult<bool> {
+        not_here()
+    }
+
     async fn room(&self, _: ConversationId) -> PortResult<Option<Room>> {
         self.ask().map(|()| None)
     }
 
     async fn rooms_of(&self, _: Uuid, _: u32) -> PortResult<Vec<Room>> {
         self.ask().map(|()| Vec::new())
+    }
+
+    async fn rooms_without_seat(&self, _: Uuid) -> PortResult<Vec<ConversationId>> {
+        self.ask().map(|()| Vec::new())
+    }
+
+    async fn rooms_with_line(&self, _: Uuid, _: MessageId) -> PortResult<Vec<(Room, RoomLine)>> {
+        not_here()
     }
 
     async fn room_revisions(&self, _: &[ConversationId]) -> PortResult<Vec<(ConversationId, u32)>> {

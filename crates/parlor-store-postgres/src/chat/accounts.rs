@@ -1,7 +1,7 @@
 //! Accounts of the people who sign in, the grants that keep them signed in, and public keys.
 
 use crate::chat::catalogue;
-use crate::chat::sessions;
+use crate::chat::{rooms, sessions};
 use crate::companions::runs;
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_fields};
@@ -72,6 +72,8 @@ const SET_ROLE_SQL: &str = "UPDATE accounts SET admin = $2 WHERE id = $1";
 const SET_PASSWORD_SQL: &str = "
 WITH ended AS (DELETE FROM grants WHERE account = $1 AND id IS DISTINCT FROM $3)
 UPDATE accounts SET password = $2 WHERE id = $1";
+/// From here on no new room can name the account.
+const BAR_REFERENCES_SQL: &str = "SELECT FROM accounts WHERE id = $1 FOR UPDATE";
 const DELETE_SQL: &str = "DELETE FROM accounts WHERE id = $1";
 /// Deletes the account's data that doesn't cascade from its row. Runs after the row is deleted, so a concurrent
 /// request to begin a session or create a character waits on that row and then finds no account.
@@ -236,6 +238,8 @@ impl AccountStore for PostgresStore {
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
         self.with_transaction("can't delete an account", |mut transaction| async move {
+            transaction.run(query!(BAR_REFERENCES_SQL, id)).await?;
+            rooms::forget_titles_by(&mut transaction, id.0).await?;
             let deleted = transaction.run(query!(DELETE_SQL, id)).await?;
             for belongings in DELETE_BELONGINGS_SQL {
                 let delete = query!(belongings, id);

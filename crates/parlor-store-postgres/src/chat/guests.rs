@@ -1,5 +1,6 @@
 //! Guests.
 
+use super::rooms;
 use crate::decode::decode;
 use crate::parameter::{bind, query};
 use crate::row::first;
@@ -29,12 +30,12 @@ const REGISTER_SQL: &str = "
 WITH guest AS (DELETE FROM guests WHERE account = $1 RETURNING account),
 talks AS (UPDATE sessions SET username = $2 WHERE owner IN (SELECT account FROM guest))
 UPDATE accounts SET username = $2, folded = $3, name = $4, password = $5 WHERE id IN (SELECT account FROM guest)";
-/// Moves data from account $1 to account $2, whose username is $3. Rooms are locked first and stay locked, so no
-/// line is added to them meanwhile.
-const HAND_OVER_SQL: [&str; 2] = [
+/// Moves rooms from account $1 to account $2. All that name $1 stay locked, so no line is added to them meanwhile.
+const HAND_OVER_ROOMS_SQL: &str =
     "UPDATE rooms SET revision = revision + 1, owner = CASE WHEN owner = $1 THEN $2 ELSE owner END
-     WHERE id IN (SELECT room_id FROM room_members WHERE account = $1)",
-    "WITH talks AS (UPDATE sessions SET owner = $2, username = $3 WHERE owner = $1),
+     WHERE id IN (SELECT room_id FROM room_members WHERE account = $1)";
+/// Moves the other data from account $1 to account $2, whose username is $3.
+const HAND_OVER_SQL: &str = "WITH talks AS (UPDATE sessions SET owner = $2, username = $3 WHERE owner = $1),
      remembered AS (
          UPDATE memories m SET owner = $2 WHERE owner = $1
              AND NOT EXISTS (SELECT FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)),
@@ -45,9 +46,7 @@ const HAND_OVER_SQL: [&str; 2] = [
              tokens_in = u.tokens_in + excluded.tokens_in, tokens_out = u.tokens_out + excluded.tokens_out,
              cost_micros = u.cost_micros + excluded.cost_micros),
      lines AS (UPDATE room_lines SET account = $2, line = jsonb_set(line, '{account}', to_jsonb($2::uuid)) WHERE account = $1)
-     UPDATE room_members SET account = $2, member = jsonb_set(member, '{account}', to_jsonb($2::uuid))
-     WHERE account = $1 AND room_id NOT IN (SELECT room_id FROM room_members WHERE account = $2)",
-];
+     UPDATE room_members SET account = $2, member = jsonb_set(member, '{account}', to_jsonb($2::uuid)) WHERE account = $1";
 
 #[async_trait]
 impl Guests for PostgresStore {
@@ -117,10 +116,12 @@ impl Guests for PostgresStore {
         self.with_transaction(WHAT, |mut transaction| async move {
             let lock = query!("SELECT FROM guests WHERE account = $1 FOR UPDATE", guest);
             if lock.fetch_optional(&mut *transaction).await?.is_some() {
-                for statement in HAND_OVER_SQL {
-                    let statement = query!(statement, guest, to.id, &to.username);
-                    transaction.run(statement).await?;
-                }
+                transaction
+                    .run(query!(HAND_OVER_ROOMS_SQL, guest, to.id))
+                    .await?;
+                rooms::merge_seats(&mut transaction, guest.0, to.id.0).await?;
+                let rest = query!(HAND_OVER_SQL, guest, to.id, &to.username);
+                transaction.run(rest).await?;
             }
             transaction.commit().await
         })

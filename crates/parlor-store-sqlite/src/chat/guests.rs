@@ -1,5 +1,6 @@
 //! Guests.
 
+use super::rooms;
 use crate::codec::first;
 use crate::decode::decode;
 use crate::parameter::params;
@@ -43,8 +44,7 @@ const HAND_OVER: [&str; 4] = [
 /// The same for room seats and lines; ?3 is ?2 in its JSON form.
 const HAND_OVER_SEATS: [&str; 2] = [
     "UPDATE room_lines SET account = ?2, line = json_set(line, '$.account', ?3) WHERE account = ?1",
-    "UPDATE room_members SET account = ?2, member = json_set(member, '$.account', ?3)
-     WHERE account = ?1 AND room NOT IN (SELECT room FROM room_members WHERE account = ?2)",
+    "UPDATE room_members SET account = ?2, member = json_set(member, '$.account', ?3) WHERE account = ?1",
 ];
 
 #[async_trait]
@@ -112,6 +112,7 @@ impl Guests for SqliteStore {
                 for statement in HAND_OVER {
                     tx.run(statement, params![guest, to])?;
                 }
+                rooms::merge_seats(tx.conn, guest.0, to)?;
                 for statement in HAND_OVER_SEATS {
                     tx.run(statement, params![guest, to, to.to_string()])?;
                 }

@@ -1,6 +1,6 @@
 //! Rooms.
 
-use crate::codec::{first, to_json};
+use crate::codec::{first, text, to_json};
 use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
@@ -12,17 +12,21 @@ use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{RoomLineFilter, RoomStore};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};
 use rusqlite::Connection;
 use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 macro_rules! rooms {
     ($rest:literal) => {
+        rooms!("", $rest)
+    };
+    ($more_columns:literal, $rest:literal) => {
         concat!(
             "SELECT r.id, r.world, r.owner, r.revision, r.created_at, r.updated_at, r.state,
-             (SELECT '[' || ifnull(group_concat(member, ',' ORDER BY seat), '') || ']' FROM room_members WHERE room = r.seq)
-             FROM rooms AS r ",
+             (SELECT '[' || ifnull(group_concat(member, ',' ORDER BY seat), '') || ']' FROM room_members WHERE room = r.seq)",
+            $more_columns,
+            " FROM rooms AS r ",
             $rest
         )
     };
@@ -40,13 +44,30 @@ macro_rules! lines {
 
 const ONE: &str = rooms!("WHERE r.id = ?1");
 const OF_PERSON: &str = rooms!(
-    "WHERE r.seq IN (SELECT room FROM room_members WHERE account = ?1) ORDER BY r.updated_at DESC, r.seq DESC LIMIT ?2"
+    "WHERE r.seq IN (SELECT room FROM room_members WHERE account = ?1 AND member ->> 'standing' IN ('seated', 'away'))
+     ORDER BY r.updated_at DESC, r.seq DESC LIMIT ?2"
 );
+const WITHOUT_SEAT: &str = "SELECT id FROM rooms WHERE seq IN
+     (SELECT room FROM room_members WHERE account = ?1 AND member ->> 'standing' NOT IN ('seated', 'away'))
+     ORDER BY created_at DESC, seq DESC";
+const WITH_LINE: &str = rooms!(
+    ", l.line",
+    "JOIN room_lines AS l ON l.room = r.seq AND l.id = ?2 WHERE r.seq IN (SELECT room FROM room_members WHERE account = ?1)"
+);
+const OF_OTHERS: &str =
+    rooms!("WHERE r.seq IN (SELECT room FROM room_members WHERE account = ?1) AND r.owner <> ?1");
+const OF_BOTH: &str = rooms!(
+    "WHERE r.seq IN (SELECT room FROM room_members WHERE account = ?1
+         INTERSECT SELECT room FROM room_members WHERE account = ?2)"
+);
+const DROP_MEMBER: &str =
+    "DELETE FROM room_members WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND seat = ?2";
 const MAKE: &str = "INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT (id) DO NOTHING RETURNING seq";
 const CHANGE: &str = "UPDATE rooms SET revision = ?2, updated_at = ?3, state = ?4 WHERE id = ?1 AND revision = ?2 - 1 RETURNING seq";
 const KEEP_MEMBER: &str = "INSERT INTO room_members VALUES (?1, ?2, ?3, ?4) ON CONFLICT (room, seat) DO UPDATE SET member = ?4";
-const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT (room, id) DO UPDATE SET line = ?7";
+const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)
+     ON CONFLICT (room, id) DO UPDATE SET audience = ?5, line = ?7";
 const LINE: &str =
     "SELECT line FROM room_lines WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND id = ?2";
 const REVISION: &str = "SELECT revision FROM rooms WHERE id = ?1";
@@ -80,11 +101,31 @@ impl RoomStore for SqliteStore {
         };
         let lines = lines.to_vec();
         self.write("store a room", move |tx| {
-            let is_kept = commit(tx.conn, &room, &lines)?;
+            let is_kept = !has_any(tx.conn, room.id, &lines)?
+                && write(tx.conn, &room, &room.members, &lines)?;
             if is_kept && lines.iter().any(|line| !line.changes.is_none()) {
                 tx.erase();
             }
             Ok(is_kept)
+        })
+        .await
+    }
+
+    async fn commit_rooms(&self, commits: Vec<RoomCommit>) -> PortResult<bool> {
+        self.write("store several rooms", move |tx| {
+            for RoomCommit { room, lines } in &commits {
+                let stored = tx.row(REVISION, params![room.id], first::<u32>)?;
+                if stored.unwrap_or(0) + 1 != room.revision || has_any(tx.conn, room.id, lines)? {
+                    return Ok(false);
+                }
+            }
+            for commit in &commits {
+                write(tx.conn, &commit.room, commit.new_members(), &commit.lines)?;
+                if commit.lines.iter().any(|line| !line.changes.is_none()) {
+                    tx.erase();
+                }
+            }
+            Ok(true)
         })
         .await
     }
@@ -97,6 +138,21 @@ impl RoomStore for SqliteStore {
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
         let list = query!(OF_PERSON, account, limit);
         self.rows("list somebody's rooms", list, decode).await
+    }
+
+    async fn rooms_without_seat(&self, account: Uuid) -> PortResult<Vec<ConversationId>> {
+        let list = query!(WITHOUT_SEAT, account);
+        self.rows("list the rooms that name somebody", list, decode)
+            .await
+    }
+
+    async fn rooms_with_line(
+        &self,
+        account: Uuid,
+        line: MessageId,
+    ) -> PortResult<Vec<(Room, RoomLine)>> {
+        let list = query!(WITH_LINE, account, line);
+        self.rows("look for copies of a line", list, decode).await
     }
 
     async fn room_revisions(
@@ -116,25 +172,7 @@ impl RoomStore for SqliteStore {
 
     async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>> {
         self.read("read the lines of a room", move |conn| {
-            let seat = filter
-                .heard_by
-                .map_or_else(|| " ".to_owned(), |seat| format!(" {seat} "));
-            let values = params![
-                filter.room,
-                filter.after,
-                filter.before,
-                seat,
-                filter.gossip_about,
-                filter.limit,
-            ];
-            let list = if filter.latest {
-                lines!("DESC")
-            } else {
-                lines!("ASC")
-            };
-            let mut lines: Vec<RoomLine> = conn.rows(list, values, decode)?;
-            lines.sort_by_key(|line| line.order);
-            Ok(lines)
+            read_lines(conn, filter)
         })
         .await
     }
@@ -182,13 +220,89 @@ impl RoomStore for SqliteStore {
     }
 }
 
-/// `room` has only the members that have changed.
-fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
-    for new in lines.iter().filter(|line| line.changes.is_none()) {
-        if conn.exists(LINE, params![room.id, new.id])? {
-            return Ok(false);
+/// Takes the titles that a person gave from other people's branches.
+pub(super) fn forget_titles_by(conn: &Connection, account: Uuid) -> Result<()> {
+    for mut room in conn.rows(OF_OTHERS, params![account], decode::<Room>)? {
+        if room.forget_title_by(account) {
+            room.revision += 1;
+            write(conn, &room, &[], &[])?;
         }
     }
+    Ok(())
+}
+
+/// Leaves one seat wherever both a guest and the account that they sign in to are members.
+pub(super) fn merge_seats(conn: &Connection, guest: Uuid, account: Uuid) -> Result<()> {
+    for mut room in conn.rows(OF_BOTH, params![guest, account], decode::<Room>)? {
+        let Some(merge) = room.merge_guest(guest, account) else {
+            continue;
+        };
+        room.revision += 1;
+        write(conn, &room, &room.members, &[])?;
+        let mut filter = RoomLineFilter {
+            heard_by: Some(merge.from),
+            ..RoomLineFilter::first(room.id, PIECE_LINES).in_pieces()
+        };
+        loop {
+            let mut lines = read_lines(conn, filter)?;
+            let Some(last) = lines.last() else { break };
+            filter.after = last.order;
+            lines.iter_mut().for_each(|line| merge.apply(line));
+            room.revision += 1;
+            write(conn, &room, &[], &lines)?;
+        }
+        conn.run(DROP_MEMBER, params![room.id, merge.from])?;
+    }
+    Ok(())
+}
+
+fn read_lines(conn: &Connection, filter: RoomLineFilter) -> Result<Vec<RoomLine>> {
+    let seat = filter
+        .heard_by
+        .map_or_else(|| " ".to_owned(), |seat| format!(" {seat} "));
+    let values = params![
+        filter.room,
+        filter.after,
+        filter.before,
+        seat,
+        filter.gossip_about,
+        filter.limit,
+    ];
+    let mut list = conn.prepare_cached(if filter.latest {
+        lines!("DESC")
+    } else {
+        lines!("ASC")
+    })?;
+    let mut rows = list.query(values)?;
+    let mut bytes_left = filter.bytes_max.map_or(usize::MAX, |most| most as usize);
+    let mut lines: Vec<RoomLine> = Vec::new();
+    while bytes_left > 0
+        && let Some(row) = rows.next()?
+    {
+        bytes_left = bytes_left.saturating_sub(text(row, 0)?.len());
+        lines.push(decode(row)?);
+    }
+    lines.sort_by_key(|line| line.order);
+    Ok(lines)
+}
+
+/// True if the room already has a line with the id of one of the new ones.
+fn has_any(conn: &Connection, room: ConversationId, lines: &[RoomLine]) -> Result<bool> {
+    for new in lines.iter().filter(|line| line.changes.is_none()) {
+        if conn.exists(LINE, params![room, new.id])? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Returns false and writes nothing unless the room has the next revision.
+fn write(
+    conn: &Connection,
+    room: &Room,
+    members: &[RoomMember],
+    lines: &[RoomLine],
+) -> Result<bool> {
     let (id, revision, at) = (room.id, room.revision, room.updated_at);
     let state = to_json(&room.state);
     let seq: Option<i64> = if revision == 1 {
@@ -201,7 +315,7 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
     let Some(seq) = seq else {
         return Ok(false);
     };
-    for member in &room.members {
+    for member in members {
         let values = params![seq, member.seat, member.account, to_json(member)];
         conn.run(KEEP_MEMBER, values)?;
     }

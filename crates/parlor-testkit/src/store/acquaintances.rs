@@ -4,9 +4,11 @@ use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, told};
 use futures::future::join_all;
 use parlor_model::LineEdit;
+use parlor_model::SessionLine;
+use parlor_model::branch::BRANCH_BYTES_PER_LINE;
 use parlor_ports::invitations::digest;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
-use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::session_edits::{LineReplacement, SessionBranch};
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::{Webhook, WebhookKind};
 use std::sync::Arc;
@@ -42,7 +44,10 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     };
     let edits: Vec<_> = (0..4).map(edit).collect();
     let done = join_all(edits.iter().map(|edit| store.replace_line(edit))).await;
-    let made = edits.iter().zip(done).filter(|(_, done)| *done == Ok(true));
+    let made = edits
+        .iter()
+        .zip(done)
+        .filter(|(_, done)| *done == Ok(Some(Vec::new())));
     let made: Vec<_> = made.map(|(edit, _)| edit.line.clone()).collect();
     assert_eq!(store.session_lines(id(1), 0, 10).await, Ok(made));
     assert_eq!(
@@ -50,6 +55,57 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
         Ok(String::new())
     );
     assert_eq!(store.keep_memory(&anns(), &before, false).await, Ok(false));
+}
+
+/// A branch counts its lines anew, and its size is known before it is made.
+pub async fn a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back(store: Arc<dyn Store>) {
+    begun(&store, 1, ann()).await;
+    append(&store, (1..=4).map(|order| told(1, order)).collect()).await;
+    let read = async |n| {
+        store
+            .session_lines(id(n), 0, 9)
+            .await
+            .expect("they can be read")
+    };
+    let lines = read(1).await;
+    let deletion = |session, line: &SessionLine| LineReplacement {
+        session: id(session),
+        line: line.edited(&LineEdit::Delete).expect("it is there"),
+        taken_back: Some(line.text.clone()),
+    };
+    assert_eq!(
+        store.replace_line(&deletion(1, &lines[1])).await,
+        Ok(Some(Vec::new()))
+    );
+    let bytes = lines[0].text.len() + lines[2].text.len() + 2 * BRANCH_BYTES_PER_LINE as usize;
+    assert_eq!(store.branch_bytes(id(1), 3).await, Ok(bytes as u64));
+
+    let branch = SessionBranch {
+        id: id(3),
+        source: id(1),
+        last: lines[2].clone(),
+        now: at(9),
+    };
+    for _ in 0..2 {
+        assert_eq!(store.branch_session(&branch).await, Ok(()));
+    }
+    let second = SessionLine {
+        order: 2,
+        ..lines[2].clone()
+    };
+    assert_eq!(read(3).await, [lines[0].clone(), second.clone()]);
+    let made = store.session(id(3)).await.ok().flatten();
+    assert_eq!(made.map(|made| (made.owner, made.lines)), Some((ann(), 2)));
+    assert_eq!(
+        store.replace_line(&deletion(3, &lines[0])).await,
+        Ok(Some(Vec::new()))
+    );
+    assert_eq!(
+        store.replace_line(&deletion(1, &lines[2])).await,
+        Ok(Some(vec![deletion(3, &second)]))
+    );
+    assert!(read(3).await.iter().all(|line| line.changes.deleted));
+    assert_eq!(read(1).await[0], lines[0]);
 }
 
 /// Past lines come from all of a person's sessions with this character, and from no others.

@@ -195,6 +195,7 @@ macro_rules! store_conformance {
             a_session_is_renamed_by_its_owner
             sessions_are_deleted_by_their_owner
             a_line_changes_once_for_each_revision
+            a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back
             past_lines_are_those_of_one_person_with_one_character
             an_invitation_is_taken_once
             a_room_changes_once_for_each_revision
@@ -202,6 +203,9 @@ macro_rules! store_conformance {
             a_host_of_rooms_lives_until_its_time
             a_changed_line_of_a_room_keeps_its_place
             a_seat_joins_the_audience_of_earlier_lines_once
+            several_rooms_change_together_or_not_at_all
+            rooms_without_a_seat_do_not_count_against_the_limit
+            a_piece_of_a_room_ends_at_its_bytes
             a_guest_says_ten_lines_and_becomes_an_account
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world

@@ -6,7 +6,7 @@ use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
 use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -27,6 +27,8 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
         character: None,
         standing: MemberStanding::Seated,
         hosts: Vec::new(),
+        had_seat: false,
+        known_as: [].into(),
     };
     let room = Room {
         id: id(1),
@@ -230,6 +232,85 @@ pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
             .await,
         Ok(lines)
     );
+}
+
+/// The commit of a new room in which Ben has no seat, with one line.
+fn branch(of: &Room, n: u32) -> RoomCommit {
+    let mut room = Room {
+        id: id(n),
+        updated_at: at(n.into()),
+        ..of.clone()
+    };
+    room.members[1].standing = MemberStanding::Outside;
+    let lines = vec![line(1, ben(), &[11, 1])];
+    RoomCommit { room, lines }
+}
+
+/// A new room is written with its members, and only under the next revision of the other room.
+pub async fn several_rooms_change_together_or_not_at_all(store: Arc<dyn Store>) {
+    let room = room(&store).await;
+    let source = |revision| RoomCommit {
+        room: Room {
+            revision,
+            ..room.clone()
+        },
+        lines: Vec::new(),
+    };
+    // Its id comes first, for a store that writes in that order.
+    let new = branch(&room, 0);
+    assert_eq!(
+        store.commit_rooms(vec![new.clone(), source(3)]).await,
+        Ok(false)
+    );
+    assert_eq!(store.room(new.room.id).await, Ok(None));
+    assert_eq!(
+        store.commit_rooms(vec![new.clone(), source(2)]).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store.room_revisions(&[room.id]).await,
+        Ok(vec![(room.id, 2)])
+    );
+    let copy = new.lines[0].clone();
+    assert_eq!(
+        store.rooms_with_line(ben(), copy.id).await,
+        Ok(vec![(new.room, copy)])
+    );
+}
+
+/// Other people's branches are more recent, and don't displace the one room in which Ben sits.
+pub async fn rooms_without_a_seat_do_not_count_against_the_limit(store: Arc<dyn Store>) {
+    let room = room(&store).await;
+    assert_eq!(store.commit_rooms(vec![branch(&room, 2)]).await, Ok(true));
+    assert_eq!(store.rooms_of(ben(), 1).await, Ok(vec![room]));
+    assert_eq!(store.rooms_without_seat(ben()).await, Ok(vec![id(2)]));
+    assert_eq!(store.rooms_without_seat(ann()).await, Ok(Vec::new()));
+}
+
+/// The line that reaches the bound is the last one, so no piece is empty.
+pub async fn a_piece_of_a_room_ends_at_its_bytes(store: Arc<dyn Store>) {
+    let room = Room {
+        revision: 2,
+        ..room(&store).await
+    };
+    let long = |order| RoomLine {
+        text: "é".repeat(2_000),
+        ..line(order, ann(), &[1])
+    };
+    let lines: Vec<_> = (1..=5).map(long).collect();
+    assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
+    for (latest, bytes, expected) in [
+        (false, 1, &[1][..]),
+        (false, 6_000, &[1, 2]),
+        (true, 6_000, &[4, 5]),
+    ] {
+        let filter = RoomLineFilter {
+            latest,
+            bytes_max: Some(bytes),
+            ..RoomLineFilter::first(room.id, 9)
+        };
+        assert_eq!(orders(&store, filter).await, expected);
+    }
 }
 
 /// Only those lines change, and only in their audience.
