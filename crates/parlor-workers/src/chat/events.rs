@@ -103,8 +103,8 @@ impl ChatParts {
         self.notify(id, status).await;
     }
 
-    /// Replaces a line with its edited version and notifies the session. Returns false if the line has changed
-    /// meanwhile.
+    /// Replaces a line with its edited version and notifies the session, and the branches whose copies change with
+    /// it. Returns false if the line has changed meanwhile.
     pub(super) async fn replace(
         &self,
         session: ConversationId,
@@ -117,14 +117,15 @@ impl ChatParts {
             line: line.clone(),
             taken_back: edit.takes_back().then(|| before.text.clone()),
         };
-        if !self.runner.store().replace_line(&replacement).await? {
+        let Some(copies) = self.runner.store().replace_line(&replacement).await? else {
             return Ok(false);
+        };
+        for LineReplacement { session, line, .. } in [replacement].into_iter().chain(copies) {
+            // An unavailable cache logs its own error. Models never get cached lines of a session that has edits.
+            let lines = BTreeMap::from([(session, vec![line.clone()])]);
+            let _ = self.cache.add_lines(&lines).await;
+            self.notify(session, SessionNotice::Changed(line)).await;
         }
-        // An unavailable cache logs its own error. Models never get cached lines of a session that has edits.
-        let lines = BTreeMap::from([(session, vec![line.clone()])]);
-        let _ = self.cache.add_lines(&lines).await;
-        self.notify(session, SessionNotice::Changed(line.clone()))
-            .await;
         Ok(true)
     }
 }

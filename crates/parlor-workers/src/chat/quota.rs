@@ -17,6 +17,9 @@ const ALLOWANCES_MAX: usize = 10_000;
 const RESERVATIONS: u64 = 16;
 /// The window in which lines are counted.
 const WINDOW: Duration = Duration::from_secs(60);
+/// The size of the largest branch, and how much of a branch counts as one more line.
+pub(crate) const BRANCH_BYTES_MAX: u64 = 4 << 20;
+const BRANCH_BYTES_AS_LINE: u64 = 64 << 10;
 
 pub(crate) struct LineQuota {
     cache: Arc<dyn Cache>,
@@ -58,6 +61,20 @@ impl LineQuota {
         };
         let has_line = allowances.take(account);
         has_line.then_some(()).ok_or(ChatError::TooFast(ends_in))
+    }
+
+    /// Counts a branch of this size, or refuses it. It costs at most half of a minute's lines, so that under any
+    /// quota it can be made, and talked in.
+    pub(crate) async fn admit_branch(&self, account: Uuid, bytes: u64) -> Result<(), ChatError> {
+        if bytes > BRANCH_BYTES_MAX {
+            return Err(ChatError::Impossible(
+                "a branch can copy at most 4 MB, and this talk is longer: branch off at an earlier line",
+            ));
+        }
+        for _ in 0..(bytes / BRANCH_BYTES_AS_LINE).min(self.per_minute_max / 2) {
+            self.take(account).await?;
+        }
+        Ok(())
     }
 }
 

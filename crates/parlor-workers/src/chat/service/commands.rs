@@ -2,21 +2,19 @@
 
 use super::{ChatService, answer_request, guests};
 use parlor_model::{
-    AnswerState, AnswerTask, ConversationId, ConversationStatus, EventId, LineEdit, MessageId,
-    Session, SessionLine, SpeakerRole,
+    AnswerState, AnswerTask, ConversationId, EventId, LineEdit, MessageId, Session, SessionLine,
+    SpeakerRole,
 };
 use parlor_ports::PortError;
 use parlor_ports::chat::{ChatError, CommandResult, SessionCommand, SessionNotice, Visitor};
 use parlor_ports::guests::GuestSpending;
-use parlor_ports::sessions::NewLine;
+use parlor_ports::session_edits::SessionBranch;
 use uuid::Uuid;
 
 /// Maximum attempts at an edit that keeps losing to concurrent edits.
 const EDIT_TRIES_MAX: usize = 5;
 /// A line of at least this many bytes can't be continued.
 const CONTINUED_BYTES_MAX: usize = 32_000;
-/// Most lines copied into a branch; the latest are kept.
-const BRANCHED_MAX: u32 = 5_000;
 /// How many lines after a person's line are searched for its answer.
 const ANSWER_WITHIN: u32 = 200;
 
@@ -166,35 +164,18 @@ impl ChatService {
         line: MessageId,
     ) -> Result<CommandResult, ChatError> {
         let last = self.line(from.id, line).await?;
-        let after = last.order.saturating_sub(BRANCHED_MAX);
-        let (store, count) = (self.store(), last.order - after);
-        let lines = store.session_lines(from.id, after, count).await?;
-        let now = self.parts.runner.clock().now();
-        let mut session = Session {
+        let store = self.store();
+        let bytes = store.branch_bytes(from.id, last.order).await?;
+        self.quota.admit_branch(visitor.account, bytes).await?;
+        let branch = SessionBranch {
             id: ConversationId(id),
-            status: ConversationStatus::Closed,
-            lines: 0,
-            created_at: now,
-            updated_at: now,
-            ended_at: Some(now),
-            ..from
+            source: from.id,
+            last: last.clone(),
+            now: self.parts.runner.clock().now(),
         };
-        if !store.begin_session(&session, now).await? {
-            return Err(ChatError::NoAccount);
-        }
-        let copy = |line: SessionLine| NewLine {
-            session: session.id,
-            id: line.id,
-            role: line.role,
-            text: line.text,
-            fallback: line.fallback,
-            at: line.at,
-            title: None,
-            event: None,
-        };
-        let lines = lines.into_iter().filter(|line| !line.changes.deleted);
-        let copied = store.append_lines(lines.map(copy).collect()).await?;
-        session.lines = u32::try_from(copied.len()).unwrap_or(u32::MAX);
+        store.branch_session(&branch).await?;
+        let session = store.session(branch.id).await?;
+        let session = session.ok_or(ChatError::UnknownSession(from.id))?;
         if last.role == SpeakerRole::User {
             let event = EventId::derive(id, "branched").0;
             self.request_answer(&session, visitor, event, last, false)

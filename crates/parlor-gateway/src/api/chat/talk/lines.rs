@@ -99,7 +99,7 @@ pub(crate) async fn change_line(
 
 /// Delete a line
 ///
-/// Its text is deleted permanently, also from the character's memory. Its position remains, so `order` has no gaps.
+/// Its text is deleted permanently, also from branches and the character's memory. Its position remains, so `order` has no gaps.
 #[utoipa::path(delete, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
@@ -210,6 +210,7 @@ async fn ask(
         (status = 201, body = SessionShape, description = "The new talk."),
         (status = 403, description = "`guest_lines_spent`"),
         (status = 404, description = "`unknown_line`, `unknown_character`"),
+        (status = 422, description = "`impossible` (more than 4 MB to copy)"),
         (status = 429, description = "`too_fast`"),
         IdErrors, SessionErrors,
     ))]
