@@ -225,6 +225,9 @@ impl LockedRoom<'_> {
             if !presence(room).eq(presence(before)) {
                 local.send(&stay, &RoomUpdate::Presence(room.clone()));
             }
+            if is_outdated(before, room) {
+                local.send(&stay, &RoomUpdate::Outdated);
+            }
             let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
             let (new, changed): (Vec<_>, Vec<_>) =
                 lines.partition(|one| one.line.order > before.state.lines);
@@ -239,6 +242,13 @@ impl LockedRoom<'_> {
 
 pub(super) fn busy() -> RoomError {
     PortError::retryable("a room can't be changed", "too many changes at once").into()
+}
+
+/// True if a member's account is gone, and their lines with it, or more lines were edited than the room lists.
+fn is_outdated(before: &Room, room: &Room) -> bool {
+    let is_gone = |member: &RoomMember| room.member(member.seat).is_none();
+    let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
+    before.members.iter().any(is_gone) || edits > room.state.changed.len()
 }
 
 /// What members see of each other.

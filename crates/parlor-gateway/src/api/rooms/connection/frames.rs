@@ -33,6 +33,7 @@ pub(super) enum RoomFrame<'a> {
     Presence {
         members: Vec<RoomMemberShape>,
     },
+    Outdated,
     Typing {
         from: &'a str,
         seat: SeatNumber,

@@ -19,11 +19,11 @@ use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use parlor_model::crisis::HelpThrottle;
-use parlor_model::room::NamedRoomLine;
+use parlor_model::room::{NamedRoomLine, Room};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::rooms::{
-    LastLine, RoomApi, RoomConnection, RoomError, RoomLineResult, RoomSlot, RoomUpdate,
+    LastLine, MissedLines, RoomApi, RoomConnection, RoomError, RoomLineResult, RoomSlot, RoomUpdate,
 };
 use parlor_ports::usage::count_crisis_help;
 use serde::Deserialize;
@@ -187,9 +187,7 @@ impl RoomClient {
             timestamp: self.app.clock.now(),
         };
         self.send(&greeting).await?;
-        for line in connection.missed {
-            self.send_line(line, RoomFrame::line).await?;
-        }
+        Box::pin(self.send_missed(&room, connection.missed)).await?;
         drop(room);
         let shutdown = self.app.shutdown.clone();
         tokio::pin!(signed_out);
@@ -221,6 +219,22 @@ impl RoomClient {
             tracing::debug!(%error, room = %self.slot.room, "missed lines can't be sent yet");
             self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
         }
+    }
+
+    async fn send_missed(&mut self, room: &Room, missed: MissedLines) -> Result<(), Ending> {
+        let mut earlier = missed.earlier;
+        while let Some(mut filter) = earlier.take() {
+            let piece = self.app.store.room_lines(filter).await;
+            for line in piece.map_err(|error| CloseReason::of(&error))? {
+                filter.after = line.order;
+                earlier = Some(filter);
+                self.send_line(room.named(line), RoomFrame::line).await?;
+            }
+        }
+        for line in missed.latest {
+            self.send_line(line, RoomFrame::line).await?;
+        }
+        Ok(())
     }
 
     async fn handle_frame(&mut self, text: &str) -> Result<(), Ending> {
@@ -296,6 +310,7 @@ impl RoomClient {
                 let members = RoomMemberShape::all(&room);
                 RoomFrame::Presence { members }.text(session_id)
             }
+            RoomUpdate::Outdated => RoomFrame::Outdated.text(session_id),
             RoomUpdate::Typing(seat, from) => {
                 RoomFrame::Typing { from: &from, seat }.text(session_id)
             }
