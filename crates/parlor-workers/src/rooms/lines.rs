@@ -4,18 +4,17 @@ use super::local::{LocalRoom, LockedRoom};
 use super::{RoomHost, impossible, rules};
 use crate::chat::guests;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};
-use parlor_model::{ConversationId, LineChanges, LineEdit, MessageId, SpeakerRole};
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::{ConversationId, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::guests::GuestSpending;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::{RoomError, RoomLineCommand, RoomLineResult};
 use std::sync::Arc;
+use uuid::Uuid;
 
-/// How many nearby lines are searched for a line's answer, its cause, or gossip about it.
+/// How many nearby lines are searched for a line's answer or its cause.
 const NEAR_LINES: u32 = 200;
-/// Most lines copied into a branch; the latest are kept.
-const BRANCHED_MAX: u32 = 5_000;
 
 impl RoomHost {
     pub(super) async fn command_line(
@@ -31,13 +30,22 @@ impl RoomHost {
         locked.refresh().await?;
         let room = local.room()?;
         let account = visitor.account;
-        let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+        let member = room.person(account).ok_or(RoomError::UnknownRoom)?;
+        let is_deletion = command == RoomLineCommand::Edit(LineEdit::Delete);
         let found = self.store().room_line(id, line).await?;
+        let found = found.filter(|line| room.is_known_to(member, line));
+        let is_theirs = found
+            .as_ref()
+            .is_some_and(|line| line.account == Some(account));
+        let may_withdraw = is_deletion && is_theirs;
+        if !member.has_seat() && !may_withdraw {
+            return Err(RoomError::UnknownRoom);
+        }
         let line = found
-            .filter(|line| line.audience.contains(&seat) && !line.changes.deleted)
+            .filter(|line| !line.changes.deleted || may_withdraw)
             .ok_or(ChatError::UnknownLine(line))?;
         let owns_cast = line.role == SpeakerRole::Ai && room.owner == account;
-        if command != RoomLineCommand::Branch && line.account != Some(account) && !owns_cast {
+        if command != RoomLineCommand::Branch && !is_theirs && !owns_cast {
             return Err(RoomError::NotTheirLine);
         }
         if visitor.is_guest() && !matches!(command, RoomLineCommand::Edit(_)) {
@@ -46,50 +54,37 @@ impl RoomHost {
         }
         match command {
             RoomLineCommand::Edit(edit) => {
-                let line = self.edit(&locked, id, &line, &edit).await?;
+                let line = self.edit(&locked, (id, line.id), &edit, account).await?;
                 Ok(RoomLineResult::Changed(Box::new(room.named(line))))
             }
             RoomLineCommand::Regenerate => {
-                self.regenerate((&local, &locked), line, seat).await?;
+                self.regenerate((&local, &locked), line, member.seat)
+                    .await?;
                 self.speak_in(&local);
                 Ok(RoomLineResult::Writing)
             }
             RoomLineCommand::Branch => {
                 drop(locked);
-                self.may_have_another_room(visitor.account).await?;
-                let branch = self.branch(&room, &line, (visitor, seat)).await?;
+                self.may_have_another_room(account).await?;
+                let branch = self.branch(&local, &line, account).await?;
                 Ok(RoomLineResult::Branched(Arc::new(branch)))
             }
         }
     }
 
-    /// Edits a line. Retracting words also deletes the gossip that passed them on.
     async fn edit(
         &self,
         locked: &LockedRoom<'_>,
-        room: ConversationId,
-        line: &RoomLine,
+        (room, line): (ConversationId, MessageId),
         edit: &LineEdit,
+        account: Uuid,
     ) -> Result<RoomLine, RoomError> {
-        if edit.takes_back() && line.role == SpeakerRole::User {
-            let filter = RoomLineFilter {
-                gossip_about: line.account,
-                after: line.order,
-                ..RoomLineFilter::first(room, NEAR_LINES)
-            };
-            let mut chain = vec![line.id];
-            for gossip in self.store().room_lines(filter).await? {
-                if gossip.passes_on.is_some_and(|cause| chain.contains(&cause)) {
-                    chain.push(gossip.id);
-                    let delete = |room: &mut Room, line: &RoomLine| {
-                        Ok(RoomRules::edit(room, line, &LineEdit::Delete))
-                    };
-                    locked.change_line(gossip.id, delete).await?;
-                }
-            }
+        if edit.takes_back() {
+            let edited = self.take_back(room, line, edit, account).await?;
+            locked.refresh().await?;
+            return Ok(edited);
         }
-        let edited =
-            locked.change_line(line.id, |room, line| Ok(RoomRules::edit(room, line, edit)));
+        let edited = locked.change_line(line, |room, line| Ok(RoomRules::edit(room, line, edit)));
         let no_version = ChatError::Impossible("the line has no such version: they count from 0");
         Ok(edited.await?.ok_or(no_version)?)
     }
@@ -124,9 +119,10 @@ impl RoomHost {
         line: RoomLine,
     ) -> Result<(Option<RoomLine>, RoomLine), RoomError> {
         let store = self.store();
-        // A new version must not reveal a line to anyone who did not hear it.
+        // A new version must not reveal a line to anyone who did not hear it. Those without a seat get none.
         let may_answer = |answer: &RoomLine, cause: &RoomLine| {
-            let has_heard = |seat| cause.audience.contains(seat);
+            let has_heard =
+                |seat: &SeatNumber| cause.audience.contains(seat) || room.is_unseated_person(*seat);
             !answer.changes.deleted
                 && !cause.changes.deleted
                 && answer.seat != cause.seat
@@ -157,59 +153,5 @@ impl RoomHost {
         let cause =
             cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?;
         Ok((Some(line.clone()), cause.clone()))
-    }
-
-    /// Creates the visitor's own room with the same characters and the lines that the visitor heard up to `last`. If
-    /// `last` is the visitor's line, it is answered there. Other people keep their names but have no seat.
-    async fn branch(
-        &self,
-        from: &Room,
-        last: &RoomLine,
-        (visitor, seat): (&Visitor, SeatNumber),
-    ) -> Result<Room, RoomError> {
-        let (store, now) = (self.store(), self.runner.clock().now());
-        let runtime = self.runtime(&from.world)?;
-        let filter = RoomLineFilter {
-            before: last.order + 1,
-            ..RoomLineFilter::latest_of(from.id, seat, BRANCHED_MAX)
-        };
-        let mut lines = store.room_lines(filter).await?;
-        lines.retain(|line| !line.changes.deleted);
-        for line in &mut lines {
-            line.changes = LineChanges::default();
-        }
-        let before = from.state.clone();
-        let mut room = Room {
-            id: ConversationId((self.ids)()),
-            owner: visitor.account,
-            revision: 1,
-            created_at: now,
-            updated_at: now,
-            state: RoomState {
-                title: before.title,
-                place: before.place,
-                topic: before.topic,
-                joined_in: before.joined_in,
-                seats: before.seats,
-                lines: last.order,
-                gentle_until: before.gentle_until,
-                ..RoomState::default()
-            },
-            ..from.clone()
-        };
-        for member in &mut room.members {
-            member.hosts.clear();
-            if member.seat == seat {
-                member.standing = MemberStanding::Seated;
-            } else if member.is_person() {
-                member.standing = MemberStanding::Outside;
-            }
-        }
-        if last.seat == seat {
-            rules(&runtime)?.answer_again(&mut room, last, self.id);
-        }
-        let members: Vec<_> = room.members.iter().collect();
-        store.commit_room(&room, &members, &lines).await?;
-        Ok(room)
     }
 }

@@ -11,6 +11,7 @@
 //! ([`local`]); each finds the others' changes in the store ([`watch`]). One that was taken for dead makes up for
 //! it ([`confirm`]).
 
+mod branch;
 mod confirm;
 mod lines;
 mod listeners;
@@ -19,6 +20,7 @@ mod memory;
 mod prompt;
 mod service;
 mod speaker;
+mod take_back;
 mod turn;
 mod watch;
 

@@ -11,10 +11,11 @@ use parlor_model::room::{
 use parlor_model::session::title_of;
 use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
 use parlor_ports::rooms::{
-    JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
-    RoomConnection, RoomError, RoomLineCommand, RoomLineResult, RoomSlot, SentRoomLine,
+    JoinedTalk, LastLine, MissedLines, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi,
+    RoomCommand, RoomConnection, RoomError, RoomLineCommand, RoomLineResult, RoomSlot,
+    SentRoomLine,
 };
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
@@ -101,7 +102,7 @@ impl RoomApi for RoomService {
         let id = id.ok_or(RoomError::UnknownInvitation)?;
         if visitor.is_guest()
             && let Some(room) = host.store().room(id).await?
-            && room.state.invitation == Some(digest(code))
+            && room.invitation() == Some(digest(code).as_str())
         {
             guests::admit(&host.runner, account, &room.world, None).await?;
         }
@@ -109,9 +110,7 @@ impl RoomApi for RoomService {
             if room.seat_of(account).is_some() {
                 return Ok(());
             }
-            let standing = room.person(account).map(|member| member.standing);
-            let is_removed = standing == Some(MemberStanding::Removed);
-            if is_removed || room.state.invitation != Some(digest(code)) {
+            if room.invitation() != Some(digest(code).as_str()) {
                 return Err(RoomError::UnknownInvitation);
             }
             has_space.clone()?;
@@ -337,6 +336,7 @@ impl RoomHost {
                     return Err(impossible(why));
                 }
                 RoomRules::set_standing(room, own, MemberStanding::Outside);
+                room.note_departure(own);
             }
             RoomCommand::Remove(seat) => {
                 owned(room, account)?;
@@ -344,6 +344,11 @@ impl RoomHost {
                     return Err(RoomError::UnknownMember(seat.to_string()));
                 }
                 RoomRules::set_standing(room, *seat, MemberStanding::Removed);
+                if room.is_unseated_person(*seat) {
+                    room.note_departure(*seat);
+                    // They know the link, and could come back by it as a guest.
+                    room.state.invitation = None;
+                }
             }
             RoomCommand::RevokeInvitation => {
                 owned(room, account)?;
@@ -359,30 +364,51 @@ impl RoomHost {
         local: &LocalRoom,
         seat: SeatNumber,
         after: Option<LastLine>,
-    ) -> Result<Vec<NamedRoomLine>, RoomError> {
+    ) -> Result<MissedLines, RoomError> {
         let (store, room) = (self.store(), local.room()?);
         let after = match after {
-            None => return Ok(Vec::new()),
+            None => return Ok(MissedLines::default()),
             Some(LastLine::Order(order)) => order,
             Some(LastLine::Id(id)) => {
                 let last = store.room_line(room.id, id).await?;
                 last.map_or(0, |line| line.order)
             }
         };
-        let filter = RoomLineFilter {
+        let mut filter = RoomLineFilter {
             after,
             before: room.state.lines + 1,
-            ..RoomLineFilter::latest_of(room.id, seat, MISSED_MAX)
+            ..RoomLineFilter::latest_of(room.id, seat, MISSED_MAX).in_pieces()
         };
-        let lines = store.room_lines(filter).await?;
-        Ok(lines.into_iter().map(|line| room.named(line)).collect())
+        let latest = store.room_lines(filter).await?;
+        let before = latest.first().map_or(0, |line| line.order);
+        // Of the earlier ones, only the place where they begin is kept.
+        let mut count = latest.len();
+        filter.before = before;
+        loop {
+            filter.limit -= u32::try_from(count).unwrap_or(filter.limit);
+            if filter.limit == 0 || filter.before <= after.saturating_add(1) {
+                break;
+            }
+            let piece = store.room_lines(filter).await?;
+            let Some(first) = piece.first() else { break };
+            filter.before = first.order;
+            count = piece.len();
+        }
+        let earlier = (filter.before < before).then(|| RoomLineFilter {
+            after: filter.before - 1,
+            before,
+            latest: false,
+            limit: PIECE_LINES,
+            ..filter
+        });
+        let latest = latest.into_iter().map(|line| room.named(line)).collect();
+        Ok(MissedLines { earlier, latest })
     }
 
     pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
         self.quota.take(account).await?;
         let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
-        let seats = rooms.iter().filter_map(|room| room.seat_of(account));
-        if seats.count() >= ROOMS_PER_PERSON_MAX {
+        if rooms.len() >= ROOMS_PER_PERSON_MAX {
             return Err(RoomError::TooManyRooms);
         }
         Ok(())

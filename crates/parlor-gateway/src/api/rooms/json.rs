@@ -58,7 +58,7 @@ impl RoomShape {
             joined_in: room.state.joined_in,
             is_owner: room.owner == account,
             you: room.person(account).map_or(0, |member| member.seat),
-            has_invitation: room.state.invitation.is_some(),
+            has_invitation: room.invitation().is_some(),
             members: RoomMemberShape::all(room),
             created_at: room.created_at,
             updated_at: room.updated_at,

@@ -53,7 +53,8 @@ pub(crate) async fn change_room_line(
 
 /// Delete a line of a room
 ///
-/// Its text is deleted permanently, with the gossip that passed it on. Its position remains.
+/// Its text is deleted permanently, with its copies in branches and the gossip that passed it on. Its position remains.
+/// You can delete your own lines even after you have lost your seat.
 #[utoipa::path(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
@@ -103,6 +104,7 @@ pub(crate) async fn regenerate_room_line(
         (status = 403, description = "`guest_lines_spent`"),
         (status = 404, description = "`unknown_line`"),
         (status = 409, description = "`too_many_rooms`"),
+        (status = 422, description = "`impossible` (more than 4 MB to copy)"),
         IdErrors, RoomErrors,
     ))]
 pub(crate) async fn branch_room(

@@ -160,7 +160,7 @@ pub(crate) async fn set_member_present(
 
 /// Remove a member, or give up your seat
 ///
-/// A person who is removed is disconnected at once, and needs a newer invitation to come back.
+/// A person who is removed is disconnected at once, and the invitation ends for everybody.
 #[utoipa::path(delete, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")),
     responses(
