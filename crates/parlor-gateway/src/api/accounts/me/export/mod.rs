@@ -17,6 +17,7 @@ use json::{
     ExportedLine, ExportedRunaway, ExportedSession,
 };
 use parlor_model::account::Account as OwnAccount;
+use parlor_model::room::Room;
 use parlor_model::{AccountId, Session};
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
@@ -178,35 +179,61 @@ impl ExportWriter {
 
     /// Writes the person's rooms, including those in which they no longer have a seat.
     async fn rooms(&mut self, account: Uuid) -> Result<(), ExportError> {
-        for room in self.store.rooms_of(account, u32::MAX).await? {
-            let mut shape = RoomShape::of(&room, account);
-            if room.seat_of(account).is_none() {
-                shape = shape.for_former_member();
+        let seated = self.store.rooms_of(account, u32::MAX).await?;
+        let mut ids: Vec<_> = seated.into_iter().map(|room| room.id).collect();
+        let mut others = self.store.rooms_without_seat(account).await?;
+        others.retain(|id| !ids.contains(id));
+        ids.extend(others);
+        for id in ids {
+            if let Some(room) = self.store.room(id).await? {
+                self.room(&room, account).await?;
             }
-            self.open_last_list(&ExportedRoom {
-                room: shape,
-                lines: Vec::new(),
-            });
-            let all = RoomLineFilter::first(room.id, READ_AT_ONCE);
-            let heard_by = Some(room.person(account).map_or(0, |member| member.seat));
-            let gossip_about = Some(account);
-            for mut filter in [
-                RoomLineFilter { heard_by, ..all },
-                RoomLineFilter {
-                    gossip_about,
-                    ..all
-                },
-            ] {
-                loop {
-                    let lines = self.store.room_lines(filter).await?;
-                    let Some(last) = lines.last() else { break };
-                    filter.after = last.order;
-                    for line in lines {
-                        self.item(&RoomLineShape::from(room.named(line)));
+        }
+        Ok(())
+    }
+
+    /// Writes a room as the person knows it; nothing if it is somebody's branch that only names them.
+    async fn room(&mut self, room: &Room, account: Uuid) -> Result<(), ExportError> {
+        let Some(reader) = room.person(account) else {
+            return Ok(());
+        };
+        let is_member = reader.has_seat() || reader.had_seat;
+        if !is_member && !room.state.branched_from.is_empty() {
+            return Ok(());
+        }
+        let mut shape = RoomShape::of(room, account);
+        if !reader.has_seat() {
+            shape = shape.for_former_member();
+        }
+        let mut head = Some(ExportedRoom {
+            room: shape,
+            lines: Vec::new(),
+        });
+        // Without a record of their seat, only a line can show that they were there.
+        if let Some(head) = head.take_if(|_| is_member) {
+            self.open_last_list(&head);
+        }
+        let known = room.as_known_to(reader);
+        for gossip_about in [None, Some(account)] {
+            let mut filter = RoomLineFilter {
+                gossip_about,
+                ..RoomLineFilter::first(room.id, READ_AT_ONCE).in_pieces()
+            };
+            loop {
+                let mut lines = self.store.room_lines(filter).await?;
+                let Some(last) = lines.last() else { break };
+                filter.after = last.order;
+                lines.retain(|line| gossip_about.is_some() || room.is_known_to(reader, line));
+                for line in lines {
+                    if let Some(head) = head.take() {
+                        self.open_last_list(&head);
                     }
-                    self.flush_if_full().await?;
+                    self.item(&RoomLineShape::from(known.named(line)));
                 }
+                self.flush_if_full().await?;
             }
+        }
+        if head.is_none() {
             self.close_last_list();
         }
         Ok(())
