@@ -24,9 +24,10 @@ use uuid::Uuid;
 const QUERY_CHARS_MAX: usize = 200;
 /// Maximum number of chats, and of rooms, that one search scans.
 const TALKS_MAX: u32 = 1_000;
-/// Maximum number of lines that one search reads, and the batch size.
+/// Maximum number of lines, and of bytes of their text, that one search reads; and the batch size.
 const LINES_MAX: u32 = 100_000;
-const LINES_AT_ONCE: u32 = 1_000;
+const BYTES_MAX: usize = 32 << 20;
+const LINES_AT_ONCE: u32 = 200;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -96,6 +97,7 @@ pub(crate) async fn search_own_talks(
         words,
         limit: limit(query.limit)? as usize,
         lines_left: LINES_MAX,
+        bytes_left: BYTES_MAX,
         found: Vec::new(),
     };
     let all = SessionFilter { owner, with: None };
@@ -115,7 +117,7 @@ pub(crate) async fn search_own_talks(
         }
     }
     let complete =
-        search.found.len() <= search.limit && search.lines_left > 0 && sessions.next.is_none();
+        search.found.len() <= search.limit && !search.is_spent() && sessions.next.is_none();
     search.found.truncate(search.limit);
     Ok(Json(TalkSearchResult {
         lines: search.found,
@@ -133,19 +135,25 @@ struct TalkSearch<'a> {
     words: Vec<String>,
     limit: usize,
     lines_left: u32,
+    bytes_left: usize,
     /// Newest first; at most `limit` + 1 entries.
     found: Vec<FoundTalkLine>,
 }
 
 impl TalkSearch<'_> {
+    fn is_spent(&self) -> bool {
+        self.lines_left == 0 || self.bytes_left == 0
+    }
+
     /// True if the search needs no lines from before this time.
     fn is_over(&self, at: DateTime<Utc>) -> bool {
         let oldest = self.found.get(self.limit);
-        self.lines_left == 0 || oldest.is_some_and(|oldest| oldest.at > at)
+        self.is_spent() || oldest.is_some_and(|oldest| oldest.at > at)
     }
 
     fn fits(&mut self, text: &str) -> bool {
         self.lines_left = self.lines_left.saturating_sub(1);
+        self.bytes_left = self.bytes_left.saturating_sub(text.len());
         let text = searchable(text);
         self.words.iter().all(|word| text.contains(word))
     }
@@ -189,7 +197,7 @@ impl TalkSearch<'_> {
         let Some(seat) = room.seat_of(account) else {
             return Ok(());
         };
-        let mut filter = RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE);
+        let mut filter = RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE).in_pieces();
         let mut at = room.updated_at;
         while filter.before > 1 && !self.is_over(at) {
             let lines = self.app.store.room_lines(filter).await?;

@@ -3,7 +3,6 @@
 
 use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{TalkKind, WitnessedLine, put_in_order};
-use parlor_model::room::RoomLine;
 use parlor_model::{
     AccountId, Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind,
     Name, Session, Slug, SpeakerRole, World, words,
@@ -280,20 +279,25 @@ impl<'a> LineSearch<'a> {
         let Some(room) = self.store.room(id).await? else {
             return Ok(());
         };
-        let latest = RoomLineFilter {
-            latest: true,
-            ..RoomLineFilter::first(id, PRIVATE_LINES_MAX)
+        let mut filter = RoomLineFilter {
+            after: room.state.lines.saturating_sub(PRIVATE_LINES_MAX),
+            ..RoomLineFilter::first(id, READ_AT_ONCE).in_pieces()
         };
-        let lines = self.store.room_lines(latest).await?;
+        let mut lines = HashMap::new();
+        let mut links = Vec::new();
+        while filter.after < room.state.lines {
+            let piece = self.store.room_lines(filter).await?;
+            filter.after = piece.last().map_or(room.state.lines, |line| line.order);
+            for line in piece {
+                links.extend(line.passes_on.map(|cause| (line.id, cause)));
+                if self.has_words(&line.text) {
+                    lines.insert(line.id, line);
+                }
+            }
+        }
         self.private_lines = self.private_lines.saturating_add(room.state.lines);
-        let mut carry: HashSet<_> = lines
-            .iter()
-            .filter(|line| self.has_words(&line.text))
-            .map(|line| line.id)
-            .collect();
+        let mut carry: HashSet<_> = lines.keys().copied().collect();
         // Gossip comes after its cause, so a backward pass finds the causes and a forward pass all their effects.
-        let link = |line: &RoomLine| Some((line.id, line.passes_on?));
-        let links: Vec<_> = lines.iter().filter_map(link).collect();
         let backward = links.iter().rev().copied();
         let forward = links.iter().map(|(gossip, cause)| (*cause, *gossip));
         for (from, to) in backward.chain(forward) {
@@ -301,7 +305,12 @@ impl<'a> LineSearch<'a> {
                 carry.insert(to);
             }
         }
-        for line in lines.into_iter().filter(|line| carry.contains(&line.id)) {
+        for carrier in carry {
+            let line = match lines.remove(&carrier) {
+                None => self.store.room_line(id, carrier).await?,
+                found => found,
+            };
+            let Some(line) = line else { continue };
             let named = room.named(line);
             let line = WitnessedLine {
                 id: named.line.id,
