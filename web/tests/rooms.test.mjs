@@ -1,7 +1,7 @@
 // Several people and characters at one table; joining in; and the pages that show who knows what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, doWithLast, lines, newcomer, press, say, signUp } from './guest.mjs';
+import { answered, box, doWithLast, lines, newcomer, PASSWORD, press, say, signUp } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
@@ -93,6 +93,35 @@ test('two people share a room, and each gets only what they were there to hear',
   await bob.getByRole('heading', { name: 'This invitation is no longer good' }).waitFor();
   // The browser complains of each attempt to reach the server that was killed.
   assert.deepEqual([...ann.faults, ...bob.faults].filter((fault) => !fault.startsWith('WebSocket connection')), []);
+  await Promise.all([ann, bob].map((page) => page.context().close()));
+});
+
+test('open pages lose the lines of a deleted account, and the link that a removal has ended', async () => {
+  const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
+  await press(ann, 'A table for several');
+  await ann.getByRole('checkbox', { name: /^Ross/ }).check();
+  await press(ann, 'Sit down together');
+  const link = await ann.getByLabel('Invitation link').inputValue();
+  const bob = await newcomer(browser, server, { reducedMotion: 'reduce' });
+  await bob.goto(link);
+  await seated(bob);
+  await seat(ann, 'At the table', bob.called).waitFor();
+  await say(bob, 'I keep a newt.');
+  await said(ann, 'newt').waitFor();
+  await say(ann, 'And I keep bees.');
+  await said(bob, 'bees').waitFor();
+
+  await press(ann, `Remove ${bob.called}`);
+  await press(ann, 'Remove');
+  await ann.getByText('The link no longer works. Make a new one').waitFor();
+  assert.equal(await ann.getByLabel('Invitation link').count(), 0);
+
+  const login = new URLSearchParams({ username: bob.username, password: PASSWORD });
+  const { access_token: token } = await (await fetch(`${server.url}/login`, { method: 'POST', body: login })).json();
+  await fetch(`${server.url}/me`, { method: 'DELETE', headers: { authorization: `Bearer ${token}` } });
+  await said(ann, 'newt').waitFor({ state: 'detached' });
+  await said(ann, 'bees').waitFor();
+  assert.deepEqual(ann.faults, []);
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 

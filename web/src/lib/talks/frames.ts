@@ -6,6 +6,7 @@ import type { Member } from './rooms';
 export type Frame =
   | { type: 'connection'; session_id: string; character?: string; members?: Member[] }
   | { type: 'presence'; members: Member[] }
+  | { type: 'outdated' }
   | ({ type: 'echo' | 'ai_response' | 'changed' } & WireLine)
   | { type: 'typing'; seat?: number }
   | { type: 'delta'; seat?: number; content: string }

@@ -80,6 +80,14 @@ export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]):
   });
 }
 
+/** The same lines, with `fresh` in place of all from one order through another. */
+export function renewed(lines: readonly TalkLine[], fresh: readonly TalkLine[], from: number, through: number): TalkLine[] {
+  const isWithin = ({ order }: TalkLine): boolean => order >= from && order <= through;
+  const ids = new Set(fresh.map(({ id }) => id));
+  const kept = lines.filter((line) => !isWithin(line) || ids.has(line.id));
+  return merged(updated(kept, fresh), fresh.filter(isWithin));
+}
+
 /** Who heard a line besides its speaker, and who did not. */
 export function audienceOf({ seat, from, heardBy }: Seating, members: readonly Member[]): { heard: string[]; missed: string[] } {
   const heard = heardBy.filter((name) => name !== from);

@@ -4,7 +4,7 @@ import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
 import type { Frame } from './frames';
 import type { TalkLine, WireLine } from './lines';
-import { type Member, type Room, rooms } from './rooms';
+import { invitationLinks, type Member, type Room, rooms } from './rooms';
 import { type Action, Talk } from './talk.svelte';
 
 /** Characters who talk among themselves say their next line within this time, or have finished. */
@@ -74,6 +74,14 @@ export class RoomTalk extends Talk {
     await rooms.edit(this.id, line.id, text);
   }
 
+  /** Takes a member's seat away. Removing a person also ends the invitation. */
+  async remove({ seat, role }: Member): Promise<void> {
+    await rooms.removeMember(this.id, seat);
+    if (role !== 'user') return;
+    invitationLinks.delete(this.id);
+    if (this.room) this.room = { ...this.room, has_invitation: false };
+  }
+
   /** Makes this person leave the table or come back; with `who`, the character in that seat instead. */
   setPresent(present: boolean, who?: number): void {
     if (who === undefined) this.#hasLeft = !present;
@@ -101,6 +109,8 @@ export class RoomTalk extends Talk {
   protected notice(frame: Frame): void {
     if (frame.type === 'connection' || frame.type === 'presence') this.#seat(frame.members ?? []);
     if (frame.type === 'connection' && this.#hasLeft) this.setPresent(false);
+    // If that fails, the page keeps the title that it has.
+    if (frame.type === 'outdated') this.prepare().catch(() => undefined);
     if (frame.type === 'branched') this.branch = to.room(frame.branch);
     if (frame.type === 'echo' || frame.type === 'ai_response') this.#noteChatter(frame);
   }

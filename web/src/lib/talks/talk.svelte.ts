@@ -6,7 +6,7 @@ import { plainly } from '../api/plain';
 import { uuid } from '../uuid';
 import { Connection } from './connection';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
-import { lineOf, merged, type TalkLine, updated, type WireLine } from './lines';
+import { lineOf, merged, renewed, type TalkLine, updated, type WireLine } from './lines';
 
 /** Lines fetched when a talk is opened, and per page after that. */
 export const LINES_FIRST = 60;
@@ -191,6 +191,9 @@ export abstract class Talk {
         if (this.rewriting?.line === frame.id) this.rewriting = null;
         if (this.#isSlow) this.trouble = null;
         break;
+      case 'outdated':
+        void this.#catchUp();
+        break;
       case 'typing':
       case 'delta':
       case 'rewriting':
@@ -229,10 +232,19 @@ export abstract class Talk {
     }
   }
 
-  /** A new connection sends missed lines, but not changes made to older lines in the meantime. */
+  /** Fetches the lines on the page again. No frame tells of changes during a lost connection, or of lines that are gone. */
   async #catchUp(): Promise<void> {
-    const latest = await this.linesBefore(ORDER_MAX, LINES_FIRST).catch(() => []);
-    this.lines = updated(this.lines, latest.map(lineOf));
+    const from = this.lines[0]?.order ?? 1;
+    const through = this.lines.at(-1)?.order ?? 0;
+    const fresh: WireLine[] = [];
+    for (let before = through + 1; before > from; ) {
+      const asked = Math.min(before - from, LINES_PAGE);
+      const page = await this.linesBefore(before, asked).catch(() => null);
+      if (page === null) return;
+      fresh.unshift(...page);
+      before = page.length < asked ? from : (page[0]?.order ?? from);
+    }
+    this.lines = renewed(this.lines, fresh.map(lineOf), from, through);
   }
 
   #heard(line: TalkLine): void {

@@ -55,7 +55,7 @@
   </div>
 </Sheet>
 
-{#if asksFirst}<Confirm title="Delete the talk with {name}?" text="Everything said in it goes, for good." {drop} onclose={() => (asksFirst = false)} />{/if}
+{#if asksFirst}<Confirm title="Delete the talk with {name}?" text="Everything said in it goes, for good. Branches keep their copies." {drop} onclose={() => (asksFirst = false)} />{/if}
 
 <style>
   .row {

@@ -126,7 +126,7 @@
   {@const { id } = wanted.line}
   <Confirm
     title="Delete this line?"
-    text="Its words go for good, also from what characters remember."
+    text="Its words go for good, here and in all branches of this talk, and from what characters remember. Answers that quote it stay, and if this talk is a branch, so does the original."
     drop={async () => talk.command({ type: 'delete', line: id })}
     onclose={() => (wanted = null)}
   />

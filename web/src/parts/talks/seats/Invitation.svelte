@@ -18,6 +18,13 @@
   let outcome = $state<string | null>(null);
   let failure = $state<string | null>(null);
 
+  // Removing a person ends the invitation while its link is shown.
+  $effect(() => {
+    if (isOut || untrack(() => link) === undefined) return;
+    link = undefined;
+    outcome = 'The link no longer works. Make a new one to invite somebody.';
+  });
+
   const standing = $derived.by(() => {
     if (link) return 'Whoever opens it and signs in has a seat, and hears what is said from then on.';
     return isOut ? 'A link is out. It can’t be shown again; a new one takes its place.' : 'No link is out: nobody new can come in.';

@@ -24,12 +24,13 @@
   const present = $derived(room.members.filter((member) => member.present));
   const away = $derived(room.members.filter((member) => !member.present));
 
-  function remove({ seat, name, role }: Member): void {
+  function remove(member: Member): void {
+    const { name, role } = member;
     question = {
       title: `Remove ${name}?`,
-      text: role === 'user' ? 'They lose their seat, and need a newer invitation to come back. What they said stays.' : 'They lose their seat. What they said stays.',
+      text: role === 'user' ? 'They lose their seat, and the invitation link stops working for everybody. What they said stays.' : 'They lose their seat. What they said stays.',
       verb: 'Remove',
-      drop: () => rooms.removeMember(room.id, seat),
+      drop: () => talk.remove(member),
     };
   }
 
@@ -41,7 +42,7 @@
       router.go(to.talks(), { replace: true });
     };
     question = is_owner
-      ? { title: 'Delete this talk?', text: 'Everything said in it goes, for everybody and for good.', verb: 'Delete', drop }
+      ? { title: 'Delete this talk?', text: 'Everything said in it goes, for everybody and for good. Branches keep their copies, unless you delete those lines first.', verb: 'Delete', drop }
       : { title: 'Leave this talk for good?', text: 'You give up your seat and can’t read here any more. What you said stays.', verb: 'Leave', drop };
   }
 </script>
