@@ -19,6 +19,7 @@ mod clients;
 mod commands;
 mod companions;
 mod connecting;
+mod copies;
 mod deploy;
 mod docs;
 mod doctor;
