@@ -5,6 +5,7 @@
 
 mod access;
 mod accounts;
+mod answers;
 mod apart;
 mod api;
 mod authors;

@@ -5,6 +5,7 @@
 //! - [`markov`]: a Markov chain of words, trained on text;
 //! - [`template`]: opinions by stance and mood;
 //! - [`replay`]: replies taken from a chat; [`parlor_import`] reads messenger exports;
+//! - `answers`: what a world's file answers to a person's questions, in front of each scripted dialect;
 //! - [`llm`]: language models;
 //! - [`registry`]: the kinds of dialect, and a world's dialects by name.
 //!
@@ -19,6 +20,7 @@
 //! - Nothing here knows about worlds: a grammar gets names only from the prompt and the cast.
 //! - Every line passes through [`parlor_model::text::tidy`], whichever dialect produced it.
 
+mod answers;
 pub mod gibberish;
 pub mod grammar;
 pub mod llm;

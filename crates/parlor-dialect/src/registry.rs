@@ -1,5 +1,6 @@
 //! The kinds of dialect that this program has, and the dialects of a world by name.
 
+use crate::answers::{AnswerBook, AnsweringDialect};
 use crate::gibberish::Gibberish;
 use crate::grammar::{Grammar, InvalidGrammar};
 use crate::llm::decide::Decider;
@@ -86,9 +87,11 @@ pub type BuiltDialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
 
 /// Builds the dialects of a world. Without `models`, the fallbacks of those of kind `llm` speak.
 pub fn build(world: &World, models: Option<&Models>) -> Result<BuiltDialects, BuildError> {
+    let book = AnswerBook::of(world).map(Arc::new);
     let mut bare = BTreeMap::new();
     for (name, spec) in &world.dialects {
-        let dialect = build_one(world, name, spec).map_err(|cause| unusable(name, cause))?;
+        let dialect = build_one(world, name, spec, book.clone());
+        let dialect = dialect.map_err(|cause| unusable(name, cause))?;
         bare.insert(name.as_str(), dialect);
     }
     let mut by_name = BuiltDialects::default();
@@ -168,7 +171,9 @@ fn build_one(
     world: &World,
     name: &str,
     spec: &DialectSpec,
+    book: Option<Arc<AnswerBook>>,
 ) -> Result<Option<Arc<dyn Dialect>>, String> {
+    let mut cues = None;
     let dialect: Arc<dyn Dialect> = match spec.kind {
         DialectKind::Llm => return Ok(None),
         DialectKind::Gibberish => Arc::new(Gibberish),
@@ -183,10 +188,15 @@ fn build_one(
             let grammar = scripted::grammar(spec).map_err(|error| error.to_string())?;
             warn_of_unknown_slugs(world, name, &grammar);
             let cast = world.cast.iter().take(NAMES_MAX);
-            Arc::new(grammar.with_cast(cast.map(|one| one.name.clone()).collect()))
+            let grammar = Arc::new(grammar.with_cast(cast.map(|one| one.name.clone()).collect()));
+            cues = Some(grammar.clone());
+            grammar
         }
     };
-    Ok(Some(dialect))
+    Ok(Some(match book {
+        Some(book) => Arc::new(AnsweringDialect::new(book, dialect, cues)),
+        None => dialect,
+    }))
 }
 
 /// Warns about lines for a character who is not in the cast. They are never said, so it is likely a typo.

@@ -40,6 +40,11 @@ impl<'a> Expansion<'a> {
         self.out
     }
 
+    /// Gives a symbol its words, as an action would.
+    pub(super) fn push(&mut self, symbol: SymbolId, words: &str) {
+        self.saved.push((symbol, vec![words.to_owned()]));
+    }
+
     fn exhausted(&mut self, depth: u32) -> bool {
         self.steps += 1;
         depth > DEPTH_MAX || self.steps > STEPS_MAX || self.out.len() >= BYTES_MAX

@@ -1,7 +1,7 @@
 //! Symbols that the prompt provides. Their words are data: they are never parsed.
 
 use super::Grammar;
-use super::words::keyword_of;
+use super::words::{keyword_of, noun_of};
 use crate::phrases::{QUOTE_CHARS_MAX, addressees, heard, in_a_sentence};
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
@@ -96,7 +96,7 @@ impl<'a> Facts<'a> {
         earlier
             .iter()
             .filter(|line| line.from == last.from && !self.grammar.is_about_grief(&line.text))
-            .filter_map(|line| keyword_of(&line.text, &self.names()))
+            .filter_map(|line| self.keyword_in(&line.text))
             .find(|word| Some(word) != now.as_ref())
     }
 
@@ -112,7 +112,15 @@ impl<'a> Facts<'a> {
     }
 
     fn keyword(&self) -> Option<String> {
-        keyword_of(heard(self.prompt)?, &self.names())
+        self.keyword_in(heard(self.prompt)?)
+    }
+
+    fn keyword_in(&self, line: &str) -> Option<String> {
+        if self.prompt.chat.is_some() {
+            noun_of(line, &self.names())
+        } else {
+            keyword_of(line, &self.names())
+        }
     }
 
     fn quote(&self) -> Option<&'a parlor_model::Quote> {

@@ -24,7 +24,8 @@
 //! earlier to come back to; lines that match `cue:grief` don't count).
 //!
 //! # Provided symbols
-//! `#me#`, `#you#`, `#topic#`, `#heard#` (the line, shortened), `#keyword#` (its most distinctive word), `#before#`
+//! `#me#`, `#you#`, `#topic#`, `#heard#` (the line, shortened), `#keyword#` (its most distinctive word; from a
+//! person's line, only one that looks like a noun), `#before#`
 //! (a distinctive word from an earlier line of the other speaker), `#who#` and `#quote#` (for gossip),
 //! `#catchphrase#`, `#like#`, `#other#` (someone else who is present or was mentioned), `#recalled#` (a relevant
 //! older line, if the world's `[memory] recall` is above 0) and `#recalled_who#` (who said it). A grammar's own
@@ -56,7 +57,8 @@ use parlor_model::{Name, Prompt, Purpose};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use parse::{Rule, SymbolId, SymbolTable};
-use words::{CueId, CueIndex, LineAnalysis};
+use words::LineAnalysis;
+pub(crate) use words::{CueId, CueIndex, is_stop_word};
 
 /// The start symbol for any occasion, as in every Tracery grammar.
 const ORIGIN: &str = "origin";
@@ -65,7 +67,7 @@ const REPEATS_MAX: usize = 3;
 /// Lines that share a prefix of this many bytes sound the same, whatever their slots contain.
 const ALIKE_BYTES: usize = 20;
 /// Sentiment at or above this counts as kind to the addressee; at or below its negative, as angry.
-const STRONG_FEELING: f64 = 0.5;
+pub(crate) const STRONG_FEELING: f64 = 0.5;
 /// The probability that an existing grudge comes up: a friend who talks of nothing else is no fun.
 const GRUDGE_CHANCE: f64 = 0.4;
 
@@ -177,6 +179,34 @@ impl Grammar {
             line = draw();
         }
         Some(line)
+    }
+
+    /// Expands a rule that belongs to no grammar. `values` are symbols with their words, which are data. `None` if
+    /// the rule does not parse.
+    pub(crate) fn fill(
+        rule: &str,
+        prompt: &Prompt,
+        values: &[(&str, &str)],
+        roll: &mut Roll,
+    ) -> Option<String> {
+        const RULE: &str = "the rule";
+        let grammar = &Self::compile(&[(RULE.to_owned(), vec![rule.to_owned()])]).ok()?;
+        let mut expansion = Expansion::new(grammar, Some(Facts { prompt, grammar }), roll);
+        for (symbol, words) in values {
+            if let Some(id) = grammar.names.find(symbol) {
+                expansion.push(id, words);
+            }
+        }
+        Some(expansion.run(grammar.names.find(RULE)?))
+    }
+
+    /// True if the speaker has a reply for one of the cues whose words are in `line`.
+    pub(crate) fn has_reply_to(&self, line: &str, slug: &str) -> bool {
+        let find = |cues: &[CueId]| {
+            self.entrances
+                .find(&[Occasion::Reply], cues, slug, &|_| true)
+        };
+        find(&self.cue_index.find(line).cues) != find(&[])
     }
 
     fn origin(&self, prompt: &Prompt, facts: &Facts<'_>) -> Option<SymbolId> {
@@ -319,7 +349,7 @@ impl Grammar {
         u16::try_from(at).ok().map(CueId)
     }
 
-    fn is_about_grief(&self, line: &str) -> bool {
+    pub(crate) fn is_about_grief(&self, line: &str) -> bool {
         self.cue(GRIEF)
             .is_some_and(|grief| self.cue_index.find(line).cues.contains(&grief))
     }

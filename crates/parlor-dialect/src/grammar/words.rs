@@ -10,7 +10,7 @@ const HEARD_BYTES_MAX: usize = 2_000;
 const KEYWORD_CHARS: RangeInclusive<usize> = 3..=24;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(super) struct CueId(pub(super) u16);
+pub(crate) struct CueId(pub(crate) u16);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct LineWord<'a> {
@@ -106,21 +106,21 @@ struct CuePhrase {
 
 /// The cues found in a line.
 #[derive(Debug, Clone, Default)]
-pub(super) struct LineAnalysis {
+pub(crate) struct LineAnalysis {
     /// Strongest first.
-    pub(super) cues: Vec<CueId>,
+    pub(crate) cues: Vec<CueId>,
     /// The first cue matched a multi-word phrase in the last sentence, the strongest kind of match.
     pub(super) phrase_last: bool,
 }
 
 #[derive(Debug, Clone, Default)]
-pub(super) struct CueIndex {
+pub(crate) struct CueIndex {
     by_first: HashMap<Box<str>, Vec<CuePhrase>>,
 }
 
 impl CueIndex {
     /// Makes `phrase` (one or more words) trigger `cue`. Returns false if it contains no word.
-    pub(super) fn add(&mut self, phrase: &str, cue: CueId) -> bool {
+    pub(crate) fn add(&mut self, phrase: &str, cue: CueId) -> bool {
         let lower = phrase.to_lowercase();
         let mut parts = words(&lower).map(|word| Box::<str>::from(word.text));
         let Some(first) = parts.next() else {
@@ -138,7 +138,7 @@ impl CueIndex {
 
     /// The cues in `line`, strongest first: those in its last sentence (which is what people answer), then by phrase
     /// length, then by position.
-    pub(super) fn find(&self, line: &str) -> LineAnalysis {
+    pub(crate) fn find(&self, line: &str) -> LineAnalysis {
         if self.by_first.is_empty() {
             return LineAnalysis::default();
         }
@@ -192,8 +192,40 @@ fn bare(word: &str) -> &str {
 /// The word that best indicates what `line` is about: the first longest one that is neither a stop word nor in
 /// `names`. It is lowercased if it was only capitalized because it starts a sentence.
 pub(super) fn keyword_of(line: &str, names: &[&str]) -> Option<String> {
+    most_distinctive(words(tail(line, HEARD_BYTES_MAX)), names)
+}
+
+/// Like [`keyword_of`], among the words that look like nouns: names, and words between a determiner and a stop word
+/// or the end of the sentence. "Tell me more about live" is no answer to "Where do you live?".
+pub(super) fn noun_of(line: &str, names: &[&str]) -> Option<String> {
+    const DETERMINERS: [&str; 8] = ["a", "an", "the", "my", "your", "his", "our", "their"];
+    let all: Vec<_> = words(tail(line, HEARD_BYTES_MAX)).collect();
+    let is_noun = |at: usize, word: &LineWord<'_>| {
+        let is_name =
+            word.text.starts_with(char::is_uppercase) && word.text.contains(char::is_lowercase);
+        let is_determiner = |text: &str| DETERMINERS.contains(&text.to_lowercase().as_str());
+        let ends = |next: &LineWord<'_>| next.first || is_stop_word(&next.text.to_lowercase());
+        !word.first
+            && (is_name || (is_determiner(all[at - 1].text) && all.get(at + 1).is_none_or(ends)))
+    };
+    let nouns = all
+        .iter()
+        .enumerate()
+        .filter(|(at, word)| is_noun(*at, word));
+    most_distinctive(nouns.map(|(_, word)| *word), names)
+}
+
+/// True for a word, in lower case, that says nothing about a line's subject.
+pub(crate) fn is_stop_word(word: &str) -> bool {
+    word.len() < *KEYWORD_CHARS.start() || STOP_WORDS.binary_search(&word).is_ok()
+}
+
+fn most_distinctive<'a>(
+    words: impl Iterator<Item = LineWord<'a>>,
+    names: &[&str],
+) -> Option<String> {
     let mut best: Option<(usize, LineWord<'_>)> = None;
-    for word in words(tail(line, HEARD_BYTES_MAX)) {
+    for word in words {
         let text = bare(word.text);
         let chars = text.chars().count();
         let longer = best.as_ref().is_none_or(|(most, _)| chars > *most);
@@ -214,7 +246,7 @@ fn is_distinctive(word: &str, names: &[&str]) -> bool {
     let lower = word.to_lowercase();
     !word.contains(['\'', '’'])
         && word.chars().any(char::is_alphabetic)
-        && STOP_WORDS.binary_search(&lower.as_str()).is_err()
+        && !is_stop_word(&lower)
         && !names
             .iter()
             .any(|name| name.split(' ').any(|part| part.eq_ignore_ascii_case(word)))
@@ -313,6 +345,15 @@ mod tests {
         assert_eq!(word("I met Barnaby").as_deref(), Some("Barnaby"));
         assert_eq!(word("MAGNIFICENT").as_deref(), Some("magnificent"));
         assert_eq!(word("what? you and I?"), None);
+    }
+
+    #[test]
+    fn a_verb_is_not_taken_for_a_noun() {
+        let noun = |line| noun_of(line, &["Ross"]);
+        assert_eq!(noun("Where do you live, Ross?"), None);
+        assert_eq!(noun("My old dog snores"), None);
+        assert_eq!(noun("I repainted the shed today").as_deref(), Some("shed"));
+        assert_eq!(noun("We discovered Lisbon").as_deref(), Some("Lisbon"));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Reads a world file and reports every problem in it, each with its location.
 
+mod answers;
 mod cards;
 mod cast;
 mod context;

@@ -4,6 +4,7 @@
 //! Everything has a default, even what the schema requires: a file is first checked against the schema and its
 //! invalid values are removed, so that the rest can still be read and checked.
 
+use super::answers::AnswersTable;
 use super::{
     Access, DialectKind, ExchangeKind, InboxKind, Llm, Topic, TriggerStart, WhenWatched, WorldStage,
 };
@@ -46,6 +47,12 @@ pub struct WorldFile {
     /// nonsense.
     #[schemars(extend("maxProperties" = 1000))]
     pub dialects: BTreeMap<String, DialectTable>,
+    /// What everybody answers a person when no language model speaks, unless they have an answer of their own.
+    pub answers: AnswersTable,
+    /// Questions of your own, each with the words and phrases that ask it (bus = ["bus", "how long"]). Under the
+    /// name of a question that Parlor knows: more ways to ask it.
+    #[schemars(extend("maxProperties" = 1000))]
+    pub questions: BTreeMap<String, Vec<String>>,
     /// The cast: at least two, or one in a world in which people talk with characters.
     #[schemars(length(min = 1, max = CHARACTERS_MAX))]
     pub characters: Vec<CharacterTable>,
@@ -286,6 +293,8 @@ pub struct CharacterTable {
     /// Whom they like to travel with: slugs or names of characters.
     #[schemars(length(max = 100))]
     pub friends: Vec<String>,
+    /// What they answer a person when no language model speaks for them.
+    pub answers: AnswersTable,
 }
 
 /// The Big Five traits, each from 0 to 1.

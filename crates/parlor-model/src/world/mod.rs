@@ -1,6 +1,7 @@
 //! A world: cast, routing, memory, mechanics, dialects. [`World`] is the validated form that the rest of Parlor
 //! works with; [`file`] is the form that people write.
 
+pub mod answers;
 mod bots;
 mod cards;
 pub mod check;

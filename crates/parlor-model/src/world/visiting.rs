@@ -1,5 +1,6 @@
-//! A world's settings for visitors: its stage, its faces, and what they may do without an account.
+//! A world's settings for visitors: its stage, its faces, its answers, and what they may do without an account.
 
+use super::answers::ScriptedAnswers;
 use crate::card::Media;
 use crate::name::Slug;
 use schemars::JsonSchema;
@@ -16,6 +17,8 @@ pub struct Visiting {
     pub guests: bool,
     /// Pictures of the cast, by slug.
     pub faces: Arc<BTreeMap<Slug, Face>>,
+    /// What characters answer a person when no language model speaks for them.
+    pub answers: Arc<ScriptedAnswers>,
 }
 
 /// How the page draws a world.

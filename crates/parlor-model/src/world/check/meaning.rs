@@ -3,7 +3,7 @@
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
 use super::findings::Diagnosis;
-use super::{crisis, dialects, faces, places, routes};
+use super::{answers, crisis, dialects, faces, places, routes};
 use crate::injected_fault::{FaultTable, InjectedFault};
 use crate::json_schema::escape;
 use crate::name::Slug;
@@ -45,6 +45,7 @@ impl CheckContext<'_> {
         let topics = self.topics(&file.topics);
         self.model(file.llm.model.as_deref(), "/llm/model");
         let crisis = crisis::check(self, &file.crisis);
+        let answers = answers::check(self, &file, &cast);
         let faces = file.world.faces.as_deref();
         let faces = faces::find(self, faces, &mut cast.characters);
         let name = name?;
@@ -58,6 +59,7 @@ impl CheckContext<'_> {
                 stage: file.world.stage,
                 guests: file.world.guests,
                 faces: Arc::new(faces),
+                answers: Arc::new(answers),
             },
             pace,
             trigger: file.trigger,

@@ -1,0 +1,192 @@
+//! Cuts what a person typed into clauses of plainly spelled words.
+
+use super::english::{ClauseKind, ENGLISH, SOMEBODY};
+use crate::phrases::tail;
+use parlor_model::text::searchable;
+
+/// How many bytes of a line are read. The end is used, since that is what people expect an answer to.
+const READ_BYTES_MAX: usize = 2_000;
+const CLAUSE_ENDS: [char; 8] = ['.', '!', '?', ',', ';', ':', '\n', '…'];
+const QUESTION_WORDS: [&str; 6] = ["what", "where", "who", "how", "why", "when"];
+const HELPING_VERBS: [&str; 12] = [
+    "am", "is", "are", "was", "do", "does", "did", "have", "can", "could", "should", "would",
+];
+/// Words after which "I" or a question word goes on with the same clause: "do you know where I live".
+const LINKS: [&str; 16] = [
+    "that", "if", "because", "think", "say", "said", "know", "remember", "me", "about", "as",
+    "like", "than", "city", "town", "country",
+];
+
+#[derive(Debug, Clone)]
+pub(super) struct TypedWord {
+    /// In lower case, as `spellings` writes it.
+    pub(super) plain: String,
+    pub(super) written: String,
+}
+
+impl TypedWord {
+    fn plain(word: &str) -> Self {
+        Self {
+            plain: word.to_owned(),
+            written: word.to_owned(),
+        }
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct TypedClause {
+    /// The words after its openers.
+    pub(super) words: Vec<TypedWord>,
+    /// Those words as patterns see them.
+    pub(super) text: String,
+    /// Its openers and greetings: "oh hi".
+    pub(super) openers: Vec<String>,
+    pub(super) kind: ClauseKind,
+    /// The first other character that it names.
+    pub(super) other: Option<String>,
+}
+
+/// The names that a line may contain.
+pub(super) struct NamesAround<'a> {
+    /// Of the character who is spoken to.
+    pub(super) own: &'a str,
+    /// The name of another character, given a word of it.
+    pub(super) other: &'a dyn Fn(&str) -> Option<String>,
+}
+
+pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
+    let own = words_of(names.own);
+    let mut clauses = Vec::new();
+    for part in tail(line, READ_BYTES_MAX).split_inclusive(CLAUSE_ENDS) {
+        let words = without_address(words_of(part), &own);
+        if words.is_empty() {
+            // "You like jazz, Ross?"
+            if let Some(TypedClause { kind, .. }) = clauses.last_mut().filter(|_| asks(part)) {
+                *kind = ClauseKind::Asked;
+            }
+            continue;
+        }
+        let pieces = split(words);
+        let last = pieces.len() - 1;
+        for (at, words) in pieces.into_iter().enumerate() {
+            clauses.push(clause(words, at == last && asks(part), names));
+        }
+    }
+    clauses
+}
+
+fn asks(part: &str) -> bool {
+    part.ends_with('?')
+}
+
+/// The words of `text`, without fillers.
+pub(super) fn words_of(text: &str) -> Vec<TypedWord> {
+    let mut words = Vec::new();
+    for written in text.split_whitespace() {
+        let written = written.trim_matches(|c: char| !c.is_alphanumeric() && c != '&');
+        let lower = searchable(written);
+        let plain = lower.replace('\'', "");
+        let spellings = &ENGLISH.spellings;
+        if let Some(spelled) = spellings.get(&lower).or_else(|| spellings.get(&plain)) {
+            words.extend(spelled.split(' ').map(TypedWord::plain));
+        } else if !plain.is_empty() && !ENGLISH.fillers.contains(&plain) {
+            let written = written.to_owned();
+            words.push(TypedWord { plain, written });
+        }
+    }
+    words
+}
+
+pub(super) fn text_of(words: &[TypedWord]) -> String {
+    let plain: Vec<_> = words.iter().map(|word| word.plain.as_str()).collect();
+    plain.join(" ")
+}
+
+/// Leaves out the name of whoever is addressed, unless the person says that it is theirs, too.
+fn without_address(words: Vec<TypedWord>, own: &[TypedWord]) -> Vec<TypedWord> {
+    let mut kept: Vec<TypedWord> = Vec::with_capacity(words.len());
+    for word in words {
+        let is_theirs = matches!(kept.last().map(|last| &*last.plain), Some("is" | "am"));
+        if is_theirs || !own.iter().any(|part| part.plain == word.plain) {
+            kept.push(word);
+        }
+    }
+    kept
+}
+
+/// Splits where a new clause begins without punctuation: "i am nora whats yours".
+fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
+    let plain = |at: usize| words.get(at).map_or("", |word| word.plain.as_str());
+    let is_asking = |word: &str| QUESTION_WORDS.contains(&word) || HELPING_VERBS.contains(&word);
+    let mut pieces = Vec::new();
+    let mut piece: Vec<TypedWord> = Vec::new();
+    for (at, word) in words.iter().enumerate() {
+        let before = piece.last().map_or("", |word| word.plain.as_str());
+        let (this, next) = (plain(at), plain(at + 1));
+        let is_linked = is_asking(before) || LINKS.contains(&before);
+        let is_origin = this == "from" && is_introduction(&piece);
+        let begins = match this {
+            "and" | "but" => {
+                is_asking(next)
+                    || matches!(next, "i" | "my" | "we")
+                    || (matches!(next, "you" | "yours") && at + 2 == words.len())
+            }
+            _ if matches!(before, "and" | "but") || is_linked => false,
+            "i" => true,
+            "my" => matches!(next, "name" | "names"),
+            "do" | "are" => next == "you" && !piece.iter().any(|word| is_asking(&word.plain)),
+            _ => {
+                QUESTION_WORDS.contains(&this)
+                    && (HELPING_VERBS.contains(&next) || matches!(next, "about" | "old"))
+            }
+        };
+        if (begins || is_origin) && !piece.is_empty() {
+            pieces.push(std::mem::take(&mut piece));
+        }
+        if is_origin {
+            piece.extend(["i", "am"].map(TypedWord::plain));
+        }
+        piece.push(word.clone());
+    }
+    pieces.push(piece);
+    pieces
+}
+
+/// True for "I am Nora" and "my name is Nora".
+fn is_introduction(words: &[TypedWord]) -> bool {
+    words.split_last().is_some_and(|(name, start)| {
+        matches!(text_of(start).as_str(), "i am" | "my name is") && !name.plain.ends_with("ing")
+    })
+}
+
+fn clause(mut words: Vec<TypedWord>, has_mark: bool, names: &NamesAround<'_>) -> TypedClause {
+    let opens = |word: &&TypedWord| {
+        ENGLISH.openers.contains(&word.plain) || ENGLISH.greetings.contains(&word.plain)
+    };
+    let count = words.iter().take_while(opens).count();
+    let openers = words.drain(..count).map(|word| word.plain).collect();
+    let mut other = None;
+    let mut seen = Vec::with_capacity(words.len());
+    for word in &words {
+        let name = (names.other)(&word.plain);
+        seen.push(if name.is_some() {
+            SOMEBODY
+        } else {
+            &word.plain
+        });
+        other = other.or(name);
+    }
+    let text = seen.join(" ");
+    let kind = if has_mark || ENGLISH.asks.is_match(&text) {
+        ClauseKind::Asked
+    } else {
+        ClauseKind::Stated
+    };
+    TypedClause {
+        words,
+        text,
+        openers,
+        kind,
+        other,
+    }
+}

@@ -1,0 +1,85 @@
+//! What one clause means.
+
+use super::clauses::{TypedClause, TypedWord};
+use super::english::{ClauseForm, ClauseKind, ENGLISH};
+use crate::grammar::is_stop_word;
+use parlor_model::name::NAME_CHARS_MAX;
+
+/// A clause of more words says more than its opener does: "hey, the roof is leaking".
+pub(super) const PASSING_WORDS_MAX: usize = 2;
+const NAME_WORDS_MAX: usize = 2;
+
+pub(super) struct ClauseMeaning {
+    pub(super) form: &'static ClauseForm,
+    /// The name that the person gives.
+    pub(super) name: Option<String>,
+}
+
+/// The first form that a clause has, among those that are `wanted`. `has_greeted`: its line has a greeting.
+pub(super) fn meaning(
+    clause: &TypedClause,
+    has_greeted: bool,
+    wanted: impl Fn(&ClauseForm) -> bool,
+) -> Option<ClauseMeaning> {
+    let forms = || ENGLISH.forms.iter().filter(|form| wanted(form));
+    let mut fitting = forms().filter(|form| form.when.is_none_or(|kind| kind == clause.kind));
+    let of_words = fitting.find_map(|form| {
+        let found = form.patterns.find(&clause.text)?;
+        if form.means != "introduced" {
+            return Some(ClauseMeaning { form, name: None });
+        }
+        let before = clause.text[..found.end()].split_whitespace().count();
+        let after = clause.words.get(before..)?;
+        let name = if form.is_unsure {
+            likely_name(after, has_greeted)
+        } else {
+            name_in(after)
+        };
+        name.is_some().then_some(ClauseMeaning { form, name })
+    });
+    let is_passing = match clause.kind {
+        ClauseKind::Asked => clause.words.is_empty(),
+        ClauseKind::Stated => clause.words.len() <= PASSING_WORDS_MAX,
+    };
+    let of_opener = || {
+        let openers = || clause.openers.iter().filter(|_| is_passing);
+        let form = forms().find(|form| openers().any(|it| form.patterns.is_match(it)))?;
+        Some(ClauseMeaning { form, name: None })
+    };
+    of_words.or_else(of_opener)
+}
+
+pub(super) fn has_greeting(clauses: &[TypedClause]) -> bool {
+    let mut openers = clauses.iter().flat_map(|clause| &clause.openers);
+    openers.any(|word| ENGLISH.greetings.contains(word))
+}
+
+/// The name that `words` begin with, where one is expected.
+pub(super) fn name_in(words: &[TypedWord]) -> Option<String> {
+    let (first, rest) = words.split_first()?;
+    if !first.plain.starts_with(char::is_alphabetic) || matches!(&*first.plain, "not" | "a" | "the")
+    {
+        return None;
+    }
+    let mut letters = first.written.chars();
+    let mut name: String = letters.next()?.to_uppercase().chain(letters).collect();
+    let more = rest.iter().take(NAME_WORDS_MAX - 1);
+    for word in more.take_while(|word| has_capital(word) && !is_stop_word(&word.plain)) {
+        name = format!("{name} {}", word.written);
+    }
+    (name.chars().count() <= NAME_CHARS_MAX).then_some(name)
+}
+
+/// The name that `words` begin with, after words that more often lead to something else: "I am".
+fn likely_name(words: &[TypedWord], has_greeted: bool) -> Option<String> {
+    let first = words.first()?;
+    let is_verb = first.plain.ends_with("ing") || first.plain.ends_with("ed");
+    let is_alone = has_greeted && words.len() == 1 && !is_verb;
+    let is_other_word = ENGLISH.not_names.contains(&first.plain)
+        || (!has_capital(first) && is_stop_word(&first.plain));
+    name_in(words).filter(|_| (has_capital(first) || is_alone) && !is_other_word)
+}
+
+fn has_capital(word: &TypedWord) -> bool {
+    word.written.starts_with(char::is_uppercase) && word.written.contains(char::is_lowercase)
+}

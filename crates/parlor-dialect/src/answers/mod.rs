@@ -1,0 +1,283 @@
+//! Answers a person from a world's `[answers]`, in front of any scripted dialect.
+//!
+//! A line is cut into [`clauses`]. Each has a [`meaning`] by the forms of [`english`], or asks one of the world's
+//! own questions, which are cues as in a grammar. That gives the [`points`] to answer, and each answer is expanded
+//! as a rule of a grammar. The dialect itself speaks where the world has no answer, and between characters.
+//!
+//! Nothing is kept from one line to the next: what the person has [`told`] is read from the prompt.
+
+mod clauses;
+mod english;
+mod meaning;
+mod points;
+mod told;
+
+use crate::grammar::{CueId, CueIndex, Grammar};
+use async_trait::async_trait;
+use clauses::{TypedClause, text_of, words_of};
+use foldhash::HashMap;
+use parlor_model::nameless::{NAMELESS, said_to};
+use parlor_model::text::searchable;
+use parlor_model::world::answers::ScriptedAnswers;
+use parlor_model::{Character, ChatTask, CrisisHelp, Origin, Prompt, Purpose, Slug, World};
+use parlor_ports::dialect::{Dialect, Utterance};
+use parlor_ports::error::PortResult;
+use points::{HeardLine, LinePoint};
+use std::sync::Arc;
+
+/// A sentence is said this often in a talk, and no more while there is another.
+const SAID_MAX: usize = 2;
+/// Sentences with fewer words may come as often as they like: "And you?"
+const SENTENCE_WORDS_MIN: usize = 3;
+/// Lines that ask nothing about the speaker, so that everybody's answers suit them as well as their own.
+#[rustfmt::skip] // one word a line would be half a page
+const SMALL_TALK: [&str; 19] = [
+    "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
+    "introduced", "told", "remembered", "not-told", "no-name", "again", "unknown", "listening",
+];
+
+/// A world's answers, and what they need to know about its cast.
+pub(crate) struct AnswerBook {
+    answers: Arc<ScriptedAnswers>,
+    /// The world's own questions, numbered in the order of their names.
+    questions: CueIndex,
+    crisis: Arc<CrisisHelp>,
+    /// The cast of the world's file. Characters that people made may be private.
+    cast: HashMap<Slug, Arc<Character>>,
+    /// Who has this word in their name; `None` if several have.
+    by_word: HashMap<String, Option<Arc<Character>>>,
+    /// The names of the places, by slug.
+    places: HashMap<Slug, String>,
+}
+
+impl AnswerBook {
+    /// `None` for a world without answers.
+    pub(crate) fn of(world: &World) -> Option<Self> {
+        let answers = Some(&world.visiting.answers).filter(|it| !it.is_empty())?;
+        let mut questions = CueIndex::default();
+        for (id, phrases) in (0..).map(CueId).zip(answers.questions.values()) {
+            for phrase in phrases {
+                questions.add(&searchable(phrase), id);
+            }
+        }
+        let cast = || world.cast.iter().filter(|it| it.origin == Origin::World);
+        let mut by_word = HashMap::default();
+        for character in cast() {
+            for word in searchable(&character.name).split_whitespace() {
+                let entry = by_word.entry(word.replace('\'', ""));
+                entry
+                    .and_modify(|taken| *taken = None)
+                    .or_insert_with(|| Some(character.clone()));
+            }
+        }
+        let places = world.places.iter();
+        Some(Self {
+            answers: answers.clone(),
+            questions,
+            // A world that shows no help still must not say such a line back.
+            crisis: world.crisis.clone().unwrap_or_default(),
+            cast: cast().map(|it| (it.slug.clone(), it.clone())).collect(),
+            by_word,
+            places: places
+                .map(|it| (it.slug.clone(), it.name.to_string()))
+                .collect(),
+        })
+    }
+
+    /// False for a line that is never said back, nor answered from the book.
+    fn is_harmless(&self, line: &str) -> bool {
+        self.crisis.recognise(line).is_none()
+    }
+
+    /// The name of somebody else who has `word` in their name: in the cast, or at the table.
+    fn name_with(&self, word: &str, prompt: &Prompt) -> Option<String> {
+        let of_cast = self.by_word.get(word).and_then(Option::as_ref);
+        let of_cast = of_cast.filter(|it| it.slug != prompt.speaker.slug);
+        let mut present = prompt.present.iter();
+        let here = || present.find(|it| it.eq_ignore_ascii_case(word) && !prompt.to.contains(it));
+        let name = of_cast.map(|it| &it.name).or_else(here)?;
+        Some(name.to_string()).filter(|_| *name != prompt.speaker.name)
+    }
+
+    fn slug_of(&self, name: &str) -> Option<&Slug> {
+        let found = self.cast.values().find(|it| it.name == name);
+        found.map(|it| &it.slug)
+    }
+
+    /// The first of the world's own questions that a clause asks and the speaker can answer.
+    fn own_question(&self, clause: &TypedClause, me: &Character) -> Option<&str> {
+        let written = clause.words.iter().map(|word| searchable(&word.written));
+        let written: Vec<_> = clause.openers.iter().cloned().chain(written).collect();
+        let texts = [written.join(" "), text_of(&clause.words)];
+        let cues = texts.iter().flat_map(|text| self.questions.find(text).cues);
+        let mut names = cues.filter_map(|cue| self.answers.questions.keys().nth(cue.0.into()));
+        names.find(|name| self.has(name, me)).map(String::as_str)
+    }
+
+    fn has(&self, question: &str, me: &Character) -> bool {
+        !self.own(question, me).is_empty() || !self.answers.everybody.to(question).is_empty()
+    }
+
+    fn own(&self, question: &str, me: &Character) -> &[String] {
+        let own = self.answers.by_character.get(&me.slug);
+        let own = own.filter(|_| me.origin == Origin::World);
+        own.map_or(&[], |table| table.to(question))
+    }
+
+    /// The words of the symbols that every answer may use, as far as they have any.
+    fn values(&self, prompt: &Prompt, name: Option<&str>) -> Vec<(&'static str, String)> {
+        let me = &prompt.speaker;
+        let home = me.place.as_ref().and_then(|slug| self.places.get(slug));
+        let friend = prompt.dice.roll("answers.friend").pick(&me.friends);
+        let friend = friend.and_then(|slug| self.cast.get(slug));
+        // Nobody is called by a name that is somebody else's here.
+        let is_taken = |name: &&str| {
+            let mut words = words_of(name).into_iter();
+            **name == *me.name || words.any(|word| self.name_with(&word.plain, prompt).is_some())
+        };
+        let own_name = prompt.to.first().filter(|it| !it.starts_with(NAMELESS));
+        let you = name.filter(|name| !is_taken(name));
+        let you = you.or(own_name.map(|it| it.as_str())).unwrap_or(NAMELESS);
+        let values = [
+            ("you", Some(you.to_owned())),
+            ("home", home.cloned()),
+            ("here", prompt.place.clone()),
+            ("friend", friend.map(|it| it.name.to_string())),
+        ];
+        let known = values.into_iter();
+        known.filter_map(|(it, words)| Some((it, words?))).collect()
+    }
+
+    /// The answer to a point that was said least often. `None` if the speaker has none.
+    fn answer(&self, point: &LinePoint, prompt: &Prompt, name: Option<&str>) -> Option<String> {
+        let mut values = self.values(prompt, name);
+        values.extend(point.given.clone());
+        let values: Vec<_> = values.iter().map(|(it, words)| (*it, &**words)).collect();
+        let mut roll = prompt.dice.roll(&format!("answers/{}", point.question));
+        let mut best = None;
+        for (rank, (rules, delay)) in self.choices(point, prompt).into_iter().enumerate() {
+            for rule in rules.iter().filter(|rule| is_whole(rule, &values, prompt)) {
+                let Some(text) = Grammar::fill(rule, prompt, &values, &mut roll) else {
+                    continue;
+                };
+                let text = if values.contains(&("you", NAMELESS)) {
+                    said_to(&[NAMELESS.into()], text)
+                } else {
+                    text
+                };
+                let times = times_said(&text, prompt);
+                let order = (times >= SAID_MAX, times + delay, rank, roll.bits());
+                if best.as_ref().is_none_or(|(least, _)| order < *least) {
+                    best = Some((order, text));
+                }
+            }
+            if best.is_none() && delay == 0 && rank > 0 {
+                // Only `again` is left, and nothing was said a first time.
+                return None;
+            }
+        }
+        best.map(|(_, text)| text)
+    }
+
+    /// The lists to choose an answer from, best first, each with how often those before it are said first.
+    fn choices(&self, point: &LinePoint, prompt: &Prompt) -> Vec<(&[String], usize)> {
+        let (question, me) = (point.question.as_str(), &*prompt.speaker);
+        let (own, common) = (self.own(question, me), self.answers.everybody.to(question));
+        if SMALL_TALK.contains(&question) {
+            return vec![(own, 0), (common, 0)];
+        }
+        let common = if own.is_empty() { common } else { &[] };
+        let again = [self.own("again", me), self.answers.everybody.to("again")];
+        vec![(own, 0), (common, 0), (again[0], 1), (again[1], 1)]
+    }
+}
+
+/// False for an answer with a symbol that has no words here.
+fn is_whole(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
+    let me = &prompt.speaker;
+    let has_words = |symbol: &str| match symbol {
+        "like" if !me.likes.is_empty() => true,
+        "catchphrase" => !me.catchphrases.is_empty(),
+        _ => values.iter().any(|(known, _)| *known == symbol),
+    };
+    let symbols = ["home", "here", "friend", "told", "like", "catchphrase"];
+    let mut lacking = symbols.into_iter().filter(|symbol| !has_words(symbol));
+    !lacking.any(|symbol| rule.contains(&format!("#{symbol}")))
+}
+
+/// How often the speaker has said `text`, or one of its sentences.
+fn times_said(text: &str, prompt: &Prompt) -> usize {
+    let lines = prompt.memory.iter();
+    let own = lines.filter(|line| line.from == prompt.speaker.name);
+    let sentences = text.split_inclusive(['.', '!', '?']).map(str::trim);
+    let long = sentences.filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN);
+    let times = |it: &str| own.clone().filter(|line| line.text.contains(it)).count();
+    long.chain([text]).map(times).max().unwrap_or(0)
+}
+
+/// A scripted dialect that answers people from its world's book first.
+pub(crate) struct AnsweringDialect {
+    book: Arc<AnswerBook>,
+    script: Arc<dyn Dialect>,
+    /// The script, if it has cues.
+    grammar: Option<Arc<Grammar>>,
+}
+
+impl AnsweringDialect {
+    pub(crate) fn new(
+        book: Arc<AnswerBook>,
+        script: Arc<dyn Dialect>,
+        grammar: Option<Arc<Grammar>>,
+    ) -> Self {
+        Self {
+            book,
+            script,
+            grammar,
+        }
+    }
+
+    /// The book's reply to a person. `None` if the script should speak.
+    fn reply(&self, prompt: &Prompt) -> Option<String> {
+        let answers = prompt.chat.as_ref()?.task == ChatTask::Answer;
+        let line = prompt.heard().filter(|_| answers)?.text.as_str();
+        let grammar = self.grammar.as_deref();
+        let is_grief = grammar.is_some_and(|grammar| grammar.is_about_grief(line));
+        if prompt.purpose != Purpose::Reply || is_grief || !self.book.is_harmless(line) {
+            return None;
+        }
+        let heard = HeardLine::of(&self.book, prompt)?;
+        let mut points = heard.points();
+        if points.is_empty() {
+            let slug = prompt.speaker.slug.as_str();
+            let cued = grammar.filter(|grammar| grammar.has_reply_to(line, slug));
+            let own = cued.and_then(|grammar| grammar.line(prompt));
+            if let Some(own) = own.filter(|own| times_said(own, prompt) == 0) {
+                return Some(own);
+            }
+            points.push(LinePoint::of("listening"));
+        }
+        let name = heard.told.name.as_deref();
+        let answer = |point: &LinePoint| self.book.answer(point, prompt, name);
+        let mut said: Vec<_> = points.iter().filter_map(answer).collect();
+        said.dedup();
+        (!said.is_empty()).then(|| said.join(" "))
+    }
+}
+
+#[async_trait]
+impl Dialect for AnsweringDialect {
+    async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
+        match self.reply(prompt) {
+            Some(text) => Ok(Utterance::new(text)),
+            None => self.script.speak(prompt).await,
+        }
+    }
+
+    fn looks_back(&self) -> Option<u32> {
+        self.script.looks_back()
+    }
+
+    fn shows_feelings(&self) -> bool {
+        self.script.shows_feelings()
+    }
+}

@@ -1,0 +1,229 @@
+//! The points of a person's line that call for an answer.
+
+use super::AnswerBook;
+use super::clauses::{NamesAround, TypedClause, clauses, words_of};
+use super::english::{ClauseForm, ClauseKind};
+use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, has_greeting, meaning, name_in};
+use super::told::{ToldSoFar, said_back, stems};
+use crate::grammar::STRONG_FEELING;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::world::answers::{ABOUT, TOLD};
+use parlor_model::{Prompt, PromptLine};
+
+/// How many points of one line are answered.
+const POINTS_MAX: usize = 3;
+/// What is answered only in a line that says nothing else.
+const PASSING: [&str; 3] = ["hello", "laugh", "okay"];
+/// What a world's own question never replaces.
+const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
+
+/// Something to answer.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct LinePoint {
+    /// Its key in a table of answers.
+    pub(super) question: String,
+    /// A symbol that the answer may use, and its words.
+    pub(super) given: Option<(&'static str, String)>,
+}
+
+impl LinePoint {
+    pub(super) fn of(question: &str) -> Self {
+        Self {
+            question: question.to_owned(),
+            given: None,
+        }
+    }
+
+    fn with(question: &str, symbol: &'static str, words: String) -> Self {
+        Self {
+            given: Some((symbol, words)),
+            ..Self::of(question)
+        }
+    }
+}
+
+/// The latest line of a prompt, as its speaker understands it.
+pub(super) struct HeardLine<'a> {
+    book: &'a AnswerBook,
+    prompt: &'a Prompt,
+    line: &'a PromptLine,
+    clauses: Vec<TypedClause>,
+    /// The clauses of the person's line before this one.
+    before: Vec<TypedClause>,
+    /// The name that the whole line consists of, in answer to the speaker's question.
+    bare_name: Option<String>,
+    pub(super) told: ToldSoFar,
+}
+
+impl<'a> HeardLine<'a> {
+    /// `None` unless the latest line is somebody else's.
+    pub(super) fn of(book: &'a AnswerBook, prompt: &'a Prompt) -> Option<Self> {
+        let me = &prompt.speaker;
+        let line = prompt.heard().filter(|line| line.from != me.name)?;
+        let names = NamesAround {
+            own: &me.name,
+            other: &|word| book.name_with(word, prompt),
+        };
+        let mut heard = Self {
+            book,
+            prompt,
+            line,
+            clauses: Vec::new(),
+            before: Vec::new(),
+            bare_name: None,
+            told: ToldSoFar::default(),
+        };
+        let is_named = |name: &str| !name.starts_with(NAMELESS);
+        heard.told.name = Some(line.from.to_string()).filter(|name| is_named(name));
+        let mut is_name_wanted = false;
+        for said in &prompt.memory {
+            if said.from == me.name {
+                is_name_wanted = said.text.ends_with("your name?");
+            } else if said.from == line.from {
+                heard.read(&said.text, &names, is_name_wanted);
+                is_name_wanted = false;
+            }
+        }
+        Some(heard)
+    }
+
+    fn read(&mut self, text: &str, names: &NamesAround<'_>, is_name_wanted: bool) {
+        let is_harmless = self.book.is_harmless(text);
+        let read = is_harmless.then(|| clauses(text, names));
+        self.before = std::mem::replace(&mut self.clauses, read.unwrap_or_default());
+        self.told.add(&self.clauses);
+        self.bare_name = match self.clauses.as_slice() {
+            [only]
+                if is_name_wanted && only.words.len() == 1 && only.kind == ClauseKind::Stated =>
+            {
+                name_in(&only.words).filter(|_| meaning(only, false, |_| true).is_none())
+            }
+            _ => None,
+        };
+        if self.bare_name.is_some() {
+            self.told.name.clone_from(&self.bare_name);
+        }
+    }
+
+    /// What to answer, in the order of the line. Empty for a remark that no answer is about.
+    pub(super) fn points(&self) -> Vec<LinePoint> {
+        if let Some(name) = &self.bare_name {
+            return vec![LinePoint::with("introduced", "you", name.clone())];
+        }
+        if self.line.sentiment <= -STRONG_FEELING {
+            return vec![LinePoint::of("insult")];
+        }
+        let mut points: Vec<LinePoint> = Vec::new();
+        let mut left = Vec::new();
+        let mut is_question_met = false;
+        for clause in &self.clauses {
+            match self.point(clause).filter(|point| self.has(&point.question)) {
+                Some(point) => {
+                    is_question_met |= clause.kind == ClauseKind::Asked;
+                    add(&mut points, point);
+                }
+                None => left.push(clause),
+            }
+        }
+        if !is_question_met && left.iter().any(|it| it.kind == ClauseKind::Asked) {
+            points.push(LinePoint::of("unknown"));
+        }
+        let is_passing = |point: &LinePoint| PASSING.contains(&point.question.as_str());
+        let says_more = left.iter().any(|it| it.words.len() > PASSING_WORDS_MAX);
+        if says_more || !points.iter().all(is_passing) {
+            points.retain(|point| !is_passing(point));
+        } else {
+            points.truncate(1);
+        }
+        if points.iter().any(|point| point.question == "good-night") {
+            points.retain(|point| point.question != "goodbye");
+        }
+        if points.is_empty() && self.line.sentiment >= STRONG_FEELING {
+            points.push(LinePoint::of("praise"));
+        }
+        points.split_off(points.len().saturating_sub(POINTS_MAX))
+    }
+
+    fn has(&self, question: &str) -> bool {
+        self.book.has(question, &self.prompt.speaker)
+    }
+
+    fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
+        let meant = meaning(clause, has_greeting(&self.clauses), |_| true);
+        let means = meant.as_ref().map_or("", |meant| &meant.form.means);
+        let own = self.book.own_question(clause, &self.prompt.speaker);
+        if let Some(own) = own.filter(|_| !ABOUT_THE_PERSON.contains(&means)) {
+            return Some(LinePoint::of(own));
+        }
+        let Some(ClauseMeaning { form, name }) = meant else {
+            return self.liked(clause);
+        };
+        Some(match form.means.as_str() {
+            "and-you" => LinePoint::of(self.handed_back()),
+            "introduced" => LinePoint::with("introduced", "you", name?),
+            "opinion" => self.opinion(clause.other.clone()?),
+            "told" => LinePoint::with("told", TOLD, said_back(clause)?),
+            "remembered" => match self.told.recall(form, clause) {
+                none if none.is_empty() => self.not_told(form),
+                told => LinePoint::with("remembered", TOLD, told.join(" and ")),
+            },
+            "good-night" if !self.has("good-night") => LinePoint::of("goodbye"),
+            question => LinePoint::of(question),
+        })
+    }
+
+    fn not_told(&self, form: &ClauseForm) -> LinePoint {
+        let is_name = form.subjects == ["name"] && self.has("no-name");
+        LinePoint::of(if is_name { "no-name" } else { "not-told" })
+    }
+
+    fn opinion(&self, other: String) -> LinePoint {
+        let slug = self.book.slug_of(&other);
+        let own = slug.map(|slug| format!("{ABOUT}{slug}"));
+        let own = own.filter(|question| self.has(question));
+        LinePoint::with(own.as_deref().unwrap_or("opinion"), "other", other)
+    }
+
+    /// A question that names something the speaker likes.
+    fn liked(&self, clause: &TypedClause) -> Option<LinePoint> {
+        let is_named = |like: &&String| {
+            let words = words_of(like);
+            let last = stems(&words).last();
+            stems(&clause.words).any(|stem| Some(stem) == last)
+        };
+        let like = self.prompt.speaker.likes.iter().find(is_named)?;
+        (clause.kind == ClauseKind::Asked).then(|| LinePoint::with("liked", "like", like.clone()))
+    }
+
+    /// The question that "And you?" stands for: that which the person has just answered.
+    fn handed_back(&self) -> &'static str {
+        let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
+        let mut latest = self.before.iter().chain(&self.clauses).rev();
+        let question = latest.find_map(|clause| {
+            let form = meaning(clause, true, tells)?.form;
+            match (
+                form.means.as_str(),
+                form.subjects.first().map(String::as_str),
+            ) {
+                ("introduced", _) => Some("who"),
+                ("good-day" | "bad-day", _) => Some("how-are-you"),
+                ("told", Some("origin")) => Some("home"),
+                ("told", subject) => subject.or(Some("unknown")),
+                _ => None,
+            }
+        });
+        question.unwrap_or("how-are-you")
+    }
+}
+
+/// Adds a point. Several things that are told, or asked for, are said back in one answer.
+fn add(points: &mut Vec<LinePoint>, point: LinePoint) {
+    let Some(same) = points.iter_mut().find(|it| it.question == point.question) else {
+        return points.push(point);
+    };
+    if let (Some((TOLD, told)), Some((_, more))) = (&mut same.given, point.given)
+        && !told.contains(&more)
+    {
+        *told = format!("{told} and {more}");
+    }
+}

@@ -1,0 +1,177 @@
+//! A world's answers to a person: what is recognised, what is remembered, and what the check says.
+
+use crate::support::{line, load, worlds};
+use futures::executor::block_on;
+use parlor_dialect::registry;
+use parlor_model::world::answers::SHARED_QUESTIONS;
+use parlor_model::{Dice, Prompt, Purpose, World};
+use std::collections::HashMap;
+use uuid::Uuid;
+
+const CAST: &str = "[[characters]]\nname = \"Ross\"\nlikes = [\"old maps\"]\n[[characters]]\nname = \"Rachel Green\"\n";
+
+/// A world in which each answer is the name of its question.
+fn labelled(dialect: &str) -> World {
+    let answer = |(name, _): &(&str, &str)| match *name {
+        "told" | "remembered" => format!("{name} = [\"<{name} #told#>\"]\n"),
+        "introduced" => format!("{name} = [\"<{name} #you#>\"]\n"),
+        "opinion" => format!("{name} = [\"<{name} #other#>\"]\n"),
+        _ => format!("{name} = [\"<{name}>\"]\n"),
+    };
+    let answers: String = SHARED_QUESTIONS.iter().map(answer).collect();
+    let own = "bus = [\"<bus>\"]\n[questions]\nbus = [\"next bus\"]\nhome = [\"wo wohnst du\"]";
+    let source = format!(
+        "[world]\nname = \"w\"\n[dialects.d]\n{dialect}\n[answers]\n{answers}{own}\n{CAST}"
+    );
+    load(&source).unwrap_or_else(|problems| panic!("{problems}"))
+}
+
+/// The answers of `slug` to each of a nameless person's lines.
+fn talk(world: &World, slug: &str, lines: &[&str]) -> Vec<String> {
+    let dialects = registry::build(world, None).unwrap();
+    let me = world.find(slug).unwrap();
+    let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
+    prompt.to = vec!["Guest".into()];
+    prompt.chat = Some(Box::default());
+    let answer = |(n, text): (u64, &&str)| {
+        prompt.dice = Dice::new(n, Uuid::nil());
+        prompt.memory.push(line("Guest", text, 0.0));
+        let said = block_on(dialects[&me.dialect].speak(&prompt)).unwrap().text;
+        prompt.memory.push(line(&me.name, &said, 0.0));
+        said
+    };
+    (0..).zip(lines).map(answer).collect()
+}
+
+/// Each row is a person's lines, separated by bars, and the answer to the last.
+fn assert_answers(rows: &[(&str, &str)]) {
+    let world = labelled("kind = \"gibberish\"");
+    let wrong = rows.iter().filter_map(|(lines, expected)| {
+        let said = talk(&world, "ross", &lines.split('|').collect::<Vec<_>>()).pop()?;
+        (said != *expected).then(|| format!("{lines}: {said}, not {expected}"))
+    });
+    assert_eq!(wrong.collect::<Vec<_>>(), [""; 0]);
+}
+
+#[test]
+fn a_question_is_recognised_however_it_is_typed() {
+    assert_answers(&[
+        ("Where do you live?", "<home>"),
+        ("ross where do u live", "<home>"),
+        ("WHERE ARE YOU FROM", "<home>"),
+        ("Hi Ross! What’s your job?", "<work>"),
+        ("hey how r u", "<how-are-you>"),
+        ("whats ur name and what do you do", "<who> <work>"),
+        ("got any siblings", "<family>"),
+        ("hello there", "<hello>"),
+        ("Thanks, good night!", "<thanks> <good-night>"),
+        ("what do u think of rachel", "<opinion Rachel Green>"),
+        ("Do you collect maps?", "<liked>"),
+        ("I'm fine, and you?", "<good-day> <how-are-you>"),
+        ("I live in Oslo and you", "<told you live in Oslo> <home>"),
+        ("Ross, when's the next bus", "<bus>"),
+        ("Wo wohnst du?", "<home>"),
+        ("Hi! What is the capital of Peru?", "<unknown>"),
+        ("Hello, the roof is leaking again.", "<listening>"),
+        ("🙂", "<listening>"),
+    ]);
+}
+
+#[test]
+fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
+    assert_answers(&[
+        ("hi im nora", "<introduced Nora>"),
+        ("I'm Élodie.", "<introduced Élodie>"),
+        ("I'm Portuguese.", "<listening>"),
+        ("hi im tired", "<bad-day>"),
+        ("My name is Dana. What's yours?", "<introduced Dana> <who>"),
+        ("What's my name?", "<no-name>"),
+        (
+            "I'm Nora from Lisbon|who am i and where am i from",
+            "<remembered your name is Nora and you are from Lisbon>",
+        ),
+        (
+            "I live in Bristol.|We moved to Glasgow.|Where do I live?",
+            "<remembered you moved to Glasgow>",
+        ),
+        (
+            "I have a dog called Rex.|what's my dog's name",
+            "<remembered you have a dog called Rex>",
+        ),
+        (
+            "I'm a nurse|Do you remember what I do?",
+            "<remembered you are a nurse>",
+        ),
+        ("I don't live in Lisbon.|Where do I live?", "<not-told>"),
+        ("My sister lives in Rome.|Where do I live?", "<not-told>"),
+        (
+            "My favourite colour is blue.|What is my favourite food?",
+            "<not-told>",
+        ),
+        (
+            "I live in x#me#x.|Where do I live?",
+            "<remembered you live in x#me#x>",
+        ),
+        (
+            "I live in Lisbon and I want to kill myself.|Where do I live?",
+            "<not-told>",
+        ),
+    ]);
+}
+
+#[test]
+fn every_kind_of_scripted_dialect_has_the_answers_but_only_for_people() {
+    for dialect in [
+        "kind = \"gibberish\"",
+        "kind = \"markov\"\nfile = \"chatter.markov\"",
+        "kind = \"grammar\"\nrules = { origin = \"Hm.\" }",
+        "kind = \"template\"\nrules = { neutral = [\"Hm.\"] }",
+    ] {
+        let world = labelled(dialect);
+        assert_eq!(talk(&world, "ross", &["who are you"]), ["<who>"]);
+        let dialects = registry::build(&world, None).unwrap();
+        let between_characters = crate::support::reply("Who are you?");
+        let said = block_on(dialects["d"].speak(&between_characters)).unwrap();
+        assert!(!said.text.contains('<'), "{dialect}: {said:?}");
+    }
+}
+
+#[test]
+fn no_sentence_comes_three_times_in_a_talk() {
+    let lines = ["Where do you work?", "Why is ice slippery?", "It rained."].repeat(5);
+    for name in ["friends", "companions", "hogwarts"] {
+        let source = std::fs::read_to_string(worlds().join(format!("{name}.toml"))).unwrap();
+        let world = load(&source).unwrap_or_else(|problems| panic!("{problems}"));
+        for character in &world.cast {
+            let said = talk(&world, character.slug.as_str(), &lines);
+            let mut times: HashMap<&str, u32> = HashMap::new();
+            for sentence in said.iter().flat_map(|it| it.split(['.', '!', '?'])) {
+                *times.entry(sentence.trim()).or_default() += 1;
+            }
+            times.retain(|sentence, times| *times > 2 && sentence.split(' ').count() > 2);
+            assert!(times.is_empty(), "{}: {times:?}", character.name);
+        }
+    }
+}
+
+#[test]
+fn a_mistake_in_the_answers_is_told_with_its_place_and_remedy() {
+    for (tables, parts) in [
+        ("[answers]\nwrok = [\"a\"]", ["toml:4:", "mean 'work'"]),
+        ("[answers]\nbus = [\"a\"]", ["toml:4:", "under [questions]"]),
+        ("[answers]\nabout-ros = [\"a\"]", ["toml:4:", "mean 'ross'"]),
+        ("[answers]\nwho = [\"#nme#\"]", ["toml:4:8", "may use #me#"]),
+        ("[answers]\nwho = [\"#told#\"]", ["'told'", "'remembered'"]),
+        ("[answers]\nwho = [\"No. #1\"]", ["toml:4:8", "write \\#"]),
+        ("[answers]\nwho = \"a\"", ["toml:4:", "list"]),
+        (
+            "[questions]\nbus = [\"bus\"]",
+            ["toml:4:", "nobody answers"],
+        ),
+        ("[questions]\nbus = [\"?\"]", ["toml:4:", "needs words"]),
+    ] {
+        let source = format!("[world]\nname = \"w\"\n{tables}\n{CAST}");
+        let problems = load(&source).unwrap_err().to_string();
+        assert!(parts.iter().all(|it| problems.contains(it)), "{problems}");
+    }
+}

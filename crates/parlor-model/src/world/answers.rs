@@ -1,0 +1,120 @@
+//! What characters answer a person when no language model speaks for them.
+
+use crate::name::Slug;
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::Deserialize;
+use serde_json::{Map, json};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// The kinds of line that Parlor recognises in every world, each with what it answers.
+#[rustfmt::skip] // a table
+pub const SHARED_QUESTIONS: [(&str, &str); 46] = [
+    ("hello", "A greeting."),
+    ("how-are-you", "How are you? How was your day?"),
+    ("doing", "What are you doing? Any plans?"),
+    ("who", "Who are you? What is your name?"),
+    ("age", "How old are you?"),
+    ("work", "What do you do for a living?"),
+    ("home", "Where do you live? Where are you from?"),
+    ("family", "Do you have a family?"),
+    ("love", "Are you married, or seeing anybody?"),
+    ("friends", "Who are your friends?"),
+    ("pets", "Do you have pets?"),
+    ("likes", "What do you like? What are your hobbies?"),
+    ("liked", "A question about one of the character's likes, which is #like#."),
+    ("dislikes", "What can't you stand?"),
+    ("food", "What do you like to eat or drink?"),
+    ("music", "What music do you like?"),
+    ("books", "What do you read or watch?"),
+    ("colour", "What is your favourite colour?"),
+    ("fear", "What are you afraid of?"),
+    ("dream", "What do you dream of?"),
+    ("joke", "Tell me a joke."),
+    ("story", "Tell me a story, a secret, something interesting."),
+    ("advice", "What should I do?"),
+    ("real", "Are you real, or a program?"),
+    ("place", "Where are we? What is this place?"),
+    ("weather", "What is the weather like?"),
+    ("opinion", "What do you think of #other#? The key about-SLUG answers this for one character."),
+    ("about-me", "What do you think of me? Can we be friends?"),
+    ("thanks", "Thank you."),
+    ("sorry", "An apology."),
+    ("praise", "A compliment."),
+    ("insult", "An insult."),
+    ("laugh", "Laughter."),
+    ("okay", "Yes, no, I see."),
+    ("good-day", "The person is well, or has good news."),
+    ("bad-day", "The person is tired, bored or worried."),
+    ("good-night", "Good night. Default: the answers to goodbye."),
+    ("goodbye", "The person leaves."),
+    ("introduced", "The person says their name, which is #you# from now on."),
+    ("told", "The person says something about themselves. #told# says it back: \"you live in Lisbon\"."),
+    ("remembered", "The person asks what they said earlier, which is #told#."),
+    ("not-told", "The person asks something about themselves that they have not said."),
+    ("no-name", "The same for their name. After an answer that ends in \"your name?\", a single word is taken for it."),
+    ("again", "A question whose answers have all been given twice."),
+    ("unknown", "Any other question: the character admits that it has no answer."),
+    ("listening", "Any other line, unless the grammar has a cue for it."),
+];
+
+/// The start of the key that answers a question about another character: `about-ross`.
+pub const ABOUT: &str = "about-";
+/// The symbols that an answer may use besides those of every grammar.
+pub const ANSWER_SYMBOLS: [&str; 3] = ["home", "here", "friend"];
+/// The symbol for what the person said about themselves.
+pub const TOLD: &str = "told";
+/// The questions whose answers may use [`TOLD`].
+pub const WITH_TOLD: [&str; 2] = ["told", "remembered"];
+
+/// Lists of answers, by the question that they answer.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[serde(transparent)]
+pub struct AnswersTable(pub BTreeMap<String, Vec<String>>);
+
+impl AnswersTable {
+    /// The answers to a question; empty if there are none.
+    pub fn to(&self, question: &str) -> &[String] {
+        self.0.get(question).map_or(&[], Vec::as_slice)
+    }
+}
+
+impl JsonSchema for AnswersTable {
+    fn schema_name() -> Cow<'static, str> {
+        "AnswersTable".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        let list = |description: &str| {
+            let answer = json!({ "type": "string", "minLength": 1, "maxLength": 600 });
+            json!({ "description": description, "type": "array", "items": answer, "minItems": 1, "maxItems": 100 })
+        };
+        let shared = SHARED_QUESTIONS.iter();
+        let shared: Map<_, _> = shared
+            .map(|(name, description)| ((*name).to_owned(), list(description)))
+            .collect();
+        let own = list("Answers to one of [questions], or about a character (about-SLUG).");
+        json_schema!({
+            "description": "Lists of answers, by question. An answer may use #me#, #you#, #like#, #catchphrase#, #home#, #here# and #friend#.",
+            "type": "object",
+            "properties": shared,
+            "additionalProperties": own,
+        })
+    }
+}
+
+/// All answers of a world.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ScriptedAnswers {
+    /// The world's own phrases, by the question that they ask.
+    pub questions: BTreeMap<String, Vec<String>>,
+    /// For characters who have no answer of their own.
+    pub everybody: AnswersTable,
+    pub by_character: BTreeMap<Slug, AnswersTable>,
+}
+
+impl ScriptedAnswers {
+    pub fn is_empty(&self) -> bool {
+        self.everybody.0.is_empty() && self.by_character.is_empty()
+    }
+}
