@@ -18,8 +18,8 @@ use std::sync::Arc;
 const MODEL_LINES_MAX: u32 = 2_000;
 /// The start of a model's history advances in blocks of this many lines, so that its provider can cache the prompt.
 const BLOCK_LINES: u32 = 100;
-/// The fewest lines of history that are read for a scripted dialect.
-const SCRIPTED_LINES_MIN: u32 = 10;
+/// The fewest lines of history that are read for a scripted dialect, which knows a person only from these.
+const SCRIPTED_LINES_MIN: u32 = 60;
 /// How many of a world's characters have their names guarded in a room that they are not in.
 const GUARDED_CAST_MAX: usize = 200;
 
