@@ -49,6 +49,7 @@ mod ops;
 mod outages;
 mod own_users;
 mod people;
+mod plays;
 mod prompt;
 mod queues;
 mod recall;

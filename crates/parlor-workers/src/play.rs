@@ -1,10 +1,12 @@
-//! Plays one conversation and its gossip to the end, one event at a time, in an order that depends
+//! Plays one conversation and its gossip, or one run of travel, to the end, one event at a time, in an order that depends
 //! on nothing but the seed.
 
 use crate::step::{StepResult, StepRunner};
 use chrono::{DateTime, Utc};
 use parlor_engine::opening::{OpeningError, OpeningRequest};
-use parlor_model::{Envelope, ManualClock, OutboxRow, Slug};
+use parlor_engine::settings::travel::Travel;
+use parlor_engine::travel;
+use parlor_model::{Envelope, ManualClock, OutboxRow, RunId, Slug};
 use parlor_ports::PortError;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, CommitOutcome};
@@ -52,6 +54,42 @@ pub async fn play(
     if runner.store().commit(steps).await? == [CommitOutcome::Applied] {
         queue.extend(opened.effects.sends);
     }
+    go_on(runner, clock, &mut queue, Cursor::START, show).await
+}
+
+/// Plays a run of travel as [`play`] does a conversation, for at most `moves_max` moves. In a world without travel
+/// nothing happens.
+pub async fn play_travel(
+    runner: &StepRunner,
+    clock: &ManualClock,
+    world: &Slug,
+    moves_max: u32,
+    key: Uuid,
+    show: impl FnMut(&Change),
+) -> Result<(), PlayError> {
+    let unknown = || PlayError::UnknownWorld(world.clone());
+    let runtime = runner.runtime(world).ok_or_else(unknown)?;
+    let engine = &runtime.engine;
+    let Some(own) = engine.travel() else {
+        return Ok(());
+    };
+    let short = Travel {
+        max_moves: Some(own.max_moves.unwrap_or(moves_max).min(moves_max)),
+        ..own.clone()
+    };
+    let id = RunId::derive(key, "run");
+    let now = runner.clock().now();
+    let run = travel::begin(
+        engine.world(),
+        &short,
+        id,
+        engine.seed(),
+        now,
+        engine.pace(),
+    );
+    let mut queue = DueQueue::default();
+    queue.extend(run.sends.clone());
+    runner.store().begin_travel(run).await?;
     go_on(runner, clock, &mut queue, Cursor::START, show).await
 }
 

@@ -33,7 +33,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor run gateway --bus amqp://localhost --store postgres://localhost/parlor\n  parlor run character --world friends --name Ross --bus .. --store ..\n  parlor run relay --bus .. --store .."
     )]
     Run(RunArgs),
-    /// Play one conversation and its gossip on the terminal, without a server
+    /// Play a conversation, a journey or some posts on the terminal, without a server
     #[command(
         after_help = "Examples:\n  parlor play friends --from ross --to rachel --seed 7\n  parlor play teahouse.toml --topic 'the rain' --format jsonl"
     )]

@@ -1,5 +1,6 @@
-//! `parlor play`: one conversation and its gossip on the terminal, or hours of a whole world, without a server.
+//! `parlor play`: a short piece of a world on the terminal, or hours of it, without a server.
 
+pub(super) mod fresh;
 mod time_lapse;
 
 use crate::args::{PlayArgs, TranscriptFormat};
@@ -11,24 +12,39 @@ use crate::server::{models, recording, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use chrono::DateTime;
+use fresh::FirstLines;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{Character, ManualClock, World};
+use parlor_model::{Character, ManualClock, MoveState, World};
 use parlor_ports::store::{Change, Happening, Store, Upkeep};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
-use parlor_workers::play::play;
+use parlor_workers::play::{play, play_travel};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Plays the conversation until it ends or the output is closed. The clock starts at a fixed moment and advances by
-/// the pace, so that the same seed prints the same bytes.
+/// The moves of a played run of travel.
+const PLAYED_MOVES: u32 = 12;
+
+/// Plays a conversation until it ends or the output is closed. Unless the arguments ask for a conversation, a world
+/// with travel plays a run instead, and the posts of a world's bots come first. The clock starts at a fixed moment and
+/// advances by the pace, so that the same seed prints the same bytes.
 pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitStatus> {
     if let Some(hours) = args.lapse.hours {
         return time_lapse::run(config, &args, hours).await;
     }
     let files = worlds::load_with_files(&args.world)?;
-    let world = files.world.clone();
-    let seed = wiring::seed_of(&config.settings, &world);
+    let seed = wiring::seed_of(&config.settings, &files.world);
+    let pace = wiring::pace_of(&config.settings, &files.world);
+    let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
+    let wishes = [&args.from, &args.to, &args.topic, &args.message];
+    let asks_for_talk = args.record.is_some() || wishes.iter().any(|wish| wish.is_some());
+    // A recording holds the world's file, in which there are no bots.
+    let needs_bots = files.world.public_cast().count() < 2 && args.record.is_none();
+    let world = if needs_bots {
+        time_lapse::with_few_bots(files.world.clone(), seed, key)?
+    } else {
+        files.world.clone()
+    };
     let opening = OpeningRequest {
         scripted: false,
         from: character(&world, args.from.as_deref())?,
@@ -39,8 +55,12 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
     let end = EarlyEnd::new(args.calls);
     let models = models::for_play(config, store.clone(), &end)?;
-    let pace = wiring::pace_of(&config.settings, &world);
-    let mut runtime = wiring::runtime(world.clone(), seed, pace, models)?;
+    let said = FirstLines::default();
+    let new_runtime = || {
+        let runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
+        anyhow::Ok(said.avoid_in(runtime))
+    };
+    let mut runtime = new_runtime()?;
     let mut recorder = None;
     if let Some(path) = &args.record {
         if std::fs::metadata(path).is_ok_and(|file| file.len() > 0) {
@@ -58,15 +78,23 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     if args.format == TranscriptFormat::Text {
         eprintln!("{} · seed {seed}", world.title);
     }
-    let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
-    let print = |change: &Change| {
+    let mut print = |change: &Change| {
         if let Some(recorder) = &mut recorder {
             recorder.write(std::slice::from_ref(change), &world.name);
         }
         end.printed(show(&change.what, args.format));
     };
-    let play = play(&runner, &clock, &world.name, opening, key, print);
-    end.run(async { Ok(play.await?) }).await
+    let name = &world.name;
+    end.run(async {
+        if world.travels() && !asks_for_talk {
+            return Ok(play_travel(&runner, &clock, name, PLAYED_MOVES, key, print).await?);
+        }
+        if needs_bots && !asks_for_talk {
+            time_lapse::first_posts(name, key, &new_runtime, &mut print).await?;
+        }
+        Ok(play(&runner, &clock, name, opening, key, print).await?)
+    })
+    .await
 }
 
 /// The command named in the header of a play's recording.
@@ -76,6 +104,11 @@ pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result
     match (format, what) {
         (TranscriptFormat::Jsonl, Happening::Message(message)) => {
             say(&serde_json::to_string(message)?)
+        }
+        (TranscriptFormat::Jsonl, Happening::Moved(made))
+            if made.from.is_some() && made.state == MoveState::Sent =>
+        {
+            say(&serde_json::to_string(made)?)
         }
         (TranscriptFormat::Jsonl, _) => Ok(()),
         (TranscriptFormat::Text, _) => Terminal::stdout().print(what),

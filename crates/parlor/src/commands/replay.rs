@@ -1,5 +1,6 @@
 //! `parlor replay`: replays a recorded run without any model, or forks it from one of its messages.
 
+use super::play::fresh::FirstLines;
 use super::play::{PLAY, show, simulated_store};
 use crate::ExitStatus;
 use crate::args::{ReplayArgs, TranscriptFormat};
@@ -73,11 +74,15 @@ impl ReplayContext<'_> {
             return self.resume(&mut player, &mut printer).await;
         }
         let runner = self.replaying(player.dialects(self.dialect_names()))?;
-        let print = |change: &Change| printer.print(change);
+        let said = FirstLines::default();
+        let print = |change: &Change| {
+            said.note(change);
+            printer.print(change);
+        };
         player.replay(&runner, clock, &playback, print).await?;
         if args.fork.is_some() {
             let seed = self.config.settings.seed;
-            let runner = self.speaking(seed.unwrap_or(self.recording.header.seed), None)?;
+            let runner = self.speaking(seed.unwrap_or(self.recording.header.seed), &said, None)?;
             let print = |change: &Change| printer.print(change);
             player.go_on(&runner, clock, print).await?;
         }
@@ -106,9 +111,14 @@ impl ReplayContext<'_> {
             until: None,
             lenient: self.args.lenient,
         };
-        player.replay(&runner, clock, &playback, &mut keep).await?;
+        let said = FirstLines::default();
+        let note = |change: &Change| {
+            said.note(change);
+            keep(change);
+        };
+        player.replay(&runner, clock, &playback, note).await?;
         std::fs::rename(&anew, file).with_context(context)?;
-        let runner = self.speaking(header.seed, Some(&listener))?;
+        let runner = self.speaking(header.seed, &said, Some(&listener))?;
         Ok(player.go_on(&runner, clock, keep).await?)
     }
 
@@ -123,9 +133,15 @@ impl ReplayContext<'_> {
     }
 
     /// A runner on which the real dialects generate new words.
-    fn speaking(&self, seed: u64, listener: Option<&PromptNotes>) -> anyhow::Result<StepRunner> {
+    fn speaking(
+        &self,
+        seed: u64,
+        said: &FirstLines,
+        listener: Option<&PromptNotes>,
+    ) -> anyhow::Result<StepRunner> {
         let models = models::for_play(self.config, self.store.clone(), &self.end)?;
-        let mut runtime = wiring::runtime(self.world.clone(), seed, self.pace, models)?;
+        let runtime = wiring::runtime(self.world.clone(), seed, self.pace, models)?;
+        let mut runtime = said.avoid_in(runtime);
         if let Some(listener) = listener {
             runtime.dialects = listener.listen_to(runtime.dialects);
         }

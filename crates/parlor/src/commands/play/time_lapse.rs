@@ -9,11 +9,11 @@ use crate::{ExitStatus, worlds};
 use anyhow::{bail, ensure};
 use parlor_engine::Engine;
 use parlor_engine::mechanics::bots::Bots;
-use parlor_model::{Dice, ManualClock, World};
+use parlor_model::{Dice, ManualClock, Slug, World};
 use parlor_ports::store::{Change, Store};
 use parlor_store_sqlite::{LineRetention, SqliteOptions};
-use parlor_workers::StepRunner;
 use parlor_workers::time_lapse::{SimulatedServer, TimeLapseOptions, time_lapse};
+use parlor_workers::{StepRunner, WorldRuntime};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,6 +21,9 @@ use uuid::Uuid;
 
 /// Conversations that a character opens in an hour, in a world whose file does not say.
 const TALKS_PER_HOUR: f64 = 1.0;
+/// The bots of a play without `--hours`, and how long they post.
+const FEW_BOTS: u32 = 6;
+const POSTING: Duration = Duration::from_secs(8 * 60);
 
 /// Prints what is said in `hours`, then the totals. The same seed prints the same bytes.
 pub(super) async fn run(
@@ -72,6 +75,49 @@ pub(super) async fn run(
         Ok(())
     })
     .await
+}
+
+/// The world with a few of its bots, if it has any. They do not repost: in a transcript that is a line said twice.
+pub(super) fn with_few_bots(world: Arc<World>, seed: u64, key: Uuid) -> anyhow::Result<Arc<World>> {
+    let engine = Engine::new(world.clone(), seed, Duration::ZERO)?;
+    let Some(own) = engine.bots() else {
+        return Ok(world);
+    };
+    let rules = Bots {
+        count: FEW_BOTS,
+        ..own.clone()
+    };
+    let mut world = Arc::unwrap_or_clone(world);
+    if let Some(feed) = world.mechanics.get_mut("feed") {
+        feed["repost"] = 0.0.into();
+    }
+    Ok(with_bots(Arc::new(world), &rules, Dice::new(seed, key)))
+}
+
+/// Shows what the bots of a world post in their first minutes, while nobody talks.
+pub(super) async fn first_posts(
+    world: &Slug,
+    key: Uuid,
+    new_runtime: &impl Fn() -> anyhow::Result<WorldRuntime>,
+    show: impl FnMut(&Change),
+) -> anyhow::Result<()> {
+    let server = async || {
+        let (store, clock) = new_store().await?;
+        let runner = StepRunner::new(vec![new_runtime()?], store, clock.clone(), false);
+        let runner = Arc::new(runner);
+        anyhow::Ok(SimulatedServer { runner, clock })
+    };
+    let options = TimeLapseOptions {
+        world: world.clone(),
+        span: POSTING,
+        rules: Bots {
+            opens_per_minute: 0.0,
+            ..Bots::default()
+        },
+        key,
+    };
+    time_lapse(server().await?, server().await?, options, show).await?;
+    Ok(())
 }
 
 /// A store that keeps only the latest lines, and its clock.
