@@ -36,6 +36,8 @@ const HAND_OVER_ROOMS_SQL: &str =
      WHERE id IN (SELECT room_id FROM room_members WHERE account = $1)";
 /// Moves the other data from account $1 to account $2, whose username is $3.
 const HAND_OVER_SQL: &str = "WITH talks AS (UPDATE sessions SET owner = $2, username = $3 WHERE owner = $1),
+     refused AS (
+         UPDATE accounts SET gossip = false WHERE id = $2 AND (SELECT NOT gossip FROM accounts WHERE id = $1)),
      remembered AS (
          UPDATE memories m SET owner = $2 WHERE owner = $1
              AND NOT EXISTS (SELECT FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)),
