@@ -104,6 +104,10 @@ impl RoomHost {
                 return drop_turn(local, turn).await;
             }
         };
+        // A model takes its time, and the person may have refused gossip meanwhile.
+        if prepared.model().is_some() && self.is_withheld(&room, turn).await? {
+            return drop_turn(local, turn).await;
+        }
         if let Some(state) = said.trouble {
             send(state, false);
         }
