@@ -605,6 +605,7 @@ async fn an_old_token_opens_nothing() {
         coins: 0,
         created_at: SystemClock.now(),
         last_login_at: None,
+        gossip: true,
     };
     let sign = |minutes: i64| {
         let then = SystemClock.now() - TimeDelta::minutes(minutes);

@@ -169,6 +169,9 @@ pub trait AccountStore: Send + Sync {
     /// Sets a person's display name. Returns false if there is no such account.
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
 
+    /// Sets whether what a person says may be passed on as gossip. Returns false if there is no such account.
+    async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool>;
+
     /// Sets a person's role. Returns false if there is no such account.
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool>;
 

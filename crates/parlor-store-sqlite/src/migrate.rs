@@ -40,6 +40,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0035_lasting_talks"),
     migration!("0036_rooms"),
     migration!("0037_guests"),
+    migration!("0038_gossip"),
     migration!("0039_branches"),
     migration!("0042_reservations"),
 ];

@@ -192,6 +192,7 @@ fn new_account(id: AccountId, username: Username, name: String, at: DateTime<Utc
         coins: 0,
         created_at: at,
         last_login_at: None,
+        gossip: true,
     }
 }
 

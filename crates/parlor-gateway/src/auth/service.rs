@@ -163,7 +163,10 @@ impl AuthService {
         }
         let hash = self.passwords.hash(password).await?;
         let account = match &request.guest {
-            Some(guest) => new_account(guest.id, username, name, guest.created_at),
+            Some(guest) => Account {
+                gossip: guest.gossip,
+                ..new_account(guest.id, username, name, guest.created_at)
+            },
             None => new_account(AccountId((self.ids)()), username, name, now),
         };
         let who = (&account, request.guest.is_some());

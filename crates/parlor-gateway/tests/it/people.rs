@@ -131,6 +131,13 @@ impl AccountStore for House {
         Ok(theirs.map(|(_, network)| *network).collect())
     }
 
+    async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool> {
+        self.ask()?;
+        let mut people = self.people.lock();
+        let found = people.find_mut(id);
+        Ok(found.map(|(account, _)| account.gossip = gossip).is_some())
+    }
+
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         self.ask()?;
         let mut people = self.people.lock();

@@ -151,6 +151,7 @@ async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
         coins: 0,
         created_at: noon(),
         last_login_at: None,
+        gossip: true,
     };
     let token = signer.sign(&tom, Uuid::nil(), Uuid::nil(), noon());
     let router = role_router(listener(&house, chat.clone(), limits));

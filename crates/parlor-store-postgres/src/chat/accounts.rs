@@ -25,7 +25,7 @@ use uuid::Uuid;
 /// The columns of an account; the table is `a`.
 macro_rules! account_columns {
     () => {
-        "a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at"
+        "a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at, a.gossip"
     };
 }
 
@@ -38,8 +38,8 @@ macro_rules! grant_columns {
 
 const CREATE_SQL: &str = "
 INSERT INTO accounts
-    (id, username, folded, name, admin, coins, password, created_at, last_login_at)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (folded) DO NOTHING";
+    (id, username, folded, name, admin, coins, password, created_at, last_login_at, gossip)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (folded) DO NOTHING";
 const NAMED_SQL: &str = concat!(
     "SELECT ",
     account_columns!(),
@@ -67,6 +67,7 @@ DELETE FROM known_networks WHERE account = $1 AND network IN
 const NETWORKS_SQL: &str = "
 SELECT n.network FROM known_networks AS n JOIN accounts AS a ON a.id = n.account WHERE a.folded = $1";
 const SET_NAME_SQL: &str = "UPDATE accounts SET name = $2 WHERE id = $1";
+const SET_GOSSIP_SQL: &str = "UPDATE accounts SET gossip = $2 WHERE id = $1";
 const SET_ROLE_SQL: &str = "UPDATE accounts SET admin = $2 WHERE id = $1";
 /// One statement, so that anyone who signs in with the old password meanwhile is signed out too.
 const SET_PASSWORD_SQL: &str = "
@@ -144,7 +145,7 @@ const FORGET_KEYS_SQL: &str = "DELETE FROM public_keys WHERE published_at < $1";
 const KEYS_SQL: &str = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT $1";
 
 decode_fields! {
-    Account: id, username, name, role, coins, created_at, last_login_at;
+    Account: id, username, name, role, coins, created_at, last_login_at, gossip;
     Grant: id, account, kind, created_at, expires_at, device;
     Payment: key, coins, made_at;
 }
@@ -167,6 +168,7 @@ impl AccountStore for PostgresStore {
             &password.0,
             account.created_at,
             account.last_login_at,
+            account.gossip,
         );
         let is_new = self.changed("can't create an account", create).await?;
         Ok(CreateResult::created_if(is_new))
@@ -218,6 +220,11 @@ impl AccountStore for PostgresStore {
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         let set = query!(SET_NAME_SQL, id, name);
         self.changed("can't set the name of an account", set).await
+    }
+
+    async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool> {
+        let set = query!(SET_GOSSIP_SQL, id, gossip);
+        self.changed("can't allow or refuse gossip", set).await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {

@@ -22,13 +22,14 @@ use parlor_ports::accounts::{
 use uuid::Uuid;
 
 const CREATE: &str = "INSERT INTO accounts
-     (id, username, folded, name, admin, coins, password, created_at, last_login_at)
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9) ON CONFLICT (folded) DO NOTHING";
-const NAMED: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at, password
+     (id, username, folded, name, admin, coins, password, created_at, last_login_at, gossip)
+     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10) ON CONFLICT (folded) DO NOTHING";
+const NAMED: &str =
+    "SELECT id, username, name, admin, coins, created_at, last_login_at, gossip, password
      FROM accounts WHERE folded = ?1";
-const FIND: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at
+const FIND: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at, gossip
      FROM accounts WHERE id = ?1";
-const LIST: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at
+const LIST: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at, gossip
      FROM accounts WHERE folded > ?1 ORDER BY folded LIMIT ?2";
 const SIGNED_IN: &str = "UPDATE accounts SET last_login_at = max(ifnull(last_login_at, ?2), ?2)
      WHERE id = ?1";
@@ -42,6 +43,7 @@ const NETWORKS: &str =
     "SELECT n.network FROM known_networks AS n JOIN accounts AS a ON a.id = n.account
      WHERE a.folded = ?1";
 const SET_NAME: &str = "UPDATE accounts SET name = ?2 WHERE id = ?1";
+const SET_GOSSIP: &str = "UPDATE accounts SET gossip = ?2 WHERE id = ?1";
 const SET_ROLE: &str = "UPDATE accounts SET admin = ?2 WHERE id = ?1";
 const SET_PASSWORD: &str = "UPDATE accounts SET password = ?2 WHERE id = ?1";
 const END_ALL_BUT: &str = "DELETE FROM grants WHERE account = ?1 AND id IS NOT ?2";
@@ -77,7 +79,7 @@ const END_OTHERS: &str = "DELETE FROM grants WHERE account = ?1 AND id <> ?2";
 const ENDED: &str = "SELECT seq, id FROM ended_grants WHERE seq > ?1 ORDER BY seq";
 const GRANTED: &str =
     "SELECT g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device, g.digest,
-     a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at
+     a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at, a.gossip
      FROM grants AS g JOIN accounts AS a ON a.id = g.account WHERE g.id = ?1 AND g.expires_at > ?2";
 const GRANTS: &str = "SELECT id, account, cookie, created_at, expires_at, device FROM grants
      WHERE account = ?1 ORDER BY created_at DESC, id LIMIT ?2";
@@ -87,7 +89,7 @@ const FORGET_KEYS: &str = "DELETE FROM public_keys WHERE published_at < ?1";
 const KEYS: &str = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT ?1";
 
 decode_fields! {
-    Account: id, username, name, role, coins, created_at, last_login_at;
+    Account: id, username, name, role, coins, created_at, last_login_at, gossip;
     Grant: id, account, kind, created_at, expires_at, device;
     Payment: key, coins, made_at;
 }
@@ -109,7 +111,8 @@ impl AccountStore for SqliteStore {
             codec::integer(account.coins),
             password.0,
             account.created_at,
-            account.last_login_at
+            account.last_login_at,
+            account.gossip
         );
         let is_new = self.changed("create an account", create).await?;
         Ok(CreateResult::created_if(is_new))
@@ -160,6 +163,11 @@ impl AccountStore for SqliteStore {
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         let set = query!(SET_NAME, id, name);
         self.changed("set the name of an account", set).await
+    }
+
+    async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool> {
+        let set = query!(SET_GOSSIP, id, gossip);
+        self.changed("allow or refuse gossip", set).await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {

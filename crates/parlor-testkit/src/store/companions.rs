@@ -859,6 +859,7 @@ pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
         coins: 0,
         created_at: at(0),
         last_login_at: None,
+        gossip: true,
     };
     let made = store
         .create_account(&account, &PasswordHash(String::new()))

@@ -120,6 +120,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
         coins: 0,
         created_at: SystemClock.now(),
         last_login_at: None,
+        gossip: true,
     };
     match store.create_account(&account, &hash).await? {
         CreateResult::Created if args.json => say(&json_line(&account)),
@@ -319,6 +320,7 @@ mod tests {
             coins: 3,
             created_at: DateTime::UNIX_EPOCH,
             last_login_at: None,
+            gossip: true,
         };
         let shown = line(&account, Terminal { colours: false });
         let facts = "marla  admin  3 coins  made 1970-01-01 00:00  never came  Marla Quince";
@@ -336,6 +338,7 @@ mod tests {
             coins: 0,
             created_at: DateTime::UNIX_EPOCH,
             last_login_at: None,
+            gossip: true,
         };
         let shown = line(&account, Terminal { colours: false });
         assert!(shown.ends_with("  Marla nimda"), "{shown:?}");

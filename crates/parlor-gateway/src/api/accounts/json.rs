@@ -15,7 +15,7 @@ use uuid::Uuid;
 #[serde(rename_all = "camelCase")]
 #[schema(example = json!({"id": "2f1c8f9e-6a52-4a3e-9d0b-0c5b6a0f7d11", "username": "marla",
     "name": "Marla Quince", "chosenName": "Marla Quince", "role": "user", "coins": 0, "createdAt": "2026-01-02T03:04:05Z",
-    "lastLoginAt": null}))]
+    "lastLoginAt": null, "gossip": true}))]
 pub(crate) struct Account {
     /// Never changes.
     pub(crate) id: Uuid,
@@ -35,6 +35,8 @@ pub(crate) struct Account {
     pub(crate) created_at: DateTime<Utc>,
     /// When they last signed in.
     pub(crate) last_login_at: Option<DateTime<Utc>>,
+    /// False if characters pass on nothing that they say.
+    pub(crate) gossip: bool,
     /// Only present for a guest.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -60,6 +62,7 @@ impl Account {
             coins: account.coins,
             created_at: account.created_at,
             last_login_at: account.last_login_at,
+            gossip: account.gossip,
             guest: None,
         }
     }

@@ -330,9 +330,11 @@ pub(crate) async fn sign_in(
         address: origin.0,
     };
     let signed_in = service.sign_in(credentials, GrantKind::Cookie, &headers);
-    let (account, token) = signed_in.await?;
+    let (mut account, token) = signed_in.await?;
     if let Some(guest) = service.guest_on_page(&headers).await? {
         service.hand_over(guest.id, &account).await?;
+        // As it is stored now: a guest's refusal comes along.
+        account.gossip &= guest.gossip;
     }
     if let PresentedCredential::Cookie(old) = PresentedCredential::in_headers(&headers) {
         // The browser is about to replace this cookie, so end its sign-in.

@@ -26,6 +26,7 @@ fn account() -> Account {
         coins: 0,
         created_at: now(),
         last_login_at: None,
+        gossip: true,
     }
 }
 

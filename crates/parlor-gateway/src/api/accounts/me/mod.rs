@@ -39,11 +39,13 @@ pub(crate) struct AccountChange {
     /// What characters call you: 1 to 100 characters in one line, none of them hidden. An empty string removes the
     /// name. Unchanged if omitted.
     name: Option<String>,
+    /// False: characters pass on nothing that you say. Unchanged if omitted.
+    gossip: Option<bool>,
 }
 
-/// Change what you are called
+/// Change what you are called, or refuse gossip
 ///
-/// Characters use the new name from your next connection on.
+/// Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
 #[utoipa::path(patch, path = "/me", tag = "people", operation_id = "change_account",
     security(("bearer" = []), ("cookie" = [])), request_body(content = AccountChange),
     responses(
@@ -62,6 +64,9 @@ pub(crate) async fn change(
             _ => return Err(Problem::refused("invalid_name", NAME_RULE)),
         };
         app.store.set_name(person.account, name).await?;
+    }
+    if let Some(gossip) = body.gossip {
+        app.store.set_gossip(person.account, gossip).await?;
     }
     me(person, State(app)).await
 }
