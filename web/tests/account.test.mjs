@@ -107,3 +107,14 @@ test('the account is looked after on a telephone and on a desk, and another name
   assert.deepEqual([...problems, ...page.faults], []);
   await page.context().close();
 });
+
+test('a person can say that nothing of theirs is passed on', async () => {
+  const page = await member();
+  await page.goto(`${server.url}/you`);
+  const gossip = page.getByRole('switch', { name: 'Characters may pass on what I say' });
+  assert.ok(await gossip.isChecked());
+  await gossip.uncheck();
+  await page.getByText('From now on, nothing that you say is passed on.').waitFor();
+  await page.reload();
+  assert.equal(await gossip.isChecked(), false);
+});

@@ -111,6 +111,11 @@ class Me {
     this.account = await ask(client.PATCH('/me', { body: { name } }));
   }
 
+  /** Allows or refuses that characters pass on what this person says. */
+  async allowGossip(gossip: boolean): Promise<void> {
+    this.account = await ask(client.PATCH('/me', { body: { gossip } }));
+  }
+
   /** Changes the password, which signs this person out everywhere else. */
   async changePassword(password: string, next: string): Promise<void> {
     await ask(client.PUT('/me/password', { body: { password, new: next } }));

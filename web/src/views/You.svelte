@@ -10,6 +10,7 @@
   import { entitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
+  import GossipSwitch from '../parts/you/GossipSwitch.svelte';
   import NameForm from '../parts/you/NameForm.svelte';
   import OwnCharacters from '../parts/you/OwnCharacters.svelte';
   import PasswordForm from '../parts/you/PasswordForm.svelte';
@@ -42,6 +43,7 @@
   </section>
 {/snippet}
 {#snippet look()}<ThemeChoice />{/snippet}
+{#snippet gossip()}<GossipSwitch />{/snippet}
 {#snippet operations()}<p><a href={to.ops()}>Operations</a> shows how the server is doing.</p>{/snippet}
 {#snippet characters()}<OwnCharacters />{/snippet}
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
@@ -64,6 +66,7 @@
           : 'With an account your talks are kept, characters call you by your name, and you can make some of your own.'}
       />
       <div class="page you">
+        {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
         {#if me.isGuest}{@render part('delete-title', 'Leave', leave)}{/if}
@@ -82,6 +85,7 @@
           {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
         </div>
         {@render part('name-title', 'What they call you', name)}
+        {@render part('gossip-title', 'Gossip', gossip)}
         {#if worlds.all?.some(hasChat) || bundled.forCharacters}{@render part('characters-title', 'Your characters', characters)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}
