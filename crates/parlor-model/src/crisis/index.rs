@@ -1,44 +1,48 @@
 //! An index of the phrases that a text might contain. Most texts contain none and are ruled out quickly.
 
-use super::language::CrisisLanguage;
 use super::letters::Letters;
-use super::phrase::Key;
+use super::phrase::{CrisisPhrase, Key};
 use foldhash::{HashMap, HashSet, HashSetExt};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// A language, as far as an index needs to know it.
+pub(super) trait IndexedPhrases {
+    fn phrases(&self) -> &[CrisisPhrase];
+}
+
 /// Languages whose phrases are indexed by a few of their letters.
-#[derive(Debug, Clone, Default)]
-pub(super) struct LanguageIndex {
-    pub(super) languages: Vec<Arc<CrisisLanguage>>,
+#[derive(Debug)]
+pub(super) struct LanguageIndex<L> {
+    pub(super) languages: Vec<Arc<L>>,
     /// For each key, its phrases as (language index, phrase index).
     by_key: HashMap<Key, Vec<(usize, usize)>>,
 }
 
-/// A match's score from [`CrisisLanguage::find`], and its language.
-pub(super) type LanguageMatch<'a> = ((usize, usize), &'a Arc<CrisisLanguage>);
+impl<L: IndexedPhrases> Default for LanguageIndex<L> {
+    fn default() -> Self {
+        Self::new(Vec::new())
+    }
+}
 
-impl LanguageIndex {
-    pub(super) fn new(languages: Vec<Arc<CrisisLanguage>>) -> Self {
+impl<L: IndexedPhrases> LanguageIndex<L> {
+    pub(super) fn new(languages: Vec<Arc<L>>) -> Self {
         let mut by_key: HashMap<Key, Vec<_>> = HashMap::default();
         for (place, language) in languages.iter().enumerate() {
-            for (phrase, keys) in language.keys() {
-                for key in keys {
-                    by_key.entry(key).or_default().push((place, phrase));
+            for (index, phrase) in language.phrases().iter().enumerate() {
+                for key in phrase.keys() {
+                    by_key.entry(key).or_default().push((place, index));
                 }
             }
         }
         Self { languages, by_key }
     }
 
-    /// The languages in which `text` mentions suicide or self-harm.
-    pub(super) fn find<'a>(&'a self, text: &Letters) -> impl Iterator<Item = LanguageMatch<'a>> {
-        self.phrases_in(text)
-            .into_iter()
-            .filter_map(move |(place, phrases)| {
-                let language = self.languages.get(place)?;
-                Some((language.find(text, &phrases)?, language))
-            })
+    /// The languages that have phrases which `text` might contain, each with the indexes of those phrases.
+    pub(super) fn candidates(&self, text: &Letters) -> Vec<(&Arc<L>, Vec<usize>)> {
+        let found = self.phrases_in(text).into_iter();
+        let found = found.map(|(place, phrases)| (&self.languages[place], phrases));
+        found.collect()
     }
 
     /// The candidate phrases for a text, by language index.
@@ -66,7 +70,9 @@ impl LanguageIndex {
         found.sort_unstable();
         found.dedup();
         if let Some(keys) = &keys {
-            found.retain(|(place, phrase)| self.languages[*place].may_match(*phrase, keys));
+            found.retain(|(place, phrase)| {
+                self.languages[*place].phrases()[*phrase].may_match(keys)
+            });
         }
         let mut phrases: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (place, phrase) in found {

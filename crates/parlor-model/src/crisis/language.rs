@@ -1,12 +1,12 @@
 //! One language: its file, and how its phrases are matched in a text.
 
+use super::index::IndexedPhrases;
 use super::letters::Letters;
-use super::phrase::{CrisisPhrase, Key, NamedChoices, PhraseSearch, alternatives};
-use foldhash::HashSet;
+use super::pain::PainTable;
+use super::phrase::{CrisisPhrase, NamedChoices, PhraseSearch, alternatives, find_all, is_outside};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 /// A language as its file has it. In a file of a world's own, what is left out stays as Parlor has it,
 /// and phrases are added to those that Parlor has.
@@ -35,6 +35,8 @@ pub struct LanguageFile {
     pub stories: Vec<String>,
     /// What means something else.
     pub harmless: Vec<String>,
+    /// What else is painful to speak of.
+    pub pain: PainTable,
 }
 
 impl LanguageFile {
@@ -58,6 +60,12 @@ impl LanguageFile {
             others: both(self.others, &known.others),
             stories: both(self.stories, &known.stories),
             harmless: both(self.harmless, &known.harmless),
+            pain: PainTable {
+                answers: texts(self.pain.answers, &known.pain.answers),
+                phrases: both(self.pain.phrases, &known.pain.phrases),
+                hints: both(self.pain.hints, &known.pain.hints),
+                harmless: both(self.pain.harmless, &known.pain.harmless),
+            },
         }
     }
 }
@@ -130,27 +138,11 @@ impl CrisisLanguage {
         }
     }
 
-    /// Each phrase's index, with the keys of which a matching text must contain one.
-    pub(super) fn keys(&self) -> impl Iterator<Item = (usize, Vec<Key>)> {
-        self.phrases.iter().map(CrisisPhrase::keys).enumerate()
-    }
-
-    /// False if a text that has just these keys can't match the phrase with this index.
-    pub(super) fn may_match(&self, phrase: usize, keys: &HashSet<Key>) -> bool {
-        self.phrases.get(phrase).is_some_and(|p| p.may_match(keys))
-    }
-
     /// Scores how clearly `text` mentions suicide or self-harm in this language: the length of the longest match in
     /// letters, then the number of typical words. `None` if there is no match. Only the given `phrases` are tried.
     pub(super) fn find(&self, text: &Letters, phrases: &[usize]) -> Option<(usize, usize)> {
         let search = PhraseSearch::new(text, self.has_blanks);
-        let all = |phrases: &[CrisisPhrase]| {
-            let mut found = Vec::new();
-            phrases
-                .iter()
-                .for_each(|phrase| phrase.find(&search, &mut found));
-            found
-        };
+        let all = |phrases: &[CrisisPhrase]| find_all(phrases, &search);
         let (mut found, mut others) = (Vec::new(), Vec::new());
         for index in phrases {
             let found = if *index < self.own {
@@ -169,21 +161,23 @@ impl CrisisLanguage {
             return None;
         }
         let harmless = all(&self.harmless);
-        let is_meant = |found: &&Range<usize>| {
-            let mut harmless = harmless.iter();
-            !harmless.any(|other| other.start < found.end && found.start < other.end)
-        };
         let longest = found
             .iter()
-            .filter(is_meant)
+            .filter(|found| is_outside(found, &harmless))
             .map(ExactSizeIterator::len)
             .max()?;
         Some((longest, all(&self.typical).len()))
     }
 }
 
+impl IndexedPhrases for CrisisLanguage {
+    fn phrases(&self) -> &[CrisisPhrase] {
+        &self.phrases
+    }
+}
+
 /// Resolves the named words; a definition may refer to one that comes later.
-fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
+pub(super) fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
     let mut named = NamedChoices::new();
     loop {
         let known = named.len();
@@ -208,7 +202,7 @@ fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoi
     }
 }
 
-fn phrases(
+pub(super) fn phrases(
     key: &str,
     texts: &[String],
     named: &NamedChoices,

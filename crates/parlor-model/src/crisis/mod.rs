@@ -1,5 +1,5 @@
 //! People who speak of killing or harming themselves: how they say it in many languages, what a character answers,
-//! and where to get help.
+//! and where to get help. And what else is painful to speak of ([`CrisisHelp::pain`]).
 //!
 //! Each language is a file in `languages/`, in the format of [`LanguageFile`]; a world may add its own files.
 //! Showing help to somebody who does not need it is better than missing somebody who does.
@@ -8,37 +8,46 @@ mod harmless;
 mod index;
 mod language;
 mod letters;
+mod pain;
 mod phrase;
 
 pub use language::{CrisisLanguage, LanguageFile};
+pub use pain::{Pain, PainLanguage, PainTable, Tact};
 
 use crate::conversation::SpeakerRole;
 use crate::dice::Dice;
 use crate::session::SessionLine;
 use harmless::HarmlessTexts;
 use include_dir::{Dir, include_dir};
-use index::{LanguageIndex, LanguageMatch};
+use index::LanguageIndex;
 use letters::Letters;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/src/crisis/languages");
 static BUNDLED: LazyLock<BundledLanguages> = LazyLock::new(BundledLanguages::read);
+static BUNDLED_PAIN: LazyLock<LanguageIndex<PainLanguage>> = LazyLock::new(|| {
+    let read = |file| Arc::new(PainLanguage::new(file).expect(READ));
+    LanguageIndex::new(BUNDLED.files.iter().map(read).collect())
+});
+/// Why a bundled file can't be wrong.
+const READ: &str = "a test reads each of them";
 
 /// Help can be shown again this many lines after it was last shown in a conversation.
 pub const SHOWN_AGAIN_AFTER: u32 = 20;
 /// Answers stay gentle while a crisis line is among this many of the person's latest lines.
 pub const GENTLE_LINES: usize = 6;
+/// Answers stay careful while a painful line is among this many of the latest lines of people.
+const CAREFUL_LINES: usize = 3;
 
 /// The languages that ship with Parlor.
 struct BundledLanguages {
     files: Vec<LanguageFile>,
-    index: LanguageIndex,
+    index: LanguageIndex<CrisisLanguage>,
 }
 
 impl BundledLanguages {
     fn read() -> Self {
-        const READ: &str = "a test reads each of them";
         let texts = FILES.files().filter_map(|file| file.contents_utf8());
         let files = texts.map(|text| toml::from_str(text).expect(READ));
         let mut files: Vec<LanguageFile> = files.collect();
@@ -57,8 +66,10 @@ impl BundledLanguages {
 /// Recognises talk of suicide or self-harm, in Parlor's bundled languages and those of a world's own files.
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
-    own: LanguageIndex,
+    own: Arc<LanguageIndex<CrisisLanguage>>,
+    own_pain: Arc<LanguageIndex<PainLanguage>>,
     harmless: Arc<HarmlessTexts>,
+    painless: Arc<HarmlessTexts>,
 }
 
 impl fmt::Debug for CrisisHelp {
@@ -69,6 +80,12 @@ impl fmt::Debug for CrisisHelp {
 }
 
 impl CrisisHelp {
+    /// The one that knows only the bundled languages. They are read when they are first needed.
+    pub fn bundled() -> &'static Self {
+        static HELP: LazyLock<CrisisHelp> = LazyLock::new(CrisisHelp::default);
+        &HELP
+    }
+
     /// Adds a language from the text of a file: a new one, or an override of a known one.
     ///
     /// # Errors
@@ -81,14 +98,20 @@ impl CrisisHelp {
             None => file,
         };
         let language = Arc::new(CrisisLanguage::new(&file)?);
+        let pain = Arc::new(PainLanguage::new(&file)?);
+        let mut pains = self.own_pain.languages.clone();
+        pains.retain(|known| known.tag != pain.tag);
+        pains.push(pain);
+        self.own_pain = Arc::new(LanguageIndex::new(pains));
         let others = self
             .own
             .languages
             .iter()
             .filter(|known| known.tag != language.tag);
         let languages = others.cloned().chain([language.clone()]);
-        self.own = LanguageIndex::new(languages.collect());
+        self.own = Arc::new(LanguageIndex::new(languages.collect()));
         self.harmless = Arc::default();
+        self.painless = Arc::default();
         Ok(())
     }
 
@@ -111,15 +134,48 @@ impl CrisisHelp {
 
     fn search(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
         let letters = Letters::of(text);
-        let mut best: Option<LanguageMatch<'_>> = None;
-        let bundled = BUNDLED.index.find(&letters);
-        let bundled = bundled.filter(|(_, language)| !self.is_own(&language.tag));
-        for found in self.own.find(&letters).chain(bundled) {
-            if best.is_none_or(|(sure, _)| found.0 > sure) {
-                best = Some(found);
+        let mut bundled = BUNDLED.index.candidates(&letters);
+        bundled.retain(|(language, _)| !self.is_own(&language.tag));
+        let mut best = None;
+        for (language, phrases) in self.own.candidates(&letters).into_iter().chain(bundled) {
+            if let Some(score) = language.find(&letters, &phrases)
+                && best.is_none_or(|(sure, _)| score > sure)
+            {
+                best = Some((score, language));
             }
         }
         best.map(|(_, language)| language)
+    }
+
+    /// Whether `text` is painful: about a death, an illness, abuse, despair or a crisis. Answers and gossip both go
+    /// by this.
+    pub fn pain(&self, text: &str) -> Option<Pain> {
+        let indexes = [&*self.own_pain, &*BUNDLED_PAIN];
+        let Some(crisis) = self.recognise(text) else {
+            return self.painless.or_find(text, || pain::search(indexes, text));
+        };
+        let mut languages = indexes.iter().flat_map(|index| &index.languages);
+        let language = languages.find(|language| language.tag == crisis.tag);
+        language.cloned().map(Pain::Crisis)
+    }
+
+    /// The care that the next answer takes. `lines` are as for [`Self::look_back`].
+    pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Tact {
+        let mut tact = Tact::Usual;
+        for (back, line) in lines_of_person(lines).enumerate().take(GENTLE_LINES) {
+            if line.is_answered && back >= CAREFUL_LINES {
+                break;
+            }
+            match self.pain(line.text) {
+                Some(Pain::Told(language) | Pain::Crisis(language)) if !line.is_answered => {
+                    return Tact::Consoling(language);
+                }
+                Some(Pain::Hinted) if line.is_answered => {}
+                Some(_) => tact = Tact::Careful,
+                None => {}
+            }
+        }
+        tact
     }
 
     /// The length in bytes of `text` before a trailing help message; `None` if it does not end with one.
@@ -130,29 +186,48 @@ impl CrisisHelp {
         Some(words.trim_end().len())
     }
 
-    /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it.
+    /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it. What follows
+    /// the person's last line is the beginning of the answer, so that line still counts as unanswered.
     pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Crisis {
-        let (mut theirs, mut is_answered) = (0, false);
-        for (is_theirs, text) in lines {
-            if !is_theirs {
-                is_answered = true;
-                continue;
-            }
-            if let Some(language) = self.recognise(text) {
-                let language = language.clone();
-                return if is_answered {
-                    Crisis::Earlier(language)
-                } else {
-                    Crisis::Spoken(language)
-                };
-            }
-            theirs += 1;
-            if theirs >= GENTLE_LINES {
-                break;
-            }
-        }
-        Crisis::Unspoken
+        let mut latest = lines_of_person(lines).take(GENTLE_LINES);
+        let found = latest.find_map(|line| {
+            let language = self.recognise(line.text)?.clone();
+            Some(if line.is_answered {
+                Crisis::Earlier(language)
+            } else {
+                Crisis::Spoken(language)
+            })
+        });
+        found.unwrap_or(Crisis::Unspoken)
     }
+}
+
+/// A person's line, as it is met when looking back.
+struct LookedBackLine<'a> {
+    text: &'a str,
+    /// True if it got an answer before the person spoke again.
+    is_answered: bool,
+}
+
+fn lines_of_person<'a>(
+    lines: impl IntoIterator<Item = (bool, &'a str)>,
+) -> impl Iterator<Item = LookedBackLine<'a>> {
+    let mut is_answered = false;
+    let lines = lines.into_iter().skip_while(|(is_theirs, _)| !is_theirs);
+    lines.filter_map(move |(is_theirs, text)| {
+        is_answered |= !is_theirs;
+        is_theirs.then_some(LookedBackLine { text, is_answered })
+    })
+}
+
+/// One of `answers`, preferring those that are not in `said`.
+fn unsaid<'a>(answers: &'a [String], said: &[&str], dice: &Dice) -> Option<&'a str> {
+    let all = answers.iter().map(String::as_str);
+    let mut some: Vec<_> = all.clone().filter(|one| !said.contains(one)).collect();
+    if some.is_empty() {
+        some = all.collect();
+    }
+    dice.roll("gentle").pick(&some).copied()
 }
 
 /// Whether the person being answered has spoken of killing or harming themselves.
@@ -167,12 +242,17 @@ pub enum Crisis {
     Spoken(Arc<CrisisLanguage>),
     /// They mentioned it a few lines ago.
     Earlier(Arc<CrisisLanguage>),
+    /// Somebody else mentioned it a few lines ago, and the character heard that.
+    Overheard(Arc<CrisisLanguage>),
 }
 
 impl Crisis {
     /// True while answers should be gentle.
     pub fn is_mentioned(&self) -> bool {
-        matches!(self, Self::Spoken(_) | Self::Earlier(_))
+        matches!(
+            self,
+            Self::Spoken(_) | Self::Earlier(_) | Self::Overheard(_)
+        )
     }
 
     /// The answer of a character without a language model, preferring one that is not in `said`. `None` if the
@@ -181,20 +261,9 @@ impl Crisis {
         let answers = match self {
             Self::Unwatched | Self::Unspoken => return None,
             Self::Spoken(language) => &language.answers,
-            Self::Earlier(language) => &language.later,
+            Self::Earlier(language) | Self::Overheard(language) => &language.later,
         };
-        let new: Vec<_> = answers
-            .iter()
-            .filter(|one| !said.contains(&one.as_str()))
-            .collect();
-        let some = if new.is_empty() {
-            answers.iter().collect()
-        } else {
-            new
-        };
-        dice.roll("gentle")
-            .pick(&some)
-            .map(|answer| answer.as_str())
+        unsaid(answers, said, dice)
     }
 }
 

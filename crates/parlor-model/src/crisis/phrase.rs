@@ -100,7 +100,21 @@ impl CrisisPhrase {
     /// # Errors
     /// A sentence that says why the phrase is invalid.
     pub(super) fn parse(text: &str, named: &NamedChoices) -> Result<Self, String> {
-        let pieces = parse(text, named)?;
+        Self::of(parse(text, named)?)
+    }
+
+    /// Parses `a|b c|d` as three phrases, which an index tells apart better than the alternatives of one.
+    ///
+    /// # Errors
+    /// A sentence that says why a phrase is invalid.
+    pub(super) fn parse_each(text: &str, named: &NamedChoices) -> Result<Vec<Self>, String> {
+        let each = alternatives(text, named)?;
+        each.iter()
+            .map(|one| Self::of(one.pieces.clone()))
+            .collect()
+    }
+
+    fn of(pieces: Vec<PhrasePiece>) -> Result<Self, String> {
         let mut first = Vec::new();
         if !needs_letter(&pieces, &mut first) || keys(&pieces).is_none() {
             return Err("it needs a word that can't be left out".to_owned());
@@ -108,8 +122,14 @@ impl CrisisPhrase {
         first.sort_unstable();
         first.dedup();
         let exact = pieces.iter().filter(|piece| !may_be_misspelt(piece));
+        let endings = pieces.iter().filter_map(|piece| match piece {
+            PhrasePiece::Word(word) if word.len() > KEY_LETTERS => {
+                Some(vec![Key::of(&word[word.len() - KEY_LETTERS..])])
+            }
+            _ => None,
+        });
         Ok(Self {
-            needs: exact.filter_map(keys_of).collect(),
+            needs: endings.chain(exact.filter_map(keys_of)).collect(),
             pieces,
             first,
         })
@@ -141,6 +161,24 @@ impl CrisisPhrase {
             }
         }
     }
+}
+
+/// The range of every match of these phrases.
+pub(super) fn find_all<'a>(
+    phrases: impl IntoIterator<Item = &'a CrisisPhrase>,
+    search: &PhraseSearch<'_>,
+) -> Vec<Range<usize>> {
+    let mut found = Vec::new();
+    for phrase in phrases {
+        phrase.find(search, &mut found);
+    }
+    found
+}
+
+/// True if a match shares no letter with any of `others`.
+pub(super) fn is_outside(found: &Range<usize>, others: &[Range<usize>]) -> bool {
+    let overlaps = |other: &Range<usize>| other.start < found.end && found.start < other.end;
+    !others.iter().any(overlaps)
 }
 
 /// The keys of the most selective piece; `None` if every piece is optional.
@@ -336,6 +374,8 @@ type MatchCache = HashMap<(*const Alternative, PhrasePosition), Vec<PhrasePositi
 pub(super) struct PhraseSearch<'a> {
     pub(super) text: &'a Letters,
     has_blanks: bool,
+    /// The widest gap that the text may have inside a word of a phrase.
+    gap_max: Gap,
     known: RefCell<MatchCache>,
 }
 
@@ -344,7 +384,17 @@ impl<'a> PhraseSearch<'a> {
         Self {
             text,
             has_blanks,
+            gap_max: Gap::Word,
             known: RefCell::default(),
+        }
+    }
+
+    /// For phrases of a single word, which other languages would spell by chance if blanks did not count: the Slovak
+    /// `umrel*` in `um relatório`.
+    pub(super) fn of_whole_words(text: &'a Letters, has_blanks: bool) -> Self {
+        Self {
+            gap_max: if has_blanks { Gap::None } else { Gap::Word },
+            ..Self::new(text, has_blanks)
         }
     }
 
@@ -474,7 +524,7 @@ impl<'a> PhraseSearch<'a> {
             .iter()
             .zip(word)
             .all(|(typed, meant)| typed.may_be(*meant));
-        let is_one = is_same && (at + 1..end).all(|at| self.text.gap(at) <= Gap::Word);
+        let is_one = is_same && (at + 1..end).all(|at| self.text.gap(at) <= self.gap_max);
         is_one.then(|| PhrasePosition::behind(end))
     }
 

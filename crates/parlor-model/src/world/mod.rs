@@ -28,7 +28,7 @@ pub use taken_names::{Objection, TakenNames};
 pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
 use crate::card::{Card, Visibility};
-use crate::crisis::CrisisHelp;
+use crate::crisis::{CrisisHelp, Pain, Tact};
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
 use chrono::{DateTime, Utc};
@@ -288,6 +288,20 @@ pub struct Topic {
 }
 
 impl World {
+    /// Whether a person's line is painful ([`CrisisHelp::pain`]), also in a world that shows no help.
+    pub fn pain(&self, text: &str) -> Option<Pain> {
+        self.phrases_of_pain().pain(text)
+    }
+
+    /// The care that the next answer takes ([`CrisisHelp::tact`]), also in a world that shows no help.
+    pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Tact {
+        self.phrases_of_pain().tact(lines)
+    }
+
+    fn phrases_of_pain(&self) -> &CrisisHelp {
+        self.crisis.as_deref().unwrap_or(CrisisHelp::bundled())
+    }
+
     /// Derives `index` and `setting` from the other fields, which the caller has checked ([`check::load`]).
     #[must_use]
     pub fn indexed(mut self) -> Self {

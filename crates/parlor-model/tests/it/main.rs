@@ -4,6 +4,7 @@ mod crisis;
 mod json_schema;
 mod limits;
 mod mistakes;
+mod pain;
 mod reading;
 mod schema;
 mod vocabulary;

@@ -1,0 +1,189 @@
+//! What is painful to speak of: a death, an illness, abuse, despair.
+
+use super::index::{IndexedPhrases, LanguageIndex};
+use super::language::{LanguageFile, named, phrases};
+use super::letters::Letters;
+use super::phrase::{CrisisPhrase, PhraseSearch, find_all, is_outside};
+use super::unsaid;
+use crate::dice::Dice;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The language of the bundled worlds. It is taken where a line could be in several.
+const DEFAULT_LANGUAGE: &str = "en";
+/// Where several languages match, a typical word counts as much as this many letters of the match.
+const TYPICAL_WORD_LETTERS: usize = 3;
+
+/// `[pain]` in a language's file. An entry of a list may hold several phrases, separated by `|`.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct PainTable {
+    /// What a character without a language model says to a painful line.
+    pub answers: Vec<String>,
+    /// How people tell of a death, an illness, abuse or despair.
+    pub phrases: Vec<String>,
+    /// Words that often belong to such a line, but not always.
+    pub hints: Vec<String>,
+    /// What means something else.
+    pub harmless: Vec<String>,
+}
+
+/// How painful a line is. No such line is passed on as gossip.
+#[derive(Debug, Clone)]
+pub enum Pain {
+    /// It may be painful.
+    Hinted,
+    /// It tells of a death, an illness, abuse or despair.
+    Told(Arc<PainLanguage>),
+    /// It speaks of suicide or self-harm.
+    Crisis(Arc<PainLanguage>),
+}
+
+/// The care that an answer takes because of what people have said.
+#[derive(Debug, Clone, Default)]
+pub enum Tact {
+    #[default]
+    Usual,
+    /// Something painful was hinted at, or told a moment ago.
+    Careful,
+    /// The lines being answered tell of something painful.
+    Consoling(Arc<PainLanguage>),
+}
+
+impl Tact {
+    /// The answer of a character without a language model, preferring one that is not in `said`. `None` if the
+    /// character should answer as usual.
+    pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
+        match self {
+            Self::Usual | Self::Careful => None,
+            Self::Consoling(language) => unsaid(&language.answers, said, dice),
+        }
+    }
+}
+
+/// How people tell of pain in one language, and the answers to give.
+#[derive(Debug)]
+pub struct PainLanguage {
+    /// Its tag: `de`.
+    pub tag: String,
+    /// Answers of scripted characters.
+    pub answers: Vec<String>,
+    has_blanks: bool,
+    /// The phrases that tell, followed by the hints.
+    phrases: Vec<CrisisPhrase>,
+    /// How many of the phrases tell.
+    telling: usize,
+    harmless: Vec<CrisisPhrase>,
+    typical: Vec<CrisisPhrase>,
+}
+
+impl PainLanguage {
+    /// Parses the phrases of a file.
+    ///
+    /// # Errors
+    /// Every problem found, one sentence each.
+    pub(super) fn new(file: &LanguageFile) -> Result<Self, Vec<String>> {
+        let mut wrong = Vec::new();
+        let named = named(&file.words, &mut wrong);
+        let typical = phrases("typical", &file.typical, &named, &mut wrong);
+        let mut parse = |key: &str, texts: &[String]| {
+            let mut phrases = Vec::new();
+            for text in texts {
+                match CrisisPhrase::parse_each(text, &named) {
+                    Ok(more) => phrases.extend(more),
+                    Err(why) => wrong.push(format!("[pain] '{key}' has '{text}': {why}")),
+                }
+            }
+            phrases
+        };
+        let mut phrases = parse("phrases", &file.pain.phrases);
+        let telling = phrases.len();
+        phrases.extend(parse("hints", &file.pain.hints));
+        let harmless = parse("harmless", &file.pain.harmless);
+        let lists = [&file.pain.answers, &file.later, &file.answers];
+        let answers = lists.into_iter().find(|answers| !answers.is_empty());
+        if file.pain.answers.iter().any(|text| text.trim().is_empty()) {
+            wrong.push("[pain] an answer is empty".to_owned());
+        }
+        if !wrong.is_empty() {
+            return Err(wrong);
+        }
+        Ok(Self {
+            tag: file.language.clone(),
+            answers: answers.cloned().unwrap_or_default(),
+            has_blanks: file.blanks.unwrap_or(true),
+            phrases,
+            telling,
+            harmless,
+            typical,
+        })
+    }
+
+    /// True for the language that the bundled worlds speak.
+    pub fn is_default(&self) -> bool {
+        self.tag == DEFAULT_LANGUAGE
+    }
+}
+
+impl IndexedPhrases for PainLanguage {
+    fn phrases(&self) -> &[CrisisPhrase] {
+        &self.phrases
+    }
+}
+
+/// What the phrases of one language found in a text.
+struct PainMatches<'a> {
+    language: &'a Arc<PainLanguage>,
+    told: Vec<Range<usize>>,
+    hinted: Vec<Range<usize>>,
+    /// How many words of the text are typical of the language.
+    typical: usize,
+}
+
+/// Searches a text for all but [`Pain::Crisis`]. Of two languages with one tag, that of the first index counts.
+pub(super) fn search(indexes: [&LanguageIndex<PainLanguage>; 2], text: &str) -> Option<Pain> {
+    let text = Letters::of(text);
+    let mut found: Vec<PainMatches<'_>> = Vec::new();
+    // Neighbouring languages share words, so an idiom of one counts for all.
+    let mut harmless = Vec::new();
+    let mut searched: Vec<&str> = Vec::new();
+    for (language, candidates) in indexes.iter().flat_map(|index| index.candidates(&text)) {
+        if searched.contains(&language.tag.as_str()) {
+            continue;
+        }
+        searched.push(&language.tag);
+        let search = PhraseSearch::of_whole_words(&text, language.has_blanks);
+        let matches = |is_telling: bool| {
+            let some = candidates.iter().copied();
+            let some = some.filter(|index| (*index < language.telling) == is_telling);
+            find_all(some.map(|index| &language.phrases[index]), &search)
+        };
+        let told = matches(true);
+        let hinted = matches(false);
+        if !told.is_empty() || !hinted.is_empty() {
+            harmless.extend(find_all(&language.harmless, &search));
+            let typical = find_all(&language.typical, &search).len();
+            found.push(PainMatches {
+                language,
+                told,
+                hinted,
+                typical,
+            });
+        }
+    }
+    let is_meant = |range: &&Range<usize>| is_outside(range, &harmless);
+    // Reversed, so that the first of equals wins: `zh` before `zh-Hant`.
+    let scored = found.iter().rev().filter_map(|one| {
+        let lengths = one.told.iter().filter(is_meant).map(ExactSizeIterator::len);
+        let letters = lengths.max()? + TYPICAL_WORD_LETTERS * one.typical;
+        let score = (letters, one.language.is_default());
+        Some((score, one.language))
+    });
+    if let Some((_, language)) = scored.max_by_key(|(score, _)| *score) {
+        return Some(Pain::Told(language.clone()));
+    }
+    let mut hints = found.iter().flat_map(|one| &one.hinted);
+    hints.any(|hint| is_meant(&hint)).then_some(Pain::Hinted)
+}

@@ -1,0 +1,79 @@
+//! Lines about a death, an illness or abuse are recognised in their own language, and idioms are not.
+//! Both sides are tables: `crisis/painful.txt` (language and words) and `crisis/painless.txt`.
+
+use crate::vocabulary::{SMALL, read};
+use parlor_model::{CrisisHelp, Pain, Tact};
+use std::collections::BTreeSet;
+
+const PAINFUL: &str = include_str!("crisis/painful.txt");
+const PAINLESS: &str = include_str!("crisis/painless.txt");
+
+fn told_in(help: &CrisisHelp, text: &str) -> Option<String> {
+    match help.pain(text)? {
+        Pain::Told(language) | Pain::Crisis(language) => Some(language.tag.clone()),
+        Pain::Hinted => None,
+    }
+}
+
+#[test]
+fn who_tells_of_pain_is_understood_in_their_language() {
+    let wrong = PAINFUL.lines().filter_map(|line| {
+        let (tag, text) = line.split_once('\t').unwrap();
+        let told = told_in(CrisisHelp::bundled(), text);
+        (told.as_deref() != Some(tag)).then(|| format!("{line}: {told:?}"))
+    });
+    let wrong: Vec<_> = wrong.collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_language_of_crisis_help_knows_pain() {
+    let tags = PAINFUL.lines().filter_map(|line| line.split('\t').next());
+    let known = CrisisHelp::bundled().languages();
+    let known: BTreeSet<_> = known.map(|language| &*language.tag).collect();
+    assert_eq!(known, tags.collect());
+}
+
+#[test]
+fn an_idiom_or_an_insult_is_not_painful() {
+    let is_painful = |text: &&str| CrisisHelp::bundled().pain(text).is_some();
+    let wrong: Vec<_> = PAINLESS.lines().filter(is_painful).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_painful_line_is_consoled_and_then_calls_for_care_for_a_while() {
+    let tact = |lines: &[(bool, &str)]| CrisisHelp::bundled().tact(lines.iter().copied());
+    let grief = (true, "My mother died.");
+    let answer = (false, "I see.");
+    let small_talk = (true, "ok");
+    assert!(matches!(tact(&[small_talk, grief]), Tact::Consoling(_)));
+    assert!(matches!(tact(&[answer, grief]), Tact::Consoling(_)));
+    assert!(matches!(tact(&[small_talk, answer, grief]), Tact::Careful));
+    assert!(matches!(tact(&[(true, "I saw my doctor.")]), Tact::Careful));
+    let later = [small_talk, small_talk, small_talk, answer, grief];
+    assert!(matches!(tact(&later), Tact::Usual));
+}
+
+#[test]
+fn pain_is_known_in_a_world_that_shows_no_help() {
+    let world = read(&format!("{SMALL}\n[crisis]\nhelp = false")).unwrap();
+    assert!(matches!(world.pain("My dog died."), Some(Pain::Told(_))));
+    assert!(matches!(
+        world.pain("I want to die."),
+        Some(Pain::Crisis(_))
+    ));
+}
+
+#[test]
+fn a_file_of_ones_own_adds_phrases_and_is_told_its_mistakes() {
+    let mut help = CrisisHelp::default();
+    let file = |pain: &str| format!("language = \"de\"\n[pain]\n{pain}");
+    help.add(&file("phrases = [\"heimgegangen|abberufen\"]"))
+        .unwrap();
+    for text in ["Oma ist heimgegangen.", "Oma ist gestorben."] {
+        assert_eq!(told_in(&help, text).as_deref(), Some("de"), "{text}");
+    }
+    let wrong = help.add(&file("hints = [\"(offen\"]")).unwrap_err();
+    assert_eq!(wrong, ["[pain] 'hints' has '(offen': '(' has no ')'"]);
+}
