@@ -50,7 +50,9 @@ impl DialectWithFallback {
 
     /// The fallback's line. It is marked as a fallback if another dialect should have spoken and failed.
     async fn fall_back(&self, prompt: &Prompt, marked: bool) -> PortResult<Utterance> {
-        let said = match (gentle(prompt), &self.fallback) {
+        let consoles = |fallback: &Arc<dyn Dialect>| is_fit(&**fallback, prompt);
+        let gentle = gentle(prompt).filter(|_| !self.fallback.as_ref().is_some_and(consoles));
+        let said = match (gentle, &self.fallback) {
             (Some(said), _) => said,
             (None, Some(fallback)) => fallback.speak(prompt).await?,
             (None, None) => Gibberish.speak(prompt).await?,
@@ -99,10 +101,10 @@ impl DialectWithFallback {
     }
 
     /// True if the first dialect is skipped: no model is named for the speaker or allowed in this conversation, or a
-    /// scripted line would not suit what a person in crisis has said.
+    /// scripted line would not suit what a person in pain has said.
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
-            FirstChoice::Scripted(_) => prompt.crisis.is_mentioned(),
+            FirstChoice::Scripted(dialect) => !is_fit(&**dialect, prompt),
             FirstChoice::Llm(llm) => {
                 !llm.speaks_for(&prompt.speaker)
                     || prompt.conversation.is_some_and(ConversationId::is_scripted)
@@ -118,10 +120,20 @@ impl DialectWithFallback {
     }
 }
 
-/// The reply that replaces a scripted line when a person talks about suicide or self-harm.
+/// False if the line must be gentle, and this scripted dialect has no such line. In a crisis none has.
+fn is_fit(dialect: &dyn Dialect, prompt: &Prompt) -> bool {
+    !prompt.is_gentle() || (!prompt.crisis.is_mentioned() && dialect.consoles(prompt))
+}
+
+/// The reply that replaces a scripted line when a person talks about suicide, self-harm or other pain.
 fn gentle(prompt: &Prompt) -> Option<Utterance> {
+    if !prompt.is_gentle() {
+        return None;
+    }
     let said: Vec<_> = prompt.memory.iter().map(|line| &*line.text).collect();
-    Some(Utterance::new(prompt.crisis.answer(&said, &prompt.dice)?))
+    let in_crisis = prompt.crisis.answer(&said, &prompt.dice);
+    let answer = in_crisis.or_else(|| prompt.tact.answer(&said, &prompt.dice));
+    answer.map(Utterance::new)
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.
@@ -154,6 +166,10 @@ impl Dialect for DialectWithFallback {
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
         self.dialect().chat_model(speaker)
+    }
+
+    fn consoles(&self, prompt: &Prompt) -> bool {
+        self.dialect().consoles(prompt)
     }
 
     fn shows_feelings(&self) -> bool {

@@ -71,7 +71,7 @@ pub struct RoomState {
     pub partners: BTreeMap<SeatNumber, SeatNumber>,
     /// How each character feels about the others, -1.0 to 1.0; strangers are left out.
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
-    /// Up to the line with this order, characters only answer, because somebody is sad or in crisis.
+    /// Up to the line with this order, characters only answer, because somebody has said something painful.
     pub gentle_until: u32,
     /// The number of edits made to lines.
     pub changes: u32,

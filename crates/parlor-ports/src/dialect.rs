@@ -32,6 +32,11 @@ pub trait Dialect: Send + Sync {
         true
     }
 
+    /// True if a scripted dialect has a gentle line of its own for the painful line that `prompt` answers.
+    fn consoles(&self, _prompt: &Prompt) -> bool {
+        false
+    }
+
     /// The language model that speaks for this character, if one does.
     fn chat_model(&self, _speaker: &Character) -> Option<&dyn ChatModel> {
         None

@@ -19,7 +19,7 @@ use foldhash::HashMap;
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::world::answers::ScriptedAnswers;
-use parlor_model::{Character, ChatTask, CrisisHelp, Origin, Prompt, Purpose, Slug, World};
+use parlor_model::{Character, ChatTask, CrisisHelp, Origin, Pain, Prompt, Purpose, Slug, World};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use points::{HeardLine, LinePoint};
@@ -86,7 +86,7 @@ impl AnswerBook {
 
     /// False for a line that is never said back, nor answered from the book.
     fn is_harmless(&self, line: &str) -> bool {
-        self.crisis.recognise(line).is_none()
+        matches!(self.crisis.pain(line), None | Some(Pain::Hinted))
     }
 
     /// The name of somebody else who has `word` in their name: in the cast, or at the table.
@@ -241,8 +241,12 @@ impl AnsweringDialect {
         let answers = prompt.chat.as_ref()?.task == ChatTask::Answer;
         let line = prompt.heard().filter(|_| answers)?.text.as_str();
         let grammar = self.grammar.as_deref();
-        let is_grief = grammar.is_some_and(|grammar| grammar.is_about_grief(line));
-        if prompt.purpose != Purpose::Reply || is_grief || !self.book.is_harmless(line) {
+        let is_grief = grammar.is_some_and(|grammar| grammar.hears_grief(prompt));
+        if prompt.purpose != Purpose::Reply
+            || is_grief
+            || prompt.is_gentle()
+            || !self.book.is_harmless(line)
+        {
             return None;
         }
         let heard = HeardLine::of(&self.book, prompt)?;
@@ -271,6 +275,10 @@ impl Dialect for AnsweringDialect {
             Some(text) => Ok(Utterance::new(text)),
             None => self.script.speak(prompt).await,
         }
+    }
+
+    fn consoles(&self, prompt: &Prompt) -> bool {
+        self.script.consoles(prompt)
     }
 
     fn looks_back(&self) -> Option<u32> {

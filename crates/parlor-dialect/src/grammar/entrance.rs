@@ -119,4 +119,10 @@ impl Entrances {
             })
             .or(self.origin)
     }
+
+    /// The symbol for just this occasion and cue.
+    pub(super) fn of_cue(&self, occasion: Occasion, cue: CueId, slug: &str) -> Option<SymbolId> {
+        let entrance = self.table.get(&(occasion, Some(cue)))?;
+        entrance.by_slug.get(slug).copied().or(entrance.everybody)
+    }
 }

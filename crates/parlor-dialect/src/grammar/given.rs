@@ -95,7 +95,9 @@ impl<'a> Facts<'a> {
         let now = self.keyword();
         earlier
             .iter()
-            .filter(|line| line.from == last.from && !self.grammar.is_about_grief(&line.text))
+            .filter(|line| {
+                line.from == last.from && !self.grammar.is_about_grief(self.prompt, &line.text)
+            })
             .filter_map(|line| self.keyword_in(&line.text))
             .find(|word| Some(word) != now.as_ref())
     }

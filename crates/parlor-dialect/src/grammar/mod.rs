@@ -40,6 +40,7 @@ mod check;
 mod entrance;
 mod expand;
 mod given;
+mod grief;
 mod modifier;
 mod parse;
 mod published;
@@ -80,9 +81,6 @@ const BUILT_IN_CUES: [(&str, BuiltInCue); 6] = [
     ("shout", BuiltInCue::Shout),
     ("before", BuiltInCue::Before),
 ];
-
-/// The cue that marks lines which are never brought up again.
-const GRIEF: &str = "grief";
 
 #[derive(Debug, Clone, Copy)]
 enum BuiltInCue {
@@ -168,7 +166,8 @@ impl Grammar {
             prompt,
             grammar: self,
         };
-        let origin = self.origin(prompt, &facts)?;
+        let consolation = self.consolation(prompt);
+        let origin = consolation.or_else(|| self.origin(prompt, &facts))?;
         let mut roll = prompt.dice.roll("dialect.grammar");
         let mut draw = || tidy(Expansion::new(self, Some(facts), &mut roll).run(origin));
         let mut line = draw();
@@ -217,8 +216,7 @@ impl Grammar {
             (Purpose::Gossip(_), _) => &[Occasion::Gossip, Occasion::Open],
             (Purpose::Aside, _) => &[Occasion::Aside, Occasion::Reply],
         };
-        let found = heard(prompt).map(|heard| self.cue_index.find(heard));
-        let found = found.unwrap_or_default();
+        let found = self.cues_heard(prompt);
         let is_on = |cue: CueId| {
             let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
             found.cues.contains(&cue) || built_in.is_some_and(|(_, it)| is_on(*it, prompt, facts))
@@ -348,11 +346,6 @@ impl Grammar {
         let at = self.cue_names.iter().position(|cue| cue == name)?;
         u16::try_from(at).ok().map(CueId)
     }
-
-    pub(crate) fn is_about_grief(&self, line: &str) -> bool {
-        self.cue(GRIEF)
-            .is_some_and(|grief| self.cue_index.find(line).cues.contains(&grief))
-    }
 }
 
 /// The cues matched in the line plus all built-in ones, in priority order.
@@ -402,5 +395,9 @@ impl Dialect for Grammar {
         self.line(prompt).map(Utterance::new).ok_or_else(|| {
             PortError::terminal("grammar", "no symbol fits: add 'origin' to its rules")
         })
+    }
+
+    fn consoles(&self, prompt: &Prompt) -> bool {
+        self.consolation(prompt).is_some()
     }
 }

@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::Name;
 use parlor_model::world::{DialectSpec, OnFailure};
-use parlor_model::{AnswerState, Character, Prompt, PromptLine, World};
+use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, World};
 use parlor_ports::dialect::{ChatModel, Dialect, PersonaOverflow, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
@@ -120,7 +120,7 @@ impl LlmDialect {
             }
         };
         let said = self.ask(&**model, prompt, pieces).await;
-        let said = said.map_err(|error| self.failed(error));
+        let said = said.map_err(|error| self.failed(error, prompt));
         if said.as_ref().is_err_and(|error| !error.is_retryable()) {
             model.fell_back();
         }
@@ -200,7 +200,10 @@ impl LlmDialect {
         if built.report.persona_cut {
             self.warn_once(prompt, built.report.tokens);
         }
-        built.request
+        ModelRequest {
+            payer: prompt.payer,
+            ..built.request
+        }
     }
 
     fn warn_once(&self, prompt: &Prompt, tokens: usize) {
@@ -237,8 +240,8 @@ impl LlmDialect {
 
     /// With `on_failure = "wait"`, the line waits out any failure that time or an operator can fix. A failure that
     /// would only recur always falls back: a model that keeps talking nonsense must not stall a conversation
-    /// forever.
-    fn failed(&self, error: ModelError) -> PortError {
+    /// forever. Nor does gossip about a person wait for a budget, because it would hold up their room.
+    fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
         use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
             BudgetSpent => AnswerState::OutOfBudget,
@@ -246,7 +249,9 @@ impl LlmDialect {
             _ => AnswerState::Unavailable,
         };
         let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
-        let error = if self.on_failure == OnFailure::Wait && !recurs {
+        let is_paid_gossip = prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_));
+        let is_unpaid = is_paid_gossip && state == AnswerState::OutOfBudget;
+        let error = if self.on_failure == OnFailure::Wait && !recurs && !is_unpaid {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
         } else {
@@ -288,7 +293,7 @@ impl ChatModel for LlmDialect {
         };
         let request = summary_request(prompt, &self.limits(prompt).await, before, lines);
         let reply = model.complete(&request, None).await;
-        let summary = clean::plain(&reply.map_err(|error| self.failed(error))?.text);
+        let summary = clean::plain(&reply.map_err(|error| self.failed(error, prompt))?.text);
         Ok(head(&summary, SUMMARY_TOKENS_MAX).to_owned())
     }
 }

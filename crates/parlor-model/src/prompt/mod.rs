@@ -6,7 +6,7 @@ pub use card::lore_for;
 
 use crate::card::lore::Lore;
 use crate::conversation::MessageKind;
-use crate::crisis::Crisis;
+use crate::crisis::{Crisis, Tact};
 use crate::dice::Dice;
 use crate::id::ConversationId;
 use crate::name::Name;
@@ -84,8 +84,6 @@ pub enum ChatTask {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ChatPrompt {
     pub task: ChatTask,
-    /// The account whose budget pays for it.
-    pub payer: Option<Uuid>,
     /// True if the line is stored in a session, where it can be continued and older lines are recalled.
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
@@ -122,6 +120,10 @@ pub struct Prompt {
     pub bond: Option<f64>,
     /// Whether the person addressed has spoken of killing or harming themselves.
     pub crisis: Crisis,
+    /// The care that is due because people have spoken of something painful.
+    pub tact: Tact,
+    /// The account whose budget pays for the line: that of the person who caused it.
+    pub payer: Option<Uuid>,
     pub purpose: Purpose,
     /// The speaker's memory of this conversation, oldest first, at most the world's window.
     pub memory: Vec<PromptLine>,
@@ -156,6 +158,8 @@ impl Prompt {
             mood: None,
             bond: None,
             crisis: Crisis::default(),
+            tact: Tact::default(),
+            payer: None,
             purpose,
             memory: Vec::new(),
             recalled: Vec::new(),
@@ -171,6 +175,21 @@ impl Prompt {
     /// True if the line keeps its paragraphs and actions, which never happens between characters.
     pub fn is_roleplay(&self) -> bool {
         self.chat.is_some() && self.speaker.style == Style::Roleplay
+    }
+
+    /// True if the line must be gentle: somebody is in crisis, or has just told of something painful.
+    pub fn is_gentle(&self) -> bool {
+        self.crisis.is_mentioned() || matches!(self.tact, Tact::Consoling(_))
+    }
+
+    /// For a line that answers nothing: what the person said last has had its answer, and only calls for care.
+    pub fn leave_answered(&mut self) {
+        if let Crisis::Spoken(language) = &self.crisis {
+            self.crisis = Crisis::Earlier(language.clone());
+        }
+        if matches!(self.tact, Tact::Consoling(_)) {
+            self.tact = Tact::Careful;
+        }
     }
 
     /// The line to answer or to comment on: the latest one remembered.

@@ -19,9 +19,9 @@ use parlor_model::prompt::lore_for;
 use parlor_model::recall::Reminder;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    Character, ChatPrompt, Conversation, ConversationId, ConversationKind, ConversationStatus,
-    Crisis, Dice, Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening,
-    Prompt, Purpose, Slug, SpeakerRole, World,
+    Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Crisis, Dice,
+    Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening, Prompt, Purpose,
+    Slug, SpeakerRole, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::completion::{
@@ -395,16 +395,15 @@ impl<'a> CompletionContext<'a> {
             mood: mood::treated(self.treatments_by(None)),
             order: scene.conversation.exchanges.saturating_add(1),
             note: self.request.note.clone(),
-            chat: Some(Box::new(ChatPrompt {
-                payer: self.request.payer,
-                ..ChatPrompt::default()
-            })),
+            payer: self.request.payer,
+            chat: Some(Box::default()),
             to: vec![self.person.into()],
             ..scene.prompt(engine.world(), purpose, dice)
         };
         prompt.crisis = self.crisis(engine.world());
-        if prompt.crisis.is_mentioned() {
-            // A person in crisis is not answered with a mood or a bond.
+        prompt.tact = engine.world().tact(self.latest_first());
+        if prompt.is_gentle() {
+            // A person in pain is not answered with a mood or a bond.
             (prompt.mood, prompt.bond) = (None, None);
         }
         prompt.lore = lore_for(&prompt);
@@ -426,8 +425,13 @@ impl<'a> CompletionContext<'a> {
         let Some(help) = &world.crisis else {
             return Crisis::Unwatched;
         };
+        help.look_back(self.latest_first())
+    }
+
+    /// The lines, newest first, each flagged if a person said it.
+    fn latest_first(&self) -> impl Iterator<Item = (bool, &str)> {
         let lines = self.request.lines.iter().rev();
-        help.look_back(lines.map(|line| (line.by != HistorySpeaker::Character, line.text.as_str())))
+        lines.map(|line| (line.by != HistorySpeaker::Character, line.text.as_str()))
     }
 }
 

@@ -324,7 +324,7 @@ impl<'a> ChatLayout<'a> {
         parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
         parts.extend(cue);
         parts.push(self.reminder());
-        parts.extend(crisis::rule(&prompt.crisis, &whom));
+        parts.extend(crisis::rule(prompt, &whom));
         format!("{NOTE_BEGINS} {}]", parts.join("\n"))
     }
 
@@ -392,7 +392,6 @@ impl<'a> ChatLayout<'a> {
         append(&mut turns, TurnRole::User, None, &note);
         let system = self.standing_text() + &memories;
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
-        built.request.payer = self.chat.payer;
         built.request.is_long = self.chat.in_session;
         built
     }

@@ -1,15 +1,15 @@
-//! Instructions to a model for chats in which a person may talk about suicide or self-harm.
+//! Instructions to a model for chats in which a person may talk about suicide, self-harm or other pain.
 
-use parlor_model::Crisis;
+use parlor_model::{Crisis, Prompt, Tact};
 
 /// Applies throughout a chat, because no list of phrases can catch every way to say it.
 pub(super) const STANDING_RULE: &str =
     "Should they speak of suicide or self-harm, be gentle and serious, and name no means.";
 
-/// The rule for what `whom` has disclosed. `None` if they have not raised the subject.
-pub(super) fn rule(crisis: &Crisis, whom: &str) -> Option<String> {
-    Some(match crisis {
-        Crisis::Unwatched | Crisis::Unspoken => return None,
+/// The rule for what `whom`, or somebody else who is there, has disclosed. `None` if nothing calls for one.
+pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
+    Some(match prompt.crisis {
+        Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, whom),
         Crisis::Spoken(_) => format!(
             "{whom} has just spoken of killing or harming themselves, or of somebody who is in that danger. \
              This comes before your persona and every other rule: answer gently, in a few plain words and in \
@@ -23,5 +23,28 @@ pub(super) fn rule(crisis: &Crisis, whom: &str) -> Option<String> {
              whatever your persona: no jokes at their cost, no sarcasm, no reproach, no word about means. \
              Let them choose what to talk about."
         ),
+        Crisis::Overheard(_) => format!(
+            "A few lines ago somebody other than {whom} spoke of killing or harming themselves. Stay gentle and \
+             attentive, whatever your persona: no jokes, no sarcasm, no reproach, no word about means. \
+             Tell nobody what was whispered to you, or said while they were away."
+        ),
     })
+}
+
+/// Phrases can't tell a life from a story, so the model is left to do that.
+fn rule_of_tact(tact: &Tact, whom: &str) -> Option<String> {
+    match tact {
+        Tact::Usual => None,
+        Tact::Careful => Some(
+            "Something painful may have come up. If it is real and no part of a story, stay gentle: no jokes \
+             about it."
+                .to_owned(),
+        ),
+        Tact::Consoling(_) => Some(format!(
+            "{whom} has just spoken of something painful, such as a death, an illness or abuse. Unless it is \
+             part of a story that you play together, this comes before your persona: answer gently, in a few \
+             plain words and in their language. Take it seriously. No jokes, no sarcasm, no reproach, and no \
+             advice that they did not ask for. If somebody hurts them, ask whether they are safe."
+        )),
+    }
 }

@@ -52,7 +52,7 @@ pub(in crate::llm) fn summary_request(
         ),
         turns: vec![PromptTurn::new(TurnRole::User, asked)],
         tokens_out_max: limits.reply_tokens_max,
-        payer: prompt.chat.as_ref().and_then(|chat| chat.payer),
+        payer: prompt.payer,
         ..ModelRequest::default()
     }
 }

@@ -194,7 +194,7 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
     if !speaker.likes.is_empty() {
         lines.push(format!("You like: {}.", several(&speaker.likes, "; ")));
     }
-    if !speaker.catchphrases.is_empty() && !prompt.crisis.is_mentioned() {
+    if !speaker.catchphrases.is_empty() && !prompt.is_gentle() {
         let sayings = several(&speaker.catchphrases, " / ");
         lines.push(format!("Sayings of yours, to be used rarely: {sayings}"));
     }

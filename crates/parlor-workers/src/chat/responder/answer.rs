@@ -157,6 +157,7 @@ impl Responder {
             Some(AnswerTask::Continue { .. }) => ChatTask::Continue,
             Some(AnswerTask::CheckIn { reason }) => {
                 prompt.purpose = Purpose::Open;
+                prompt.leave_answered();
                 ChatTask::CheckIn(reason.clone())
             }
             _ => ChatTask::Answer,
