@@ -24,6 +24,9 @@ impl RoomRules {
         if !room.state.joined_in || line.whisper || times == 0 || is_gentle(room) {
             return;
         }
+        if self.world.pain(&line.text).is_some() {
+            return;
+        }
         let mut roll = self.dice(room, line).roll("gossip");
         let mut listeners = self.listeners(room, line).into_iter();
         let Some((teller, _)) =

@@ -15,14 +15,13 @@ pub use seating::SeatRefusal;
 use crate::EngineError;
 use crate::mechanics::gossip::Gossip;
 use crate::mood::bond_after;
-use crate::sentiment;
 use crate::settings::{self, rooms::Rooms};
 use crate::treatment::Treatment;
 use addressing::{Addressing, is_question};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
-use parlor_model::{Character, Dice, LineChanges, MessageId, SpeakerRole, World};
+use parlor_model::{Character, Dice, LineChanges, MessageId, Pain, SpeakerRole, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -31,9 +30,7 @@ pub const GOSSIP_LINES_MAX: u32 = 3;
 /// Maximum number of pending turns per room. Lines beyond that get no answer.
 const TURNS_MAX: usize = 32;
 /// For this many lines after one that mentions a crisis, characters only answer.
-const GENTLE_LINES: u32 = 20;
-/// A line at or below this sentiment is answered, but not discussed further or passed on, unless it is an insult.
-const SAD: f64 = -0.45;
+pub const GENTLE_ROOM_LINES: u32 = 20;
 
 pub struct RoomRules {
     world: Arc<World>,
@@ -102,12 +99,10 @@ impl RoomRules {
             changes: LineChanges::default(),
         };
         record_line(room, &line);
-        let crisis = self.world.crisis.as_ref();
-        let is_crisis = crisis.is_some_and(|help| help.recognise(&line.text).is_some());
-        let is_sad = sentiment::score(&line.text) <= SAD
-            && Treatment::of(&line.text, "") != Some(Treatment::Hostile);
-        if is_crisis || is_sad {
-            let lines = if is_crisis { GENTLE_LINES } else { 1 };
+        let pain = self.world.pain(&line.text);
+        if let Some(pain) = &pain {
+            let is_crisis = matches!(pain, Pain::Crisis(_));
+            let lines = if is_crisis { GENTLE_ROOM_LINES } else { 1 };
             room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
         }
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
@@ -115,7 +110,7 @@ impl RoomRules {
             turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
         };
         room.state.turns.retain(|turn| !is_interrupted(turn));
-        self.plan_answers(room, &line, is_crisis || is_sad, said.host);
+        self.plan_answers(room, &line, pain.is_some(), said.host);
         self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
         line
     }
@@ -193,10 +188,13 @@ impl RoomRules {
     }
 
     fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_troubled: bool, host: Uuid) {
+        let pain = self.world.pain(&line.text);
         let listeners = self.listeners(room, line);
         let listens = |seat: &SeatNumber| listeners.iter().any(|(other, _)| other == seat);
         let mut speakers: Vec<_> = line.to.iter().copied().filter(listens).collect();
-        if line.to.is_empty() {
+        // A crisis is not left to a person who may not answer, or to a character who is not there.
+        let is_crisis = matches!(pain, Some(Pain::Crisis(_)));
+        if line.to.is_empty() || (is_crisis && speakers.is_empty()) {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
             let has_partner = room.state.partners.contains_key(&line.seat);
@@ -213,7 +211,8 @@ impl RoomRules {
         if speakers.is_empty() {
             room.state.partners.remove(&line.seat);
         }
-        let last = speakers.last().copied();
+        // Nobody goes on after the answers to a painful line.
+        let last = speakers.last().copied().filter(|_| pain.is_none());
         let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
         for speaker in speakers {
             let turn = RoomTurn {

@@ -13,6 +13,7 @@
 
 mod branch;
 mod confirm;
+mod gossip;
 mod lines;
 mod listeners;
 mod local;
@@ -20,6 +21,7 @@ mod memory;
 mod prompt;
 mod service;
 mod speaker;
+mod tact;
 mod take_back;
 mod turn;
 mod watch;

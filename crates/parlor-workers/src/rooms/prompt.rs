@@ -8,7 +8,7 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::prompt::lore_for;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind};
-use parlor_model::{Crisis, Dice, Name, Prompt, Purpose, Quote, World};
+use parlor_model::{Dice, Name, Prompt, Purpose, Quote, World};
 use parlor_ports::PortResult;
 use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
 use parlor_ports::room_store::RoomLineFilter;
@@ -40,6 +40,9 @@ impl RoomHost {
             return Ok(None);
         };
         if turn.kind == RoomTurnKind::Gossip {
+            if self.is_withheld(room, turn).await? {
+                return Ok(None);
+            }
             let mut prompt = context.gossip(&runtime);
             prompt.guarded_names = guarded_names(room, runtime.engine.world());
             return Ok(Some(PreparedAnswer { runtime, prompt }));
@@ -52,7 +55,8 @@ impl RoomHost {
             },
             None => room.state.lines + 1,
         };
-        Ok(Some(self.prepare_answer(runtime, &context, before).await?))
+        let prepared = self.prepare_answer(runtime, &context, before).await?;
+        Ok((!context.talks_over_pain(&prepared.prompt)).then_some(prepared))
     }
 
     async fn prepare_answer(
@@ -144,24 +148,19 @@ impl TurnContext<'_> {
         }
     }
 
-    /// Adds what only the room knows: who is present, and whose lines mention a crisis.
+    /// Adds what only the room knows: who is present, and whose lines are painful.
     fn complete(&self, prompt: &mut Prompt, history: &[RoomLine], world: &World) {
         let (room, turn) = (self.room, self.turn);
         prompt.conversation = Some(room.id);
         prompt.present = room.names_of(&RoomRules::audience(room, turn));
         prompt.topic = room.state.topic.clone();
         prompt.place = room.state.place.clone();
-        let is_person = room.member(turn.to).is_some_and(RoomMember::is_person);
-        prompt.crisis = match &world.crisis {
-            None => Crisis::Unwatched,
-            Some(_) if !is_person => Crisis::Unspoken,
-            Some(help) => {
-                let is_theirs = |line: &RoomLine| line.seat == turn.to;
-                let lines = history.iter().rev();
-                let between = lines.filter(|line| is_theirs(line) || line.to.contains(&turn.to));
-                help.look_back(between.map(|line| (is_theirs(line), line.text.as_str())))
-            }
-        };
+        prompt.crisis = self.crisis(history, world);
+        prompt.tact = self.tact(history, world);
+        if prompt.is_gentle() {
+            prompt.mood = None;
+            prompt.bond = None;
+        }
         if !matches!(CompanionRules::of(world), Ok(None)) {
             // The world's lines under this name belong to other people's companions.
             prompt.recalled.clear();
@@ -184,6 +183,7 @@ impl TurnContext<'_> {
             present: room.names_of(&turn.audience),
             topic: room.state.topic.clone(),
             at: Some(turn.due_at),
+            payer: room.member(turn.asker).and_then(|asker| asker.account),
             to: vec![room.name_of(turn.to)],
             ..Prompt::new(self.me.clone(), Purpose::Gossip(quote), dice)
         };

@@ -357,7 +357,8 @@ impl RoomClient {
         let world = is_theirs.then(|| options.worlds.get(&self.world)).flatten();
         let language =
             world.and_then(|world| world.crisis.as_ref()?.recognise(&line.text).cloned());
-        let language = language.filter(|_| self.help_shown.is_due(line.order));
+        // An edited line gets help however recently it was shown, as in a chat.
+        let language = language.filter(|_| self.help_shown.is_due(line.order) || !is_new);
         let answers = line.id;
         self.send(&frame(named)).await?;
         let Some(language) = language else {
