@@ -48,6 +48,7 @@ mod opening;
 mod ops;
 mod outages;
 mod own_users;
+mod pain;
 mod people;
 mod plays;
 mod prompt;

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 /// Somebody with a name of their own.
-struct Guest(Signed);
+pub(crate) struct Guest(pub(crate) Signed);
 
 impl Guest {
-    async fn up(api: &Api, name: &str) -> Self {
+    pub(crate) async fn up(api: &Api, name: &str) -> Self {
         let guest = Self(Signed::up(api, &format!("{}-login", name.to_lowercase())).await);
         guest
             .ask(api, Method::PATCH, "/me", json!({ "name": name }))
@@ -21,7 +21,7 @@ impl Guest {
         guest
     }
 
-    async fn ask(&self, api: &Api, method: Method, path: &str, body: Value) -> Answer {
+    pub(crate) async fn ask(&self, api: &Api, method: Method, path: &str, body: Value) -> Answer {
         Api::send(
             api.request(method, path)
                 .bearer_auth(&self.0.token)
@@ -30,13 +30,13 @@ impl Guest {
         .await
     }
 
-    async fn make(&self, api: &Api, wish: Value) -> Value {
+    pub(crate) async fn make(&self, api: &Api, wish: Value) -> Value {
         self.ask(api, Method::POST, "/me/rooms", wish)
             .await
             .expect(201)
     }
 
-    async fn accept(&self, api: &Api, room: &Value) -> Answer {
+    pub(crate) async fn accept(&self, api: &Api, room: &Value) -> Answer {
         self.ask(
             api,
             Method::POST,
@@ -54,13 +54,13 @@ impl Guest {
         .await
     }
 
-    async fn sit(&self, api: &Api, room: &Value, query: &str) -> Socket {
+    pub(crate) async fn sit(&self, api: &Api, room: &Value, query: &str) -> Socket {
         let mut socket = self.connect(api, room, query).await;
         socket.until("connection").await;
         socket
     }
 
-    async fn list(&self, api: &Api, room: &Value, what: &str) -> Vec<Value> {
+    pub(crate) async fn list(&self, api: &Api, room: &Value, what: &str) -> Vec<Value> {
         let path = format!("/me/rooms/{}/{what}?limit=200", text(&room["id"]));
         self.0.get(api, &path).await.expect(200)["items"]
             .as_array()
@@ -73,12 +73,12 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap()
 }
 
-async fn send(socket: &mut Socket, frame: Value) {
+pub(crate) async fn send(socket: &mut Socket, frame: Value) {
     socket.send(frame.to_string()).await.unwrap();
 }
 
 /// Says a line, and returns the answer to it.
-async fn ask(socket: &mut Socket, frame: Value) -> Value {
+pub(crate) async fn ask(socket: &mut Socket, frame: Value) -> Value {
     send(socket, frame.clone()).await;
     while socket.until("echo").await["content"] != frame["content"] {}
     socket.until("ai_response").await

@@ -12,14 +12,14 @@ use tempfile::TempDir;
 use uuid::Uuid;
 
 /// What a browser keeps.
-struct Browser<'a> {
+pub(crate) struct Browser<'a> {
     api: &'a Api,
     cookie: String,
     csrf: String,
 }
 
 impl<'a> Browser<'a> {
-    async fn as_guest(api: &'a Api) -> Self {
+    pub(crate) async fn as_guest(api: &'a Api) -> Self {
         Self::after(api, api.post("/guests").await)
     }
 
@@ -34,7 +34,7 @@ impl<'a> Browser<'a> {
         Self { api, cookie, csrf }
     }
 
-    async fn ask(&self, method: Method, path: &str, body: Value) -> Answer {
+    pub(crate) async fn ask(&self, method: Method, path: &str, body: Value) -> Answer {
         let request = self
             .api
             .request(method, path)
@@ -42,11 +42,11 @@ impl<'a> Browser<'a> {
         Api::send(request.header("x-parlor-csrf", &self.csrf).json(&body)).await
     }
 
-    async fn post(&self, path: &str, body: Value) -> Answer {
+    pub(crate) async fn post(&self, path: &str, body: Value) -> Answer {
         self.ask(Method::POST, path, body).await
     }
 
-    async fn get(&self, path: &str) -> Value {
+    pub(crate) async fn get(&self, path: &str) -> Value {
         self.ask(Method::GET, path, json!({})).await.expect(200)
     }
 
@@ -72,7 +72,7 @@ fn text(value: &Value) -> String {
 }
 
 /// Bundled worlds on a new store.
-async fn bundled(worlds: &str, variables: &[(&str, &str)]) -> (TempDir, Server, Api) {
+pub(crate) async fn bundled(worlds: &str, variables: &[(&str, &str)]) -> (TempDir, Server, Api) {
     let dir = tempfile::tempdir().unwrap();
     let mut up = command(dir.path());
     up.arg("up")
