@@ -32,6 +32,7 @@ mod pace;
 pub mod past_talks;
 pub mod prompt;
 pub mod recall;
+pub mod recallable;
 pub mod room;
 pub mod session;
 pub mod spelling;

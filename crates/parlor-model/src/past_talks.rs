@@ -9,8 +9,9 @@ use crate::session::SessionLine;
 use crate::words::{self, is_filler};
 use std::collections::{HashMap, HashSet};
 
-/// How many of the latest lines with one character are considered.
+/// How many of the latest lines with one character are considered, and how many bytes of them.
 pub const LINES_MAX: u32 = 4_000;
+pub const PAST_BYTES_MAX: u32 = 4 << 20;
 /// How many lines are recalled for one answer, and how many of the person's own disclosures are kept.
 const RECALLED_MAX: usize = 4;
 const DISCLOSURES_MAX: usize = 16;

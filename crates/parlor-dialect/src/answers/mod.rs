@@ -75,7 +75,7 @@ impl AnswerBook {
             answers: answers.clone(),
             questions,
             // A world that shows no help still must not say such a line back.
-            crisis: world.crisis.clone().unwrap_or_default(),
+            crisis: world.crisis_phrases.clone(),
             cast: cast().map(|it| (it.slug.clone(), it.clone())).collect(),
             by_word,
             places: places

@@ -89,7 +89,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// A distinctive word from one of the other speaker's earlier lines. Lines about grief are skipped.
+    /// A distinctive word from one of the other speaker's earlier lines. Lines about grief or a crisis are
+    /// skipped.
     pub(super) fn before(&self) -> Option<String> {
         let (last, earlier) = self.prompt.memory.split_last()?;
         let now = self.keyword();
@@ -98,6 +99,7 @@ impl<'a> Facts<'a> {
             .filter(|line| {
                 line.from == last.from && !self.grammar.is_about_grief(self.prompt, &line.text)
             })
+            .filter(|line| self.prompt.may_bring_up(line))
             .filter_map(|line| self.keyword_in(&line.text))
             .find(|word| Some(word) != now.as_ref())
     }

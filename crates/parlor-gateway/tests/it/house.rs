@@ -110,6 +110,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         dialects: BTreeMap::new(),
         llm: Llm::default(),
         crisis: Some(Arc::default()),
+        crisis_phrases: Arc::default(),
         cast: ["Ross", "Rachel", "Joey"]
             .into_iter()
             .map(character)

@@ -6,10 +6,11 @@ pub use card::lore_for;
 
 use crate::card::lore::Lore;
 use crate::conversation::MessageKind;
-use crate::crisis::{Crisis, Tact};
+use crate::crisis::{Crisis, CrisisHelp, Tact};
 use crate::dice::Dice;
 use crate::id::ConversationId;
 use crate::name::Name;
+use crate::recallable::is_recallable;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
 use std::collections::BTreeMap;
@@ -81,7 +82,7 @@ pub enum ChatTask {
 }
 
 /// The extra parts of a prompt for a line addressed to a person.
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default)]
 pub struct ChatPrompt {
     pub task: ChatTask,
     /// True if the line is stored in a session, where it can be continued and older lines are recalled.
@@ -94,6 +95,8 @@ pub struct ChatPrompt {
     pub summary: String,
     /// What the person said about themselves in lines too old for the prompt, best first.
     pub disclosures: Vec<Recollection>,
+    /// Tells which earlier lines a scripted dialect must not bring up again.
+    pub crisis_phrases: Option<Arc<CrisisHelp>>,
 }
 
 /// Everything that a dialect may know: only what the speaker said, heard or was told.
@@ -190,6 +193,15 @@ impl Prompt {
         if matches!(self.tact, Tact::Consoling(_)) {
             self.tact = Tact::Careful;
         }
+    }
+
+    /// False for an earlier line of a talk with a person that must not be brought up again.
+    pub fn may_bring_up(&self, line: &PromptLine) -> bool {
+        let phrases = self
+            .chat
+            .as_ref()
+            .and_then(|chat| chat.crisis_phrases.as_ref());
+        phrases.is_none_or(|phrases| is_recallable(phrases, &line.text))
     }
 
     /// The line to answer or to comment on: the latest one remembered.

@@ -66,6 +66,8 @@ pub struct World {
     pub llm: Llm,
     /// Help for people who speak of killing or harming themselves; `None` if turned off.
     pub crisis: Option<Arc<CrisisHelp>>,
+    /// The same whether or not help is turned off: it tells which lines are never recalled.
+    pub crisis_phrases: Arc<CrisisHelp>,
     /// The cast, in the file's order.
     pub cast: Vec<Arc<Character>>,
     /// Where they can be, in the file's order.
@@ -299,7 +301,7 @@ impl World {
     }
 
     fn phrases_of_pain(&self) -> &CrisisHelp {
-        self.crisis.as_deref().unwrap_or(CrisisHelp::bundled())
+        &self.crisis_phrases
     }
 
     /// Derives `index` and `setting` from the other fields, which the caller has checked ([`check::load`]).

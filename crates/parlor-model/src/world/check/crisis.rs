@@ -9,8 +9,8 @@ use std::sync::Arc;
 /// Largest file, in bytes.
 const BYTES_MAX: usize = 1 << 20;
 
-/// The world's crisis help; `None` if it is turned off.
-pub(super) fn check(context: &CheckContext<'_>, table: &CrisisTable) -> Option<Arc<CrisisHelp>> {
+/// Parlor's phrases and help, with those of the world's own files.
+pub(super) fn check(context: &CheckContext<'_>, table: &CrisisTable) -> Arc<CrisisHelp> {
     let mut help = CrisisHelp::default();
     for (index, path) in table.files.iter().enumerate() {
         let at = &format!("/crisis/files/{index}");
@@ -24,7 +24,7 @@ pub(super) fn check(context: &CheckContext<'_>, table: &CrisisTable) -> Option<A
             context.report(at, format!("'{}': {sentence}", shorten(path)));
         }
     }
-    table.help.then(|| Arc::new(help))
+    Arc::new(help)
 }
 
 fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {

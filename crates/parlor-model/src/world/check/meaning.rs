@@ -44,7 +44,7 @@ impl CheckContext<'_> {
         let faults = self.faults(&file.faults);
         let topics = self.topics(&file.topics);
         self.model(file.llm.model.as_deref(), "/llm/model");
-        let crisis = crisis::check(self, &file.crisis);
+        let crisis_phrases = crisis::check(self, &file.crisis);
         let answers = answers::check(self, &file, &cast);
         let faces = file.world.faces.as_deref();
         let faces = faces::find(self, faces, &mut cast.characters);
@@ -70,7 +70,8 @@ impl CheckContext<'_> {
             mechanics: file.mechanics,
             dialects,
             llm: file.llm,
-            crisis,
+            crisis: file.crisis.help.then(|| crisis_phrases.clone()),
+            crisis_phrases,
             cast: cast.characters.into_iter().map(Arc::new).collect(),
             places: places.list.into_iter().map(Arc::new).collect(),
             topics,
