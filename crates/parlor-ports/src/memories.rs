@@ -3,11 +3,9 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::{RoomCharacter, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, Session, SessionLine, Slug};
 use uuid::Uuid;
-
-/// How many characters of a past line are read.
-pub const PAST_CHARS_MAX: u32 = 2_000;
 
 /// A person and a character.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -55,6 +53,31 @@ impl PersonMemory {
     pub fn with_notes(&self, summary: &str) -> String {
         format!("{}\n{summary}", self.notes).trim().to_owned()
     }
+
+    /// Empties the summary, so that it is rewritten from the lines.
+    pub fn void_summary(&mut self) {
+        self.summary.clear();
+        self.pinned.clear();
+        self.pinned_for.clear();
+        self.through = self.since;
+    }
+}
+
+/// Which lines of a room a character draws on.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HeardLineFilter {
+    pub room: ConversationId,
+    /// The character's seat, which is in the audience of every line.
+    pub character: SeatNumber,
+    /// Seats that are in the audience too, unless the line is gossip.
+    pub listeners: Vec<SeatNumber>,
+    /// Gossip is left out unless it originates from one of these people.
+    pub gossip_about: Vec<Uuid>,
+    /// With a smaller order than this.
+    pub before: u32,
+    pub lines_max: u32,
+    /// No older line is read once the texts have this many bytes.
+    pub bytes_max: u32,
 }
 
 /// Stores memories. A change is on disk when its call returns.
@@ -83,12 +106,30 @@ pub trait Memories: Send + Sync {
         erase: bool,
     ) -> PortResult<bool>;
 
-    /// The latest `limit` lines said after `since` in all their sessions, oldest first. Deleted lines are left out;
-    /// the others are truncated to [`PAST_CHARS_MAX`] characters and have no edit history.
+    /// For those of `people` whom a character has a memory of: its [`PersonMemory::since`]. In any order.
+    async fn forgotten_until(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        people: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>>;
+
+    /// The latest `lines_max` lines said after `since` in all their sessions, oldest first, without deleted lines and
+    /// edit history. No older line is read once the texts have `bytes_max` bytes.
     async fn past_lines(
         &self,
         of: &Acquaintance,
         since: DateTime<Utc>,
-        limit: u32,
+        lines_max: u32,
+        bytes_max: u32,
     ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
+
+    /// The rooms in which the person has a seat and the character is or was a member, most recently active first.
+    async fn shared_rooms(&self, of: &Acquaintance, limit: u32) -> PortResult<Vec<ConversationId>>;
+
+    /// The characters of all rooms of which a person is or was a member, each once and with its world. In any order.
+    async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>>;
+
+    /// The latest lines of a room that match, oldest first, without their other versions.
+    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<RoomLine>>;
 }

@@ -5,6 +5,7 @@ use crate::usage::not_here;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::Account;
+use parlor_model::room::{RoomCharacter, RoomLine};
 use parlor_model::{AccountId, ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
@@ -13,7 +14,7 @@ use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::guests::{GuestSpending, Guests};
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
-use parlor_ports::memories::{Acquaintance, Memories, PersonMemory};
+use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
 use parlor_ports::person_usage::{
     PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult,
 };
@@ -64,7 +65,29 @@ impl Memories for House {
         _: &Acquaintance,
         _: DateTime<Utc>,
         _: u32,
+        _: u32,
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
+        not_here()
+    }
+
+    async fn forgotten_until(
+        &self,
+        _: &Slug,
+        _: &Slug,
+        _: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>> {
+        not_here()
+    }
+
+    async fn shared_rooms(&self, _: &Acquaintance, _: u32) -> PortResult<Vec<ConversationId>> {
+        not_here()
+    }
+
+    async fn room_characters(&self, _: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>> {
+        self.ask().map(|()| Vec::new())
+    }
+
+    async fn heard_lines(&self, _: &HeardLineFilter) -> PortResult<Vec<RoomLine>> {
         not_here()
     }
 }

@@ -1,13 +1,14 @@
 //! What characters remember of people.
 
 use crate::decode::{decode, decode_fields};
-use crate::parameter::query;
+use crate::parameter::{array, query};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::{RoomCharacter, RoomLine};
 use parlor_model::{ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::memories::{Acquaintance, Memories, PAST_CHARS_MAX, PersonMemory};
+use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
 use uuid::Uuid;
 
 const LIST_SQL: &str = "
@@ -19,14 +20,45 @@ SELECT id, $2, $3, $4, $5, $6, $7, $8, $9, $10 + 1 FROM accounts WHERE id = $1 F
 ON CONFLICT (owner, world, character) DO UPDATE
 SET notes = $4, since = $5, summary = $6, through = $7, pinned = $8, pinned_for = $9, revision = $10 + 1
 WHERE m.revision = $10";
+const SINCE_SQL: &str =
+    "SELECT owner, since FROM memories WHERE owner = ANY ($1) AND world = $2 AND character = $3";
 const PAST_SQL: &str = "
-SELECT l.session_id, l.id, l.line_order, l.role, left(l.content, $6), l.fallback, l.created_at, NULL::jsonb
-FROM sessions s JOIN session_lines l ON l.session_id = s.id
-WHERE s.owner = $1 AND s.world = $2 AND s.character = $3 AND l.created_at > $4 AND l.content <> ''
-ORDER BY l.created_at DESC, s.place DESC, l.line_order DESC LIMIT $5";
+WITH latest AS (
+    SELECT l.session_id, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, s.place
+    FROM sessions s JOIN session_lines l ON l.session_id = s.id
+    WHERE s.owner = $1 AND s.world = $2 AND s.character = $3 AND l.created_at > $4 AND l.content <> ''
+    ORDER BY l.created_at DESC, s.place DESC, l.line_order DESC LIMIT $5
+), summed AS (
+    SELECT *, sum(octet_length(content)) OVER (ORDER BY created_at DESC, place DESC, line_order DESC)
+        - octet_length(content) AS bytes_after
+    FROM latest
+)
+SELECT session_id, id, line_order, role, content, fallback, created_at, NULL::jsonb
+FROM summed WHERE bytes_after < $6 ORDER BY created_at, place, line_order";
+const SHARED_ROOMS_SQL: &str = "
+SELECT r.id FROM room_members m JOIN rooms r ON r.id = m.room_id
+WHERE m.account = $1 AND m.member ->> 'standing' IN ('seated', 'away') AND r.world = $2
+AND EXISTS (SELECT FROM room_members WHERE room_id = r.id AND member #>> '{character,slug}' = $3)
+ORDER BY r.updated_at DESC, r.id LIMIT $4";
+const ROOM_CHARACTERS_SQL: &str = "
+SELECT DISTINCT r.world, c.member #>> '{character,slug}', (c.member #>> '{character,companion}')::uuid
+FROM room_members m JOIN rooms r ON r.id = m.room_id JOIN room_members c ON c.room_id = m.room_id
+WHERE m.account = $1 AND c.member ->> 'character' IS NOT NULL";
+const HEARD_SQL: &str = "
+WITH latest AS (
+    SELECT line_order, line, octet_length(line ->> 'text') AS bytes FROM room_lines
+    WHERE room_id = $1 AND line_order < $2 AND line -> 'audience' @> to_jsonb($3::bigint)
+    AND CASE WHEN line ->> 'passes_on' IS NULL THEN line -> 'audience' @> to_jsonb($4::bigint[])
+        ELSE account = ANY ($5) END
+    ORDER BY line_order DESC LIMIT $6
+), summed AS (
+    SELECT *, sum(bytes) OVER (ORDER BY line_order DESC) - bytes AS bytes_after FROM latest
+)
+SELECT line #- '{changes,versions}' FROM summed WHERE bytes_after < $7 ORDER BY line_order";
 
 decode_fields! {
     Acquaintance: owner, world, character;
+    RoomCharacter: slug, companion;
     PersonMemory: notes, since, summary, through, pinned, pinned_for, revision;
 }
 
@@ -66,18 +98,65 @@ impl Memories for PostgresStore {
             .await
     }
 
+    async fn forgotten_until(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        people: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>> {
+        let list = query!(SINCE_SQL, array(people), world, character);
+        self.rows("can't read what a character has forgotten", list, decode)
+            .await
+    }
+
     async fn past_lines(
         &self,
         of: &Acquaintance,
         since: DateTime<Utc>,
-        limit: u32,
+        lines_max: u32,
+        bytes_max: u32,
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let past = query!(PAST_SQL, of.owner, &of.world, &of.character, since, limit);
-        let past = past.bind(PAST_CHARS_MAX.cast_signed());
-        let mut lines = self
-            .rows("can't read somebody's past talks", past, decode)
-            .await?;
-        lines.reverse();
-        Ok(lines)
+        let past = query!(
+            PAST_SQL,
+            of.owner,
+            &of.world,
+            &of.character,
+            since,
+            lines_max,
+            bytes_max
+        );
+        self.rows("can't read somebody's past talks", past, decode)
+            .await
+    }
+
+    async fn shared_rooms(&self, of: &Acquaintance, limit: u32) -> PortResult<Vec<ConversationId>> {
+        let list = query!(SHARED_ROOMS_SQL, of.owner, &of.world, &of.character, limit);
+        self.rows("can't list somebody's rooms with a character", list, decode)
+            .await
+    }
+
+    async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>> {
+        let list = query!(ROOM_CHARACTERS_SQL, person);
+        self.rows(
+            "can't list the characters of somebody's rooms",
+            list,
+            decode,
+        )
+        .await
+    }
+
+    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<RoomLine>> {
+        let list = query!(
+            HEARD_SQL,
+            filter.room,
+            filter.before,
+            filter.character,
+            array(filter.listeners.iter().copied()),
+            array(&filter.gossip_about),
+            filter.lines_max,
+            filter.bytes_max,
+        );
+        self.rows("can't read what a character heard in a room", list, decode)
+            .await
     }
 }

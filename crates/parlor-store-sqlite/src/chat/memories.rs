@@ -1,5 +1,6 @@
 //! What characters remember of people.
 
+use crate::codec::to_json;
 use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
 use crate::query::query;
@@ -7,9 +8,10 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::{RoomCharacter, RoomLine};
 use parlor_model::{ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::memories::{Acquaintance, Memories, PAST_CHARS_MAX, PersonMemory};
+use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
 use uuid::Uuid;
 
 const LIST: &str =
@@ -21,13 +23,38 @@ const KEEP: &str = "INSERT INTO memories
      ON CONFLICT (owner, world, character) DO UPDATE
      SET notes = ?4, since = ?5, summary = ?6, through = ?7, pinned = ?8, pinned_for = ?9, revision = ?10 + 1
      WHERE revision = ?10";
-const PAST: &str = "SELECT l.id, l.ord, l.role, substr(l.text, 1, ?6), l.fallback, l.at, NULL, s.id
-     FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
-     WHERE s.owner = ?1 AND s.world = ?2 AND s.character = ?3 AND l.at > ?4 AND l.text <> ''
-     ORDER BY l.at DESC, s.seq DESC, l.ord DESC LIMIT ?5";
+const SINCE: &str =
+    "SELECT owner, since FROM memories WHERE owner = ?1 AND world = ?2 AND character = ?3";
+/// Only keys and sizes are sorted, so that no text beyond the limit is loaded.
+const PAST: &str = "WITH latest AS (
+         SELECT s.id, l.session, l.ord, l.at, octet_length(l.text) AS bytes
+         FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
+         WHERE s.owner = ?1 AND s.world = ?2 AND s.character = ?3 AND l.at > ?4 AND octet_length(l.text) > 0
+         ORDER BY l.at DESC, s.seq DESC, l.ord DESC LIMIT ?5
+     ), summed AS (
+         SELECT *, sum(bytes) OVER (ORDER BY at DESC, session DESC, ord DESC) - bytes AS bytes_after FROM latest
+     )
+     SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, NULL, k.id
+     FROM summed AS k CROSS JOIN session_lines AS l ON l.session = k.session AND l.ord = k.ord
+     WHERE k.bytes_after < ?6 ORDER BY k.at, k.session, k.ord";
+const SHARED_ROOMS: &str = "SELECT r.id FROM room_members AS m JOIN rooms AS r ON r.seq = m.room
+     WHERE m.account = ?1 AND m.member ->> 'standing' IN ('seated', 'away') AND r.world = ?2
+     AND EXISTS (SELECT 1 FROM room_members WHERE room = r.seq AND member ->> '$.character.slug' = ?3)
+     ORDER BY r.updated_at DESC, r.seq DESC LIMIT ?4";
+const ROOM_CHARACTERS: &str = "SELECT DISTINCT r.world, c.member ->> '$.character.slug',
+     unhex(c.member ->> '$.character.companion', '-')
+     FROM room_members AS m JOIN rooms AS r ON r.seq = m.room JOIN room_members AS c ON c.room = m.room
+     WHERE m.account = ?1 AND c.member ->> 'character' IS NOT NULL";
+/// Walks the index of the room backwards, so a line is loaded only when it is asked for.
+const HEARD: &str = "SELECT json_remove(line, '$.changes.versions') FROM room_lines
+     WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND ord < ?2 AND instr(audience, ?3) > 0
+     AND CASE WHEN is_gossip THEN line ->> 'account' IN (SELECT value FROM json_each(?5))
+         ELSE NOT EXISTS (SELECT 1 FROM json_each(?4) WHERE instr(audience, ' ' || value || ' ') = 0) END
+     ORDER BY ord DESC LIMIT ?6";
 
 decode_fields! {
     Acquaintance: owner, world, character;
+    RoomCharacter: slug, companion;
     PersonMemory: notes, since, summary, through, pinned, pinned_for, revision;
 }
 
@@ -73,11 +100,32 @@ impl Memories for SqliteStore {
         .await
     }
 
+    async fn forgotten_until(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        people: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>> {
+        let world = world.clone();
+        let character = character.clone();
+        let people = people.to_vec();
+        self.read("read what a character has forgotten", move |conn| {
+            let mut found = Vec::new();
+            for person in &people {
+                let values = params![person, world, character];
+                found.extend(conn.row(SINCE, values, decode::<(Uuid, DateTime<Utc>)>)?);
+            }
+            Ok(found)
+        })
+        .await
+    }
+
     async fn past_lines(
         &self,
         of: &Acquaintance,
         since: DateTime<Utc>,
-        limit: u32,
+        lines_max: u32,
+        bytes_max: u32,
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
         let past = query!(
             PAST,
@@ -85,13 +133,51 @@ impl Memories for SqliteStore {
             of.world,
             of.character,
             since,
-            limit,
-            PAST_CHARS_MAX
+            lines_max,
+            bytes_max
         );
         let lines: Vec<(SessionLine, ConversationId)> = self
             .rows("read somebody's past talks", past, decode)
             .await?;
-        let oldest_first = lines.into_iter().rev();
-        Ok(oldest_first.map(|(line, id)| (id, line)).collect())
+        Ok(lines.into_iter().map(|(line, id)| (id, line)).collect())
+    }
+
+    async fn shared_rooms(&self, of: &Acquaintance, limit: u32) -> PortResult<Vec<ConversationId>> {
+        let list = query!(SHARED_ROOMS, of.owner, of.world, of.character, limit);
+        self.rows("list somebody's rooms with a character", list, decode)
+            .await
+    }
+
+    async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>> {
+        let list = query!(ROOM_CHARACTERS, person);
+        self.rows("list the characters of somebody's rooms", list, decode)
+            .await
+    }
+
+    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<RoomLine>> {
+        let filter = filter.clone();
+        self.read("read what a character heard in a room", move |conn| {
+            let mut statement = conn.prepare_cached(HEARD)?;
+            let mut rows = statement.query(params![
+                filter.room,
+                filter.before,
+                format!(" {} ", filter.character),
+                to_json(&filter.listeners),
+                to_json(&filter.gossip_about),
+                filter.lines_max,
+            ])?;
+            let mut lines = Vec::new();
+            let mut bytes = 0;
+            while bytes < filter.bytes_max as usize
+                && let Some(row) = rows.next()?
+            {
+                let line: RoomLine = decode(row)?;
+                bytes += line.text.len();
+                lines.push(line);
+            }
+            lines.reverse();
+            Ok(lines)
+        })
+        .await
     }
 }

@@ -114,9 +114,9 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
         begun(&store, n, owner).await;
         append(&store, vec![told(n, n)]).await;
     }
-    let sessions = async |since, limit| {
+    let sessions = async |since, lines_max, bytes_max| {
         let lines = store
-            .past_lines(&anns(), at(since), limit)
+            .past_lines(&anns(), at(since), lines_max, bytes_max)
             .await
             .expect("they can be read");
         lines
@@ -124,9 +124,12 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
             .map(|(session, _)| session)
             .collect::<Vec<_>>()
     };
-    assert_eq!(sessions(0, 10).await, [id(1), id(3)]);
-    assert_eq!(sessions(0, 1).await, [id(3)]);
-    assert_eq!(sessions(1, 10).await, [id(3)]);
+    assert_eq!(sessions(0, 10, 999).await, [id(1), id(3)]);
+    assert_eq!(sessions(0, 1, 999).await, [id(3)]);
+    assert_eq!(sessions(1, 10, 999).await, [id(3)]);
+    let bytes = u32::try_from(told(3, 3).text.len()).expect("it is short");
+    assert_eq!(sessions(0, 10, bytes).await, [id(3)]);
+    assert_eq!(sessions(0, 10, bytes + 1).await, [id(1), id(3)]);
 }
 
 /// Only one of several concurrent callers gets the invitation.

@@ -34,6 +34,7 @@ mod presence;
 mod recall;
 mod relief;
 mod reservations;
+mod room_memory;
 mod rooms;
 mod sessions;
 mod shared;
@@ -64,6 +65,7 @@ pub use presence::*;
 pub use recall::*;
 pub use relief::*;
 pub use reservations::*;
+pub use room_memory::*;
 pub use rooms::*;
 pub use sessions::*;
 pub use shared::*;
@@ -197,6 +199,9 @@ macro_rules! store_conformance {
             a_line_changes_once_for_each_revision
             a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back
             past_lines_are_those_of_one_person_with_one_character
+            shared_rooms_are_limited_after_those_without_a_seat_are_left_out
+            heard_lines_are_limited_in_bytes_after_the_filter
+            forgetting_is_of_one_person_by_one_character
             an_invitation_is_taken_once
             a_room_changes_once_for_each_revision
             a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone
