@@ -17,11 +17,12 @@ use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::prompt::lore_for;
 use parlor_model::recall::Reminder;
+use parlor_model::recallable::is_recallable;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Crisis, Dice,
-    Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening, Prompt, Purpose,
-    Slug, SpeakerRole, World,
+    Character, ChatPrompt, Conversation, ConversationId, ConversationKind, ConversationStatus,
+    Crisis, Dice, Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening,
+    Prompt, Purpose, Slug, SpeakerRole, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::completion::{
@@ -134,6 +135,7 @@ impl CompletionService {
         };
         let world = runtime.engine.world();
         recalled.retain(|line| world.may_remember(context.me, line));
+        recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
         Ok(Scene { recalled, ..scene })
     }
 }
@@ -396,7 +398,10 @@ impl<'a> CompletionContext<'a> {
             order: scene.conversation.exchanges.saturating_add(1),
             note: self.request.note.clone(),
             payer: self.request.payer,
-            chat: Some(Box::default()),
+            chat: Some(Box::new(ChatPrompt {
+                crisis_phrases: Some(engine.world().crisis_phrases.clone()),
+                ..ChatPrompt::default()
+            })),
             to: vec![self.person.into()],
             ..scene.prompt(engine.world(), purpose, dice)
         };

@@ -26,6 +26,7 @@ mod events;
 pub(crate) mod guests;
 pub mod hub;
 pub(crate) mod limits;
+pub(crate) mod off_thread;
 mod pace;
 mod parts;
 pub(crate) mod quota;

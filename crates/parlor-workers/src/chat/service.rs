@@ -13,6 +13,7 @@ use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use crate::step::root_span::RootSpan;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::recallable::is_recallable;
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -303,7 +304,8 @@ impl Chat for ChatService {
             session: session.id,
             id,
             role: SpeakerRole::User,
-            title: Some(title_of(&text)).filter(|title| !title.is_empty()),
+            title: Some(title_of(&text))
+                .filter(|title| !title.is_empty() && is_recallable(&world.crisis_phrases, &text)),
             text,
             fallback: false,
             at: self.parts.runner.clock().now(),

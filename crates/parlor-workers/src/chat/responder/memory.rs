@@ -5,16 +5,19 @@
 
 use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
+use crate::chat::off_thread::off_thread;
+use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::past_talks::{LINES_MAX, PastTalks};
+use parlor_model::past_talks::{LINES_MAX, PAST_BYTES_MAX, PastTalks};
+use parlor_model::recallable::{LineInTalk, is_recallable, recallable_notes, retain_recallable};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{
-    ConversationId, CrisisHelp, MessageKind, Name, Prompt, PromptLine, Recollection, Session,
-    SessionLine, SpeakerRole, World,
+    ConversationId, MessageKind, Name, Prompt, PromptLine, Recollection, Session, SessionLine,
+    SpeakerRole, World,
 };
+use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::Store;
-use parlor_ports::{PortError, PortResult};
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -35,8 +38,13 @@ pub(super) struct MemoryService {
 pub(super) struct Unsummarized {
     of: Acquaintance,
     memory: PersonMemory,
+    /// Those of them that may be recalled.
     lines: Vec<SessionLine>,
+    /// When the latest of them was said.
+    through: DateTime<Utc>,
 }
+
+type ChatLines = Vec<(ConversationId, SessionLine)>;
 
 impl MemoryService {
     pub(super) fn new(store: Arc<dyn Store>) -> Self {
@@ -59,12 +67,18 @@ impl MemoryService {
         let unseen = model.lines_out_of_sight(&prepared.prompt).await;
         let (unseen, in_sight) = history.lines.split_at(unseen.saturating_sub(greetings));
         if world.memory.people == PeopleMemory::Session {
-            recall(world, unseen.to_vec(), &mut prepared.prompt).await?;
+            let unseen = unseen.iter().map(|line| (session.id, line.clone()));
+            let past = recallable(world, unseen.collect()).await?.into_iter();
+            recall(past.map(|(_, line)| line).collect(), &mut prepared.prompt).await?;
             return Ok(None);
         }
         let of = Acquaintance::from(session);
         let first = in_sight.iter().map(|line| line.order).min().unwrap_or(0);
         let mut memory = self.store.memory(&of).await?;
+        let phrases = &world.crisis_phrases;
+        if !is_recallable(phrases, &memory.summary) || !is_recallable(phrases, &memory.pinned) {
+            memory.void_summary();
+        }
         let is_pinned = history.seen > UNPINNED_LINES;
         let stretch = format!("{}/{first}", session.id);
         // Store the memory before reading lines, so that retracting a line from now on voids a new summary.
@@ -75,8 +89,22 @@ impl MemoryService {
                 memory.revision += 1;
             }
         }
-        let past = self.store.past_lines(&of, memory.since, LINES_MAX).await?;
-        let lacking = lacking(&past, &memory, session.id);
+        let past = self
+            .store
+            .past_lines(&of, memory.since, LINES_MAX, PAST_BYTES_MAX);
+        let past = past.await?;
+        let due_through = summary_due_through(&past, &memory, session.id);
+        let past = recallable(world, past).await?;
+        let due = due_through.map(|through| {
+            let lines = past.iter().map(|(_, line)| line);
+            let lacking = lines.filter(|line| is_lacking(line, &memory));
+            Unsummarized {
+                of,
+                memory: memory.clone(),
+                lines: lacking.cloned().collect(),
+                through,
+            }
+        });
         let in_sight: HashSet<_> = in_sight.iter().map(|line| line.id).collect();
         let is_past = |(of, line): &(ConversationId, SessionLine)| {
             if *of == session.id {
@@ -86,14 +114,15 @@ impl MemoryService {
             }
         };
         let past = past.into_iter().filter(is_past).map(|(_, line)| line);
-        recall(world, past.collect(), &mut prepared.prompt).await?;
+        recall(past.collect(), &mut prepared.prompt).await?;
+        memory.notes = recallable_notes(phrases, &memory.notes);
         let summary = if is_pinned {
             &memory.pinned
         } else {
             &memory.summary
         };
         prepared.prompt.chat.get_or_insert_default().summary = memory.with_notes(summary);
-        Ok(lacking.map(|lines| Unsummarized { of, memory, lines }))
+        Ok(due)
     }
 
     /// Has the model renew a summary in the background. A failure is retried after the next answer.
@@ -111,34 +140,54 @@ impl MemoryService {
     }
 
     async fn summarize(&self, due: &Unsummarized, prepared: &PreparedAnswer) -> PortResult<()> {
-        let (Some(model), Some(last)) = (prepared.model(), due.lines.last()) else {
+        let Some(model) = prepared.model() else {
             return Ok(());
         };
         let prompt = &prepared.prompt;
         let speakers = SpeakerPair::of(prompt);
         let lines: Vec<_> = due.lines.iter().map(|line| speakers.line(line)).collect();
-        let memory = PersonMemory {
-            summary: model.summarize(prompt, &due.memory.summary, &lines).await?,
-            through: last.at,
+        let mut memory = PersonMemory {
+            through: due.through,
             ..due.memory.clone()
         };
+        if !lines.is_empty() {
+            let summary = model.summarize(prompt, &memory.summary, &lines).await?;
+            if is_recallable(&prepared.runtime.engine.world().crisis_phrases, &summary) {
+                memory.summary = summary;
+            }
+        }
         self.store.keep_memory(&due.of, &memory, false).await?;
         Ok(())
     }
 }
 
-/// The lines that the summary lacks, if there are enough to renew it.
-fn lacking(
+/// When the latest line that the summary lacks was said, if it lacks enough to be renewed.
+fn summary_due_through(
     past: &[(ConversationId, SessionLine)],
     memory: &PersonMemory,
     session: ConversationId,
-) -> Option<Vec<SessionLine>> {
-    let new = past
-        .iter()
-        .filter(|(_, line)| line.at > memory.through && !line.fallback);
+) -> Option<DateTime<Utc>> {
+    let mut new = past.iter().filter(|(_, line)| is_lacking(line, memory));
     let elsewhere = new.clone().filter(|(of, _)| *of != session).count();
     let is_due = new.clone().count() >= UNSUMMARIZED_MAX || elsewhere >= UNSUMMARIZED_ELSEWHERE_MAX;
-    is_due.then(|| new.map(|(_, line)| line.clone()).collect())
+    new.next_back().filter(|_| is_due).map(|(_, line)| line.at)
+}
+
+fn is_lacking(line: &SessionLine, memory: &PersonMemory) -> bool {
+    line.at > memory.through && !line.fallback
+}
+
+/// The lines that may be recalled or summarized.
+async fn recallable(world: &World, mut past: ChatLines) -> PortResult<ChatLines> {
+    if past.is_empty() {
+        return Ok(past);
+    }
+    let phrases = world.crisis_phrases.clone();
+    off_thread(move || {
+        retain_recallable(&phrases, &mut past, LineInTalk::of_chat);
+        past
+    })
+    .await
 }
 
 struct SpeakerPair {
@@ -168,45 +217,34 @@ impl SpeakerPair {
 }
 
 /// Adds the lines recalled from `past` to a prompt. Thousands of lines take a few milliseconds of CPU time.
-async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> PortResult<()> {
+async fn recall(past: Vec<SessionLine>, prompt: &mut Prompt) -> PortResult<()> {
     if past.is_empty() {
         return Ok(());
     }
-    let (speakers, crisis) = (SpeakerPair::of(prompt), world.crisis.clone());
+    let speakers = SpeakerPair::of(prompt);
     let latest = prompt.memory.iter().rev();
     let unanswered = latest.take_while(|line| line.from != speakers.character);
     let said: Vec<_> = unanswered.map(|line| line.text.as_str()).collect();
     let said = said.join(" ");
-    let choosing =
-        tokio::task::spawn_blocking(move || choose(&past, &said, &speakers, crisis.as_deref()));
-    let chosen = choosing.await;
-    let (mut recalled, disclosures) =
-        chosen.map_err(|error| PortError::terminal("can't recall past lines", error))?;
+    let (mut recalled, disclosures) = off_thread(move || choose(&past, &said, &speakers)).await?;
     recalled.append(&mut prompt.recalled);
     prompt.recalled = recalled;
     prompt.chat.get_or_insert_default().disclosures = disclosures;
     Ok(())
 }
 
-/// Picks the lines relevant to what was said, and those in which the person talked about themselves. Lines that
-/// mention suicide or self-harm are left out, so that nobody is reminded of them unasked.
+/// Picks the lines relevant to what was said, and those in which the person talked about themselves.
 fn choose(
     past: &[SessionLine],
     said: &str,
     speakers: &SpeakerPair,
-    crisis: Option<&CrisisHelp>,
 ) -> (Vec<Recollection>, Vec<Recollection>) {
     let talks = PastTalks::new(past);
-    let is_harmless =
-        |line: &&SessionLine| crisis.is_none_or(|help| help.recognise(&line.text).is_none());
     let recollection = |line: &SessionLine| Recollection {
         line: speakers.line(line),
         at: line.at,
     };
-    let remembered = |lines: Vec<&SessionLine>| {
-        let harmless = lines.into_iter().filter(is_harmless);
-        harmless.map(recollection).collect()
-    };
+    let remembered = |lines: Vec<&SessionLine>| lines.into_iter().map(recollection).collect();
     let recalled = talks.recall(said, &[&speakers.character, &speakers.person]);
     (remembered(recalled), remembered(talks.disclosures()))
 }
