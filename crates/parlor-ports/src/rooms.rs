@@ -2,6 +2,7 @@
 
 use crate::chat::{ChatError, Visitor};
 use crate::error::PortError;
+use crate::memories::Acquaintance;
 use crate::room_store::RoomLineFilter;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -201,6 +202,9 @@ pub trait RoomApi: Send + Sync {
     /// Creates a room and returns it with its invitation code.
     async fn create(&self, owner: &Visitor, new: NewRoom)
     -> Result<(Arc<Room>, String), RoomError>;
+
+    /// The lines in which a person told a character of themselves in rooms and which it recalls, best first.
+    async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError>;
 
     /// Replaces the room's invitation with a new one, which removed members may accept too.
     async fn invite(

@@ -62,6 +62,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         dialects: BTreeMap::from([("d".to_owned(), dialect)]),
         llm: Llm::default(),
         crisis: None,
+        crisis_phrases: Default::default(),
         cast: cast.into_iter().map(Arc::new).collect(),
         places: Vec::new(),
         topics: Vec::new(),

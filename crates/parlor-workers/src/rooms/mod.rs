@@ -13,7 +13,9 @@
 
 mod branch;
 mod confirm;
+mod forgetting;
 mod gossip;
+mod history;
 mod lines;
 mod listeners;
 mod local;

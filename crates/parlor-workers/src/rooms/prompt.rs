@@ -1,5 +1,7 @@
 //! Builds a character's prompt in a room, only from lines whose audience includes its seat.
 
+use super::forgetting::Forgetting;
+use super::history::RoomHistory;
 use super::turn::TurnContext;
 use super::{RoomHost, memory};
 use crate::chat::completion::{PreparedAnswer, chat_model};
@@ -11,15 +13,8 @@ use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind};
 use parlor_model::{Dice, Name, Prompt, Purpose, Quote, World};
 use parlor_ports::PortResult;
 use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
-use parlor_ports::room_store::RoomLineFilter;
 use std::sync::Arc;
 
-/// Most lines read for a model. Those older than the last two or three blocks are only recalled when relevant.
-const MODEL_LINES_MAX: u32 = 2_000;
-/// The start of a model's history advances in blocks of this many lines, so that its provider can cache the prompt.
-const BLOCK_LINES: u32 = 100;
-/// The fewest lines of history that are read for a scripted dialect, which knows a person only from these.
-const SCRIPTED_LINES_MIN: u32 = 60;
 /// How many of a world's characters have their names guarded in a room that they are not in.
 const GUARDED_CAST_MAX: usize = 200;
 
@@ -40,7 +35,10 @@ impl RoomHost {
             return Ok(None);
         };
         if turn.kind == RoomTurnKind::Gossip {
-            if self.is_withheld(room, turn).await? {
+            let about = context.cause.account;
+            let people = about.into_iter().collect();
+            let forgetting = Forgetting::load(&**self.store(), &context, people).await?;
+            if forgetting.covers(about, context.cause.at) || self.is_withheld(room, turn).await? {
                 return Ok(None);
             }
             let mut prompt = context.gossip(&runtime);
@@ -68,26 +66,10 @@ impl RoomHost {
         let (room, turn, store) = (context.room, context.turn, self.store());
         let world = runtime.engine.world().clone();
         let has_model = chat_model(&runtime, &context.me).is_some();
-        let limit = if has_model {
-            MODEL_LINES_MAX
-        } else {
-            world.memory.window.max(SCRIPTED_LINES_MIN)
-        };
-        let latest = RoomLineFilter::latest_of(room.id, turn.speaker, limit);
-        let mut heard = store
-            .room_lines(RoomLineFilter { before, ..latest })
-            .await?;
-        heard.retain(|line| line.id != turn.cause && context.is_own_memory(line));
-        if !has_model {
-            let people = &context.people;
-            heard.retain(|line| people.iter().all(|one| line.audience.contains(&one.seat)));
-        }
-        let first = ((before - 1) / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES;
-        let is_history =
-            |line: &RoomLine| line.passes_on.is_none() && (line.order > first || !has_model);
-        let (mut history, mut past): (Vec<_>, Vec<_>) = heard.into_iter().partition(is_history);
-        // Dialects answer the last line.
-        history.push(context.cause.clone());
+        let RoomHistory {
+            lines: history,
+            heard,
+        } = RoomHistory::load(&**store, &world, context, before, has_model).await?;
         let asked = context.request(&history);
         let mut prepared = self
             .completion
@@ -97,10 +79,13 @@ impl RoomHost {
         context.mark_speakers(&mut prepared.prompt, &history, &world);
         if let Some(model) = prepared.model() {
             let unseen = model.lines_out_of_sight(&prepared.prompt).await;
-            past.extend(history.into_iter().take(unseen));
-            let (recalled, disclosures) = memory::recall(&**store, &world, context, past).await?;
-            prepared.prompt.recalled.splice(..0, recalled);
-            prepared.prompt.chat.get_or_insert_default().disclosures = disclosures;
+            let in_sight = history
+                .into_iter()
+                .skip(unseen)
+                .map(|line| line.id)
+                .collect();
+            let prompt = &mut prepared.prompt;
+            memory::add_to_prompt(&**store, &world, context, heard, in_sight, prompt).await?;
         } else if !room.member(turn.to).is_some_and(RoomMember::is_person) {
             // A scripted dialect uses different lines when it addresses another character.
             prepared.prompt.chat = None;

@@ -11,6 +11,7 @@ use parlor_model::room::{
 use parlor_model::session::title_of;
 use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
 use parlor_ports::rooms::{
     JoinedTalk, LastLine, MissedLines, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi,
@@ -72,6 +73,10 @@ impl RoomApi for RoomService {
         let members: Vec<_> = room.members.iter().collect();
         host.store().commit_room(&room, &members, &lines).await?;
         Ok((Arc::new(room), code))
+    }
+
+    async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError> {
+        Ok(self.0.told(of).await?)
     }
 
     async fn invite(

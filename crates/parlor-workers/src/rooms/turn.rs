@@ -3,8 +3,10 @@
 use crate::step::WorldRuntime;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::Character;
-use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn};
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
+use uuid::Uuid;
 
 pub(super) struct TurnContext<'a> {
     pub(super) room: &'a Room,
@@ -43,6 +45,25 @@ impl<'a> TurnContext<'a> {
             people,
         };
         context.is_own_memory(&context.cause).then_some(context)
+    }
+
+    /// The account of the person in a seat.
+    pub(super) fn account_at(&self, seat: SeatNumber) -> Option<Uuid> {
+        self.room.member(seat)?.account
+    }
+
+    /// The accounts of the people who will hear it.
+    pub(super) fn listeners(&self) -> Vec<Uuid> {
+        self.people.iter().filter_map(|one| one.account).collect()
+    }
+
+    /// The speaker's acquaintance with a person.
+    pub(super) fn acquaintance(&self, person: Uuid) -> Acquaintance {
+        Acquaintance {
+            owner: person,
+            world: self.room.world.clone(),
+            character: self.me.slug.clone(),
+        }
     }
 
     /// False for deleted lines, and for lines heard by an earlier character with the same slug.
