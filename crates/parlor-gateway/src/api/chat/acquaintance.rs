@@ -5,20 +5,21 @@ use crate::auth::Person;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use crate::ws::endpoint::find;
+use parlor_engine::companions::CompanionRules;
+use parlor_engine::settings::rooms::Rooms;
 use parlor_model::session::character_id;
+use parlor_model::{Slug, World};
 use parlor_ports::chat::ChatError;
 use parlor_ports::memories::Acquaintance;
+use parlor_ports::sessions::SessionFilter;
+use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
     let found = find(&Viewer::from(person.clone()), &app.worlds, None, id);
     let unknown = || ChatError::UnknownCharacter(excerpt(id));
     let (world, character) = found.ok_or_else(unknown)?;
-    Ok(Acquaintance {
-        owner: person.account.0,
-        world: world.name.clone(),
-        character: character.slug.clone(),
-    })
+    Ok(with(person, &world.name, &character.slug))
 }
 
 /// Like `present`, but also finds a removed character by id if memories or check-ins remain, so that they can still
@@ -38,4 +39,128 @@ pub(super) async fn known(
     let allowed = check_ins.await?.into_iter().map(|kept| kept.of);
     let is_meant = |of: &Acquaintance| id.parse() == Ok(character_id(&of.world, &of.character));
     remembered.chain(allowed).find(is_meant).ok_or(unknown)
+}
+
+/// Finds a character that may remember the person, in `world` or in any: one of a world with chats or rooms, one of
+/// their companions, or one whom they have met.
+pub(super) async fn remembering(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+    world: Option<&str>,
+) -> Result<Acquaintance, Problem> {
+    let is_meant = |of: &Acquaintance| world.is_none_or(|name| of.world.as_str() == name);
+    let mut found = in_casts(app, person, id, world);
+    if found.is_empty() {
+        found = beyond_casts(app, person, id).await?;
+        found.retain(is_meant);
+    }
+    if found.len() > 1 {
+        found = narrowed_to_met(app, id, found).await?;
+    }
+    let unknown = || ChatError::UnknownCharacter(excerpt(id)).into();
+    match found.into_iter().next() {
+        Some(of) => Ok(of),
+        None => Some(known(app, person, id).await?)
+            .filter(is_meant)
+            .ok_or_else(unknown),
+    }
+}
+
+/// The person's own character with this id or slug, or else those of each world, chat worlds first.
+fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {
+    let viewer = Viewer::from(person.clone());
+    let is_searched = |world: &World| {
+        (world.has_chat() || matches!(Rooms::of(world), Ok(Some(_))))
+            && viewer.may_meet_cast(world)
+            && name.is_none_or(|name| world.name.as_str() == name)
+    };
+    let worlds = app.worlds.all();
+    let searched = worlds.iter().filter(|world| is_searched(world));
+    let found = searched.filter_map(|world| Some((world, viewer.find(world, id)?)));
+    let mut found: Vec<_> = found.collect();
+    if found.iter().any(|(_, me)| viewer.owns(me)) {
+        found.retain(|(_, me)| viewer.owns(me));
+    }
+    found.sort_by_key(|(world, _)| !world.has_chat());
+    let found = found.into_iter();
+    found
+        .map(|(world, me)| with(person, &world.name, &me.slug))
+        .collect()
+}
+
+/// Companions, and characters of the person's rooms that they can't find otherwise: those that are private to
+/// somebody else, or have left. A companion stands for its kind.
+async fn beyond_casts(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+) -> Result<Vec<Acquaintance>, Problem> {
+    let uuid = id.parse::<Uuid>().ok();
+    let mut found = Vec::new();
+    for (world, me) in app.store.room_characters(person.account.0).await? {
+        let is_id = |uuid| me.companion == Some(uuid) || character_id(&world, &me.slug) == uuid;
+        if me.slug.as_str() == id || uuid.is_some_and(is_id) {
+            found.push(with(person, &world, &me.slug));
+        }
+    }
+    let worlds = app.worlds.all();
+    for world in worlds.iter() {
+        if uuid.is_some() && matches!(CompanionRules::of(world), Ok(Some(_))) {
+            let household = app.store.household(&world.name, person.account).await?;
+            let companions = household.iter().flat_map(|household| &household.companions);
+            let meant = companions.filter(|one| uuid == Some(one.id));
+            found.extend(meant.map(|one| with(person, &world.name, &one.character)));
+        }
+    }
+    found.sort_by(|one, other| one.world.cmp(&other.world));
+    found.dedup();
+    Ok(found)
+}
+
+/// Of the characters that share a slug, the one whom the person has talked with; all, if they know none.
+async fn narrowed_to_met(
+    app: &AppState,
+    id: &str,
+    found: Vec<Acquaintance>,
+) -> Result<Vec<Acquaintance>, Problem> {
+    let mut met = Vec::new();
+    for of in &found {
+        if has_met(app, of).await? {
+            met.push(of.clone());
+        }
+    }
+    if met.len() > 1 {
+        let worlds: Vec<_> = met.iter().map(|of| of.world.as_str()).collect();
+        let detail = format!(
+            "you have talked with a '{}' in several worlds ({}): add '?world=' with the one you mean, or use the \
+             character's id",
+            excerpt(id),
+            worlds.join(", ")
+        );
+        return Err(Problem::conflict("ambiguous_character", detail));
+    }
+    Ok(if met.is_empty() { found } else { met })
+}
+
+async fn has_met(app: &AppState, of: &Acquaintance) -> Result<bool, Problem> {
+    let in_rooms = app.store.room_characters(of.owner).await?;
+    let mut in_rooms = in_rooms.iter();
+    if in_rooms.any(|(world, me)| *world == of.world && me.slug == of.character) {
+        return Ok(true);
+    }
+    let filter = SessionFilter {
+        owner: of.owner,
+        with: Some((of.world.clone(), of.character.clone())),
+    };
+    let sessions = app.store.sessions(&filter, None, 1).await?;
+    Ok(!sessions.items.is_empty())
+}
+
+fn with(person: &Person, world: &Slug, character: &Slug) -> Acquaintance {
+    Acquaintance {
+        owner: person.account.0,
+        world: world.clone(),
+        character: character.clone(),
+    }
 }

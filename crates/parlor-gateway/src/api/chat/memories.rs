@@ -1,27 +1,35 @@
 //! Reading, correcting and deleting what a character remembers about the caller.
 
-use super::acquaintance::known;
+use super::acquaintance::remembering;
 use crate::auth::Person;
-use crate::extract::{JsonBody, Path};
+use crate::extract::{JsonBody, Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
-use parlor_model::past_talks::{LINES_MAX, PastTalks};
+use parlor_model::past_talks::{LINES_MAX, PAST_BYTES_MAX, PastTalks};
+use parlor_model::recallable::{LineInTalk, is_recallable, retain_recallable};
 use parlor_model::session::character_id;
 use parlor_model::world::PeopleMemory;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::worlds::Worlds;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// Maximum length of the text that a person can replace a memory with.
 const TEXT_CHARS_MAX: usize = 2_000;
 /// Maximum number of attempts at a change that conflicts with a new summary.
 const CHANGE_TRIES_MAX: usize = 5;
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct MemoryQuery {
+    /// Slug of the world, if several have a character with this slug.
+    world: Option<String>,
+}
 
 /// What a character remembers of a person.
 #[derive(Debug, Serialize, ToSchema)]
@@ -59,31 +67,46 @@ impl MemoryShape {
 
 /// What a character remembers of you
 #[utoipa::path(get, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     responses(
         (status = 200, body = MemoryShape),
         (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`ambiguous_character`"),
     ))]
 pub(crate) async fn read_memory(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
+    Query(query): Query<MemoryQuery>,
 ) -> Result<Json<MemoryShape>, Problem> {
-    memory_response(&app, &known(&app, &person, &id).await?).await
+    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    memory_response(&app, &of).await
 }
 
 async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
     let store = &app.store;
-    let memory = store.memory(of).await?;
+    let mut memory = store.memory(of).await?;
+    let world = app.worlds.get(&of.world);
+    let Some(world) = world.filter(|world| world.memory.people == PeopleMemory::Always) else {
+        return Ok(Json(MemoryShape::of(&app.worlds, of, &memory)));
+    };
+    if !is_recallable(&world.crisis_phrases, &memory.summary) {
+        memory.void_summary();
+    }
     let mut shape = MemoryShape::of(&app.worlds, of, &memory);
-    if shape.lasting {
-        let past = store.past_lines(of, memory.since, LINES_MAX).await?;
-        let choosing = tokio::task::spawn_blocking(move || {
-            let talks = PastTalks::new(past.iter().map(|(_, line)| line));
-            let told = talks.disclosures();
-            told.iter().map(|line| line.text.clone()).collect()
-        });
-        shape.told = choosing.await.map_err(|_| Problem::internal())?;
+    let past = store.past_lines(of, memory.since, LINES_MAX, PAST_BYTES_MAX);
+    let mut past = past.await?;
+    let choosing = tokio::task::spawn_blocking(move || {
+        retain_recallable(&world.crisis_phrases, &mut past, LineInTalk::of_chat);
+        let talks = PastTalks::new(past.iter().map(|(_, line)| line));
+        let told = talks.disclosures();
+        told.iter().map(|line| line.text.clone()).collect()
+    });
+    shape.told = choosing.await.map_err(|_| Problem::internal())?;
+    if let Some(rooms) = &app.rooms {
+        let mut in_rooms = rooms.told(of).await?;
+        in_rooms.retain(|text| !shape.told.contains(text));
+        shape.told.append(&mut in_rooms);
     }
     Ok(Json(shape))
 }
@@ -102,17 +125,19 @@ pub(crate) struct MemoryChange {
 /// The text replaces the whole memory: the character no longer recalls anything that was said before. A talk that you
 /// continue still has its own lines.
 #[utoipa::path(put, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     request_body(content = MemoryChange),
     responses(
         (status = 200, body = MemoryShape),
         (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`ambiguous_character`"),
         (status = 422, description = "`invalid_text`"),
     ))]
 pub(crate) async fn correct_memory(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
+    Query(query): Query<MemoryQuery>,
     JsonBody(change): JsonBody<MemoryChange>,
 ) -> Result<Json<MemoryShape>, Problem> {
     if change.text.chars().count() > TEXT_CHARS_MAX || change.text.contains('\0') {
@@ -120,7 +145,7 @@ pub(crate) async fn correct_memory(
             format!("'text' must have at most {TEXT_CHARS_MAX} characters and no NUL: shorten it");
         return Err(Problem::refused("invalid_text", detail).with("field", "text"));
     }
-    let of = known(&app, &person, &id).await?;
+    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
     replace(&app, &of, change.text.trim()).await?;
     memory_response(&app, &of).await
 }
@@ -129,17 +154,20 @@ pub(crate) async fn correct_memory(
 ///
 /// Your talks stay, for you to read; the character recalls nothing of them in other talks.
 #[utoipa::path(delete, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     responses(
         (status = 204, description = "It is forgotten."),
         (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`ambiguous_character`"),
     ))]
 pub(crate) async fn delete_memory(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
+    Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
-    replace(&app, &known(&app, &person, &id).await?, "").await?;
+    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    replace(&app, &of, "").await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
