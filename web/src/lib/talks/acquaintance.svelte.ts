@@ -10,10 +10,12 @@ export class Acquaintance {
   checkIn = $state.raw<Schemas['CheckInShape'] | null>(null);
 
   readonly #params: { path: { id: string } };
+  readonly #memoryParams: { path: { id: string }; query: { world?: string } };
 
-  /** `character` is an id. */
-  constructor(readonly character: string) {
+  /** `character` is an id, or a slug of `world`. */
+  constructor(readonly character: string, world?: string) {
     this.#params = { path: { id: character } };
+    this.#memoryParams = { ...this.#params, query: world === undefined ? {} : { world } };
   }
 
   async loadCheckIn(): Promise<void> {
@@ -34,15 +36,15 @@ export class Acquaintance {
 
   /** All that is remembered as one text; null where nothing lasts beyond a talk. */
   async remembered(): Promise<string | null> {
-    const { lasting, text, told } = await ask(client.GET('/me/memories/{id}', { params: this.#params }));
+    const { lasting, text, told } = await ask(client.GET('/me/memories/{id}', { params: this.#memoryParams }));
     return lasting ? [text, ...told].filter((part) => part !== '').join('\n') : null;
   }
 
   async correct(text: string): Promise<void> {
-    await ask(client.PUT('/me/memories/{id}', { params: this.#params, body: { text } }));
+    await ask(client.PUT('/me/memories/{id}', { params: this.#memoryParams, body: { text } }));
   }
 
   async forget(): Promise<void> {
-    await ask(client.DELETE('/me/memories/{id}', { params: this.#params }));
+    await ask(client.DELETE('/me/memories/{id}', { params: this.#memoryParams }));
   }
 }

@@ -4,7 +4,14 @@
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import Sheet from '../Sheet.svelte';
 
-  let { acquaintance, name, onclose }: { acquaintance: Acquaintance; name: string; onclose: () => void } = $props();
+  interface Props {
+    acquaintance: Acquaintance;
+    name: string;
+    /** False at a table: characters write first only in chats. */
+    hasCheckIns?: boolean;
+    onclose: () => void;
+  }
+  let { acquaintance, name, hasCheckIns = true, onclose }: Props = $props();
 
   const PER_WEEK = ['Once a week', 'Twice a week', '3 times a week', '4 times a week', '5 times a week', '6 times a week', 'Every day'];
   const allowed = untrack(() => acquaintance.checkIn);
@@ -52,7 +59,7 @@
   {/if}
 {/snippet}
 
-<Sheet title="You and {name}" about="What they remember of you, and whether they write first." {onclose}>
+<Sheet title="You and {name}" about={hasCheckIns ? 'What they remember of you, and whether they write first.' : 'What they remember of you.'} {onclose}>
   <form onsubmit={correct}>
     <h3 id="memory-title">What {name} remembers</h3>
     {#if memory === null}
@@ -67,32 +74,34 @@
     {/if}
     {@render told('memory')}
   </form>
-  <form onsubmit={allow}>
-    <h3>{name} may write first</h3>
-    <div>
-      <label class="label" for="check-in-reason">About what</label>
-      <input id="check-in-reason" class="field" required maxlength="300" autocomplete="off" placeholder="Ask how my day went" bind:value={reason} />
-    </div>
-    <div class="row">
+  {#if hasCheckIns}
+    <form onsubmit={allow}>
+      <h3>{name} may write first</h3>
       <div>
-        <label class="label" for="check-in-time">At what time</label>
-        <input id="check-in-time" class="field" type="time" required bind:value={time} />
+        <label class="label" for="check-in-reason">About what</label>
+        <input id="check-in-reason" class="field" required maxlength="300" autocomplete="off" placeholder="Ask how my day went" bind:value={reason} />
       </div>
-      <div>
-        <label class="label" for="check-in-often">At most</label>
-        <select id="check-in-often" class="field" bind:value={perWeek}>
-          {#each PER_WEEK as often, at (often)}<option value={at + 1}>{often}</option>{/each}
-        </select>
+      <div class="row">
+        <div>
+          <label class="label" for="check-in-time">At what time</label>
+          <input id="check-in-time" class="field" type="time" required bind:value={time} />
+        </div>
+        <div>
+          <label class="label" for="check-in-often">At most</label>
+          <select id="check-in-often" class="field" bind:value={perWeek}>
+            {#each PER_WEEK as often, at (often)}<option value={at + 1}>{often}</option>{/each}
+          </select>
+        </div>
       </div>
-    </div>
-    <div class="row">
-      <button type="submit" class="button">{acquaintance.checkIn ? 'Change it' : 'Allow it'}</button>
-      {#if acquaintance.checkIn}
-        <button type="button" class="button" onclick={() => attempt('check-in', () => acquaintance.endCheckIns(), `${name} waits for you from now on.`)}>End it</button>
-      {/if}
-    </div>
-    {@render told('check-in')}
-  </form>
+      <div class="row">
+        <button type="submit" class="button">{acquaintance.checkIn ? 'Change it' : 'Allow it'}</button>
+        {#if acquaintance.checkIn}
+          <button type="button" class="button" onclick={() => attempt('check-in', () => acquaintance.endCheckIns(), `${name} waits for you from now on.`)}>End it</button>
+        {/if}
+      </div>
+      {@render told('check-in')}
+    </form>
+  {/if}
 </Sheet>
 
 <style>

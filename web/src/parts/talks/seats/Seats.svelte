@@ -4,6 +4,7 @@
 </script>
 
 <script lang="ts">
+  import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import X from '@lucide/svelte/icons/x';
   import type { Member } from '../../../lib/talks/rooms';
   import type { RoomTalk } from '../../../lib/talks/room.svelte';
@@ -16,8 +17,10 @@
     members: readonly Member[];
     /** Passed only if the user may remove seats. */
     onremove: ((member: Member) => void) | undefined;
+    /** Opens what a character remembers; not passed for a guest. */
+    onmemory: ((member: Member) => void) | undefined;
   }
-  let { talk, label, members, onremove }: Props = $props();
+  let { talk, label, members, onremove, onmemory }: Props = $props();
 
   function move({ seat, present }: Member): void {
     moved = seat;
@@ -43,6 +46,9 @@
       </p>
       {#if role === 'ai'}
         <button type="button" class="move" aria-label="{verb} {name}" disabled={talk.state !== 'live'} use:keepFocus={seat} onclick={() => move(member)}>{verb}</button>
+      {/if}
+      {#if onmemory && role === 'ai'}
+        <button type="button" class="icon-button" aria-label="What {name} remembers" title="What they remember of you" onclick={() => onmemory(member)}><NotebookPen size={16} aria-hidden="true" /></button>
       {/if}
       {#if onremove && member !== talk.you}
         <button type="button" class="icon-button" aria-label="Remove {name}" title="Take their seat away" onclick={() => onremove(member)}><X size={16} aria-hidden="true" /></button>

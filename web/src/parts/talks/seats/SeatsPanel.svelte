@@ -1,10 +1,13 @@
 <script lang="ts">
+  import { me } from '../../../lib/me.svelte';
+  import { Acquaintance } from '../../../lib/talks/acquaintance.svelte';
   import { talkList } from '../../../lib/talks/list.svelte';
   import { rooms, type Member, type Room } from '../../../lib/talks/rooms';
   import type { RoomTalk } from '../../../lib/talks/room.svelte';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
   import Confirm from '../../Confirm.svelte';
+  import AcquaintanceSheet from '../AcquaintanceSheet.svelte';
   import BringCharacters from './BringCharacters.svelte';
   import Gossip from './Gossip.svelte';
   import Invitation from './Invitation.svelte';
@@ -21,8 +24,15 @@
   /** An action that can't be undone, and needs confirmation. */
   let question = $state.raw<{ title: string; text: string; verb: string; drop: () => Promise<void> } | null>(null);
 
+  let notebook = $state.raw<{ acquaintance: Acquaintance; name: string } | null>(null);
+
+  const onmemory = $derived(me.isGuest ? undefined : openNotebook);
   const present = $derived(room.members.filter((member) => member.present));
   const away = $derived(room.members.filter((member) => !member.present));
+
+  function openNotebook({ character, name }: Member): void {
+    if (character !== null) notebook = { acquaintance: new Acquaintance(character, room.world), name };
+  }
 
   function remove(member: Member): void {
     const { name, role } = member;
@@ -54,10 +64,10 @@
 <div class="panel">
   <section>
     {@render title('At the table')}
-    <Seats {talk} label="At the table" members={present} onremove={room.is_owner ? remove : undefined} />
+    <Seats {talk} label="At the table" members={present} onremove={room.is_owner ? remove : undefined} {onmemory} />
     {#if away.length > 0}
       {@render title('Away')}
-      <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} />
+      <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} {onmemory} />
     {/if}
     {#if room.is_owner}<BringCharacters {room} />{/if}
   </section>
@@ -78,6 +88,7 @@
   </section>
 </div>
 
+{#if notebook}<AcquaintanceSheet {...notebook} hasCheckIns={false} onclose={() => (notebook = null)} />{/if}
 {#if question}<Confirm {...question} onclose={() => (question = null)} />{/if}
 
 <style>
