@@ -55,6 +55,7 @@ mod prompt;
 mod queues;
 mod recall;
 mod recovery;
+mod remembering;
 mod restarts;
 mod roles;
 mod rooms;
