@@ -213,6 +213,9 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
     ) -> Result<(Arc<Room>, String), RoomError>;
 
+    /// The room in which an invitation, given by its code or link, gives a seat now.
+    async fn invited_to(&self, invitation: &str) -> Result<Room, RoomError>;
+
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
     async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError>;
 

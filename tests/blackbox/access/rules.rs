@@ -142,6 +142,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/conversations/{id}/close", Close),
     ("POST /api/dead-letters/drop", Operate),
     ("POST /api/dead-letters/replay", Operate),
+    ("POST /api/invitations/preview", Public),
     ("POST /api/model/discover", Operator),
     ("POST /api/model/list", Operator),
     ("POST /api/model/test", Operator),

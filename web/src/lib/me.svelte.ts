@@ -77,9 +77,14 @@ class Me {
     return this.#enter(() => ask(client.POST('/session', { body: { username, password } })));
   }
 
-  /** Begins to talk without an account. */
-  beGuest(): Promise<void> {
-    return this.#enter(() => ask(client.POST('/guests')));
+  /** Begins to talk without an account. The name is set before anything else can use the sign-in. */
+  beGuest(name = ''): Promise<void> {
+    return this.#enter(async () => {
+      const signedIn = await ask(client.POST('/guests'));
+      if (name === '') return signedIn;
+      csrf.token = signedIn.csrf ?? null;
+      return { ...signedIn, account: await ask(client.PATCH('/me', { body: { name } })) };
+    });
   }
 
   /** Refetches how many lines a guest has left. */

@@ -1,7 +1,9 @@
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { Answer } from '../lib/api/answer.svelte';
   import { isPassing, Refusal } from '../lib/api/client';
   import { plainly } from '../lib/api/plain';
+  import { names } from '../lib/format';
   import { me } from '../lib/me.svelte';
   import { rooms } from '../lib/talks/rooms';
   import { to } from '../lib/route';
@@ -14,6 +16,14 @@
   const code = $derived(router.route.view === 'invite' ? router.route.code : null);
   const hasGuests = $derived(worlds.all?.some(({ guests, rooms }) => guests && rooms) ?? false);
   let failure = $state.raw<unknown>(null);
+
+  const preview = new Answer(() => (code === null ? null : rooms.preview(code)));
+  const lead = $derived.by(() => {
+    if (preview.value === null) return 'A seat is kept for you at a table of people and AI characters.';
+    const { host, characters } = preview.value;
+    if (characters.length === 0) return `${host} keeps a seat for you.`;
+    return `${host} keeps a seat for you at a table with the AI ${characters.length === 1 ? 'character' : 'characters'} ${names(characters)}.`;
+  });
 
   document.title = 'An invitation · Parlor';
 
@@ -37,16 +47,17 @@
 </script>
 
 <WhoIsHere>
-  {#if me.account === null || (failure instanceof Refusal && failure.code === 'account_required')}
+  {#if (me.account === null && !preview.isMissing) || (failure instanceof Refusal && failure.code === 'account_required')}
     <SignIn
       title="You are invited"
-      lead="Somebody keeps a seat for you at a table of people and AI characters."
-      note="Others at the table see the name that you chose, never your username."
+      {lead}
+      note="Others at the table see the name that you give, never your username."
+      asksName
       asGuest={hasGuests && me.account === null ? 'Take the seat as a guest' : undefined}
     />
-  {:else if failure === null}
+  {:else if failure === null && me.account !== null}
     <Notice level={1} title="Taking your seat" text="One moment …" />
-  {:else if failure instanceof Refusal && failure.code === 'unknown_invitation'}
+  {:else if me.account === null || (failure instanceof Refusal && failure.code === 'unknown_invitation')}
     <Notice
       level={1}
       urgent

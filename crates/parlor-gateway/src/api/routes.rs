@@ -71,6 +71,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(rooms::read_room, rooms::delete_room))
         .routes(routes!(rooms::room_lines))
         .routes(routes!(rooms::room_gossip))
+        .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))
         .routes(routes!(members::renew_room_invitation, members::revoke_room_invitation))
         .routes(routes!(members::bring_character))

@@ -318,6 +318,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/conversations/{id}/close",
             "POST /api/dead-letters/drop",
             "POST /api/dead-letters/replay",
+            "POST /api/invitations/preview",
             "POST /api/model/discover",
             "POST /api/model/list",
             "POST /api/model/test",

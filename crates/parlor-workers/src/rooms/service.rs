@@ -98,13 +98,18 @@ impl RoomApi for RoomService {
         Ok((changed.await?, code))
     }
 
+    async fn invited_to(&self, invitation: &str) -> Result<Room, RoomError> {
+        let code = code_of(invitation);
+        let room = self.0.store().room(room_of(code)?).await?;
+        let room = room.filter(|room| room.invitation() == Some(digest(code).as_str()));
+        room.ok_or(RoomError::UnknownInvitation)
+    }
+
     async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError> {
         let (host, account) = (&self.0, visitor.account);
-        let link = invitation.trim().trim_end_matches('/');
-        let code = link.rsplit('/').next().unwrap_or_default();
-        let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
+        let code = code_of(invitation);
         let has_space = host.may_have_another_room(account).await;
-        let id = id.ok_or(RoomError::UnknownInvitation)?;
+        let id = room_of(code)?;
         if visitor.is_guest()
             && let Some(room) = host.store().room(id).await?
             && room.invitation() == Some(digest(code).as_str())
@@ -480,6 +485,18 @@ fn find_seat(rules: &RoomRules, room: &Room, who: &str) -> Result<SeatNumber, Ro
 
 fn full(refusal: SeatRefusal) -> RoomError {
     RoomError::Full(refusal.to_string())
+}
+
+/// The code of an invitation that may be given as a link.
+fn code_of(invitation: &str) -> &str {
+    let link = invitation.trim().trim_end_matches('/');
+    link.rsplit('/').next().unwrap_or_default()
+}
+
+/// The room that a code names, whether or not its secret is right.
+fn room_of(code: &str) -> Result<ConversationId, RoomError> {
+    let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
+    id.ok_or(RoomError::UnknownInvitation)
 }
 
 fn digest(code: &str) -> String {

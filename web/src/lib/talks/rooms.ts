@@ -24,6 +24,7 @@ function keepLink(room: Room): Room {
 export const rooms = {
   list: async () => (await ask(client.GET('/me/rooms'))).items,
   create: async (body: Schemas['RoomRequest']) => keepLink(await ask(client.POST('/me/rooms', { body }))),
+  preview: (invite: string) => ask(client.POST('/api/invitations/preview', { body: { invite } })),
   join: (invite: string) => ask(client.POST('/me/rooms/join', { body: { invite } })),
   get: (id: string) => ask(client.GET('/me/rooms/{id}', inRoom(id))),
   delete: (id: string) => ask(client.DELETE('/me/rooms/{id}', inRoom(id))),

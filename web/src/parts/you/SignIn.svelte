@@ -11,18 +11,23 @@
     note?: string;
     /** The label of the button for continuing as a guest. Without it there is no such button. */
     asGuest?: string | undefined;
+    /** A guest is asked what to be called, because others will be there. */
+    asksName?: boolean;
     /** Called when the form is submitted. */
     onsend?: () => void;
     /** What is shown above the words, and below them. */
     picture?: Snippet | undefined;
     children?: Snippet;
   }
-  let { title, lead, note = 'What you say is yours: nobody else who signs in here reads it.', asGuest, onsend, picture, children }: Props = $props();
+  let { title, lead, note = 'What you say is yours: nobody else who signs in here reads it.', asGuest, asksName = false, onsend, picture, children }: Props = $props();
 
   let failure = $state<string | null>(null);
 
-  function beGuest(): void {
-    me.beGuest().catch((error: unknown) => (failure = plainly(error)));
+  let name = $state('');
+
+  function beGuest(event: SubmitEvent): void {
+    event.preventDefault();
+    me.beGuest(name.trim()).catch((error: unknown) => (failure = plainly(error)));
   }
 </script>
 
@@ -42,7 +47,12 @@
     <p class="speech lead">{lead}</p>
     <p class="soft">{note}</p>
     {#if asGuest}
-      <p class="guest"><button type="button" class="button primary" onclick={beGuest}>{asGuest}</button> <span class="soft">The first ten lines need no account.</span></p>
+      <form class="guest" onsubmit={beGuest}>
+        {#if asksName}
+          <label><span class="label">What shall they call you?</span><input class="field" maxlength="100" autocomplete="nickname" required bind:value={name} /></label>
+        {/if}
+        <button type="submit" class="button primary">{asGuest}</button> <span class="soft">The first ten lines need no account.</span>
+      </form>
       {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     {/if}
     {@render children?.()}
@@ -127,6 +137,11 @@
     flex-wrap: wrap;
     align-items: center;
     gap: var(--s2) var(--s4);
+  }
+  .guest label {
+    display: grid;
+    flex-basis: 100%;
+    gap: var(--s1);
   }
   .guest .button {
     white-space: normal;

@@ -13,7 +13,7 @@ use axum::http::StatusCode;
 use parlor_model::ConversationId;
 use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::{RoomCommand, RoomError};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// An invitation to a room.
@@ -22,6 +22,40 @@ use utoipa::ToSchema;
 pub(crate) struct RoomInvitation {
     /// Its code, or the whole link.
     invite: String,
+}
+
+/// What an invitation tells before it is accepted.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(example = json!({"host": "Ann", "characters": ["Ross", "Rachel"]}))]
+pub(crate) struct InvitationPreview {
+    /// The name of the room's owner at its table.
+    host: String,
+    /// The names of the characters who have a seat.
+    characters: Vec<String>,
+}
+
+/// See who an invitation is from
+///
+/// It needs no sign-in, and takes no seat. Other people in the room are not named.
+#[utoipa::path(post, path = "/api/invitations/preview", tag = "rooms",
+    request_body(content = RoomInvitation),
+    responses(
+        (status = 200, body = InvitationPreview),
+        (status = 404, description = "`unknown_invitation`, `no_rooms_here`"),
+    ))]
+pub(crate) async fn preview_room_invitation(
+    State(app): State<AppState>,
+    JsonBody(invitation): JsonBody<RoomInvitation>,
+) -> Result<Json<InvitationPreview>, Problem> {
+    let room = app.rooms()?.invited_to(&invitation.invite).await?;
+    let host = room
+        .seat_of(room.owner)
+        .ok_or(RoomError::UnknownInvitation)?;
+    let characters = room.seated().filter(|member| !member.is_person());
+    Ok(Json(InvitationPreview {
+        host: room.name_of(host).to_string(),
+        characters: characters.map(|member| member.name.to_string()).collect(),
+    }))
 }
 
 /// Take the seat that an invitation gives
