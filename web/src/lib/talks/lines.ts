@@ -88,6 +88,18 @@ export function renewed(lines: readonly TalkLine[], fresh: readonly TalkLine[], 
   return merged(updated(kept, fresh), fresh.filter(isWithin));
 }
 
+/** The same lines, with the names that members have `now` in place of those that they had `before`. */
+export function renamed(lines: readonly TalkLine[], before: readonly Member[], now: readonly Member[]): readonly TalkLine[] {
+  const changes = before.flatMap(({ seat, name }) => now.filter((one) => one.seat === seat && one.name !== name).map((one) => [name, one.name] as const));
+  if (changes.length === 0) return lines;
+  const names = new Map(changes);
+  const called = (name: string): string => names.get(name) ?? name;
+  return lines.map(({ seating, ...line }) => ({
+    ...line,
+    seating: seating && { ...seating, from: called(seating.from), to: seating.to.map(called), heardBy: seating.heardBy.map(called) },
+  }));
+}
+
 /** Who heard a line besides its speaker, and who did not. */
 export function audienceOf({ seat, from, heardBy }: Seating, members: readonly Member[]): { heard: string[]; missed: string[] } {
   const heard = heardBy.filter((name) => name !== from);

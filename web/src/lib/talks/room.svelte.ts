@@ -3,7 +3,7 @@
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
 import type { Frame } from './frames';
-import type { TalkLine, WireLine } from './lines';
+import { renamed, type TalkLine, type WireLine } from './lines';
 import { invitationLinks, type Member, type Room, rooms } from './rooms';
 import { type Action, Talk } from './talk.svelte';
 
@@ -116,6 +116,7 @@ export class RoomTalk extends Talk {
   }
 
   #seat(members: Member[]): void {
+    this.lines = renamed(this.lines, this.members, members);
     if (this.room) this.room = { ...this.room, members };
     // The end of that line will never arrive.
     if (!this.you?.present || !this.memberAt(this.typing?.seat)?.present) this.typing = null;
