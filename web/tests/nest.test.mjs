@@ -162,7 +162,7 @@ test('who comes back to the nest has it at once, and no connection (CL-66, CL-67
 
 test('ten conversations of before are there, collapsed, and are read when they are opened (CL-41, CL-42, CL-46)', async () => {
   const page = await nester({ companions: 40, runs: 12, reducedMotion: 'reduce' });
-  await part(page, 'Before');
+  await part(page, 'Earlier talks');
   const past = page.getByRole('region', { name: 'What they said before' });
   assert.equal(await past.locator('details').count(), 10);
   assert.equal(await past.locator('details[open]').count(), 0);
@@ -178,7 +178,7 @@ test('ten conversations of before are there, collapsed, and are read when they a
   assert.equal(await page.evaluate(() => document.activeElement?.id), 'stage-title');
   await page.getByRole('button', { name: 'To the latest' }).click();
   await page.getByRole('button', { name: 'Skip' }).click();
-  await part(page, 'Before');
+  await part(page, 'Earlier talks');
   await press(page, 'Mark all as heard');
   await until('the badge to go', async () => !/not heard/.test(await badge(page).textContent()));
   assert.deepEqual(page.faults, []);
@@ -283,7 +283,7 @@ for (const scheme of SCHEMES) {
     await page.locator('.script .typing').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
     await look(page, 'playing');
-    await part(page, 'Before');
+    await part(page, 'Earlier talks');
     await page.locator('.past summary').first().click();
     await page.locator('.past summary').first().scrollIntoViewIfNeeded();
     await look(page, 'past');

@@ -83,7 +83,7 @@ test('one finds what was said by its words, and comes to the line', async () => 
 
 test('a conversation can be taken along as a document and as JSON lines', async () => {
   const page = await visit(browser, `${server.url}/conversations/${talk}`);
-  for (const [button, name] of [['Document', '.md'], ['JSON lines', '.jsonl']]) {
+  for (const [button, name] of [['Download', '.md'], ['JSON lines', '.jsonl']]) {
     const [file] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('button', { name: button }).click(),

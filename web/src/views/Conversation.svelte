@@ -103,7 +103,7 @@
       <div class="controls">
         <JoinIn world={conversation.world} target={{ conversation: id }} where="with {names(conversation.participants)}" look="primary" />
         {#if active && world?.mayOperate}<button type="button" class="button small" onclick={close}>Close it</button>{/if}
-        <button type="button" class="button small" onclick={() => save('md')}><Download size={16} aria-hidden="true" /> Document</button>
+        <button type="button" class="button small" onclick={() => save('md')}><Download size={16} aria-hidden="true" /> Download</button>
         <button type="button" class="button small" onclick={() => save('jsonl')}><Download size={16} aria-hidden="true" /> JSON lines</button>
       </div>
     </div>

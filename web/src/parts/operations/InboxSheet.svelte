@@ -12,8 +12,8 @@
     ['Ready', count(inbox.ready)],
     ['In work', count(inbox.unacked)],
     ['Consumers', String(inbox.consumers)],
-    ['In a second', perSecond(inbox.publishedPerSecond)],
-    ['Out a second', perSecond(inbox.deliveredPerSecond)],
+    ['In per second', perSecond(inbox.publishedPerSecond)],
+    ['Out per second', perSecond(inbox.deliveredPerSecond)],
   ] as const);
 </script>
 

@@ -66,8 +66,8 @@
             <th scope="col" class="num">In work</th>
             <th scope="col" class="num">Consumers</th>
             <th scope="col" class="spark">Depth, last five minutes</th>
-            <th scope="col" class="num">In a second</th>
-            <th scope="col" class="num">Out a second</th>
+            <th scope="col" class="num">In per second</th>
+            <th scope="col" class="num">Out per second</th>
           </tr>
         </thead>
         <tbody>

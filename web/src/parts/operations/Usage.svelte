@@ -46,7 +46,7 @@
             <tr>
               <th scope="col">Day</th><th scope="col">World</th><th scope="col">Model</th>
               <th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens in</th><th scope="col" class="num">Tokens out</th>
-              <th scope="col" class="num">Half within</th><th scope="col" class="num">99 of 100 within</th>
+              <th scope="col" class="num">Median time</th><th scope="col" class="num">Slowest 1%</th>
               <th scope="col" class="num">Failed</th><th scope="col" class="num">Fallbacks</th>
             </tr>
           </thead>

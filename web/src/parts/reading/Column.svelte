@@ -59,7 +59,7 @@
 
 <section class="transcript" aria-label="What is said">
   <div class="head">
-    <p class="soft voice">{world.model ? `Scripted voices, or ${world.model}` : 'Scripted voices'}</p>
+    <p class="soft voice">{world.model ? `Model: ${world.model}` : 'Scripted voices'}</p>
     {#if !world.model}<ConnectButton inline />{/if}
     {@render head?.()}
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>

@@ -28,7 +28,7 @@
   const GREETING_CHARS_MAX = 20_000;
   const LIKES_MAX = 20;
   const SEEN = [
-    { visibility: 'private', name: 'Only I', about: 'Nobody else finds or meets them.' },
+    { visibility: 'private', name: 'Only me', about: 'Nobody else finds or meets them.' },
     { visibility: 'unlisted', name: 'Whoever has the address', about: 'They are in no list but yours.' },
     { visibility: 'public', name: 'Everybody', about: 'They are in the list of everybody who signs in.' },
   ];

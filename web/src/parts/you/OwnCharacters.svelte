@@ -6,6 +6,7 @@
   import { to } from '../../lib/route';
   import { copy } from '../../lib/talks/clipboard';
   import { gallery, type GalleryCharacter } from '../../lib/talks/gallery.svelte';
+  import { talkList } from '../../lib/talks/list.svelte';
   import Confirm from '../Confirm.svelte';
   import Face from '../Face.svelte';
   import CharacterSheet from './CharacterSheet.svelte';
@@ -21,7 +22,10 @@
   const own = $derived(gallery().all?.filter((one) => one.own));
   const onclose = (): null => (opened = null);
 
-  onMount(() => void gallery().load());
+  onMount(() => {
+    void gallery().load();
+    void talkList().load();
+  });
 
   /** Characters live in a world with chat, so one is opened if there is none. */
   async function make(): Promise<void> {
@@ -50,7 +54,7 @@
     {@const { id, name, picture, visibility } = character}
     <li>
       <Face {name} size="3rem" picture={() => picture} />
-      <p class="text"><a class="name" href={to.chatWith(id)}>{name}</a> <span class="soft">{SEEN[visibility]}</span></p>
+      <p class="text"><a class="name" href={talkList().latestWith(id)?.path ?? to.chatWith(id)}>{name}</a> <span class="soft">{SEEN[visibility]}</span></p>
       <div class="buttons">
         <button type="button" class="button small" aria-label="Edit {name}" onclick={() => (opened = { what: 'write', character })}>Edit</button>
         {#if visibility !== 'private'}
