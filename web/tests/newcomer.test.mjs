@@ -1,0 +1,95 @@
+// The first minutes with plain `parlor up`: more worlds, a character of one's own, an invitation, signing up.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { answered, box, goTo, newcomer, press, say, signUp } from './guest.mjs';
+import { faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
+
+const CALM = { reducedMotion: 'reduce' };
+const PHONE = { ...CALM, viewport: { width: 390, height: 844 } };
+
+let server;
+let browser;
+before(async () => {
+  [server, browser] = await Promise.all([Server.start([], [], QUIET), openBrowser()]);
+});
+after(async () => {
+  await browser?.close();
+  await server?.end();
+});
+
+const button = (page, name) => page.getByRole('button', { name, exact: true });
+
+test('the operator opens a world on Home, finds it after a restart, and closes it; a visitor is offered none', async () => {
+  const visitor = await visit(browser, server.url, { ...CALM, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
+  await visitor.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
+  assert.equal(await visitor.getByRole('region', { name: 'More worlds' }).count(), 0);
+  await visitor.context().close();
+
+  for (const [size, options] of [['wide', CALM], ['phone', PHONE]]) {
+    const page = await visit(browser, server.url, options);
+    await button(page, 'Open Hogwarts').waitFor();
+    assert.deepEqual(await faultsOf(page, `one-world-${size}`), []);
+    await press(page, 'Open Hogwarts');
+    await page.getByRole('link', { name: /^Look in ?: Hogwarts/ }).waitFor();
+    await button(page, 'Close Hogwarts').scrollIntoViewIfNeeded();
+    assert.deepEqual(await faultsOf(page, `two-worlds-${size}`), []);
+    await server.kill();
+    await server.run();
+    await page.reload();
+    await press(page, 'Close Hogwarts');
+    await page.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  }
+});
+
+test('an invitation names its host and characters, and asks a guest for a name', async () => {
+  const host = await newcomer(browser, server, CALM);
+  await press(host, 'A table for several');
+  await host.getByRole('checkbox', { name: /^Ross/ }).check();
+  await host.getByRole('checkbox', { name: /^Rachel/ }).check();
+  await press(host, 'Sit down together');
+  const link = await host.getByLabel('Invitation link').inputValue();
+
+  const guest = await visit(browser, `${link.slice(0, -4)}zzzz`, PHONE);
+  await guest.getByRole('heading', { name: 'This invitation is no longer good' }).waitFor();
+  await guest.goto(link);
+  await guest.getByText(`${host.called} keeps a seat for you at a table with the AI characters Ross and Rachel.`).waitFor();
+  await guest.getByLabel('What shall they call you?').fill('Nora');
+  assert.deepEqual(await faultsOf(guest, 'invitation'), []);
+  await press(guest, 'Take the seat as a guest');
+  await host.getByRole('list', { name: 'At the table' }).getByText('Nora', { exact: true }).waitFor();
+  await Promise.all([host, guest].map((page) => page.context().close()));
+});
+
+test('a guest who signs up has heard their own talk', async () => {
+  const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
+  await press(page, 'Talk with Ross');
+  await say(page, 'Hello, Ross.');
+  await answered(page, 1);
+  await press(page, 'Keep this talk');
+  await signUp(page, 'nora', 'Nora');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await say(page, 'How are you?');
+  await answered(page, 2);
+  assert.equal(await page.getByText(/Not heard by|Heard (only )?by/).count(), 0);
+  await page.context().close();
+});
+
+test('a character of one’s own can be made, and a click on them resumes the talk', async () => {
+  const page = await newcomer(browser, server, CALM);
+  await goTo(page, 'You');
+  await press(page, 'Make a character');
+  const sheet = page.getByRole('dialog');
+  await sheet.getByLabel('Name', { exact: true }).fill('Marla');
+  await sheet.locator('textarea').first().fill('She keeps a lighthouse.');
+  await sheet.locator('button[type=submit]').click();
+  await page.getByRole('link', { name: 'Marla' }).click();
+  await box(page).waitFor();
+  await say(page, 'Is the lamp lit?');
+  await answered(page, 1);
+  const talk = new URL(page.url()).pathname;
+  await goTo(page, 'You');
+  await page.locator(`.own a[href="${talk}"]`).waitFor();
+  await page.context().close();
+});
