@@ -3,7 +3,7 @@
 use anyhow::Context;
 use parlor_ports::private;
 use std::fs::{self, Metadata, Permissions};
-use std::io;
+use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 
@@ -42,6 +42,22 @@ pub(crate) fn make(dir: &Path) -> anyhow::Result<()> {
         );
     }
     Ok(())
+}
+
+/// Replaces a private file as a whole, so that a crash leaves the old text or the new one.
+pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
+    path.parent().map_or(Ok(()), private::create_dir)?;
+    let part = path.with_added_extension("part");
+    let replaced = private::create(&part).and_then(|mut file| {
+        writeln!(file, "{text}")?;
+        file.sync_all()?;
+        fs::rename(&part, path)
+    });
+    if replaced.is_err() {
+        // It may never have been made.
+        let _ = fs::remove_file(&part);
+    }
+    replaced
 }
 
 /// Makes a directory private if an earlier version created it, where that is possible.

@@ -1,12 +1,13 @@
 //! The model that the operator connected on the page, kept in a private file of the data directory. It is the weakest
 //! source of the setting `llm`.
 
+use crate::data_dir::replace_file;
 use anyhow::{Context, anyhow};
 use parlor_dialect::llm::{ModelSpec, NamedModel, ProviderKey};
 use parlor_ports::private;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
 /// Where such a model and its key come from, for people.
@@ -57,25 +58,12 @@ impl ConnectedModel {
         })
     }
 
-    /// Replaces the file as a whole, so that a crash leaves the old choice or the new one.
     pub(crate) fn save(&self, data_dir: &Path) -> io::Result<()> {
         let text = serde_json::to_string_pretty(&ModelFile {
             llm: ModelSpec::Named(self.model.clone()),
             key: self.key.as_ref().map(|key| key.expose().to_owned()),
         })?;
-        private::create_dir(data_dir)?;
-        let path = Self::path(data_dir);
-        let part = path.with_extension("json.part");
-        let saved = private::create(&part).and_then(|mut file| {
-            writeln!(file, "{text}")?;
-            file.sync_all()?;
-            fs::rename(&part, &path)
-        });
-        if saved.is_err() {
-            // It may never have been made.
-            let _ = fs::remove_file(&part);
-        }
-        saved
+        replace_file(&Self::path(data_dir), &text)
     }
 
     pub(crate) fn remove(data_dir: &Path) -> io::Result<()> {

@@ -3,12 +3,11 @@
 //! One data directory serves many ways to start. So each list is kept under the worlds that the server was started
 //! with: `{"friends": ["hogwarts"]}` adds nothing to `parlor up marla.toml`.
 
-use crate::data_dir;
+use crate::data_dir::replace_file;
 use anyhow::Context;
 use parlor_model::World;
-use parlor_ports::private;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -23,22 +22,13 @@ pub(super) fn write(dir: &Path, started: &[Arc<World>], opened: Vec<String>) -> 
     let mut all = read_all(dir);
     all.insert(key(started), opened);
     all.retain(|_, opened| !opened.is_empty());
-    data_dir::make(dir)?;
     let path = dir.join(FILE);
-    replace(&path, &serde_json::to_vec_pretty(&all)?).with_context(|| {
+    replace_file(&path, &serde_json::to_string_pretty(&all)?).with_context(|| {
         format!(
             "'{}' can't be written, so this would not last: make it writable, or set --data-dir",
             path.display()
         )
     })
-}
-
-fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let draft = path.with_extension("new");
-    let mut file = private::create(&draft)?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    std::fs::rename(draft, path)
 }
 
 fn read_all(dir: &Path) -> BTreeMap<String, Vec<String>> {
