@@ -106,6 +106,33 @@ async fn a_name_that_passes_for_another_gets_a_number() {
 }
 
 #[tokio::test]
+async fn a_line_from_another_room_is_recalled_under_its_speakers_name_here() {
+    let chat = ModelChat::start(Setting::Embedded, "", with_short_turns).await;
+    let bob = named(&chat, "bob-login", "Bob Miller").await;
+    let cy = named(&chat, "cy-login", "Bob Miller").await;
+    let wish = json!({ "characters": ["tony-stark"] });
+    let cys_room = make_room(&chat, &cy, wish.clone()).await;
+    let _listening = sit(&chat, &bob, &cys_room).await;
+    let (mut cys, name) = sit(&chat, &cy, &cys_room).await;
+    assert_eq!(name, "Bob Miller");
+    prompt_for(&chat, &mut cys, json!({ "content": "I took the axolotl." })).await;
+
+    let bobs_room = make_room(&chat, &bob, wish).await;
+    let (mut bobs, _) = sit(&chat, &bob, &bobs_room).await;
+    let _listening = sit(&chat, &cy, &bobs_room).await;
+    let prompt = prompt_for(
+        &chat,
+        &mut bobs,
+        json!({ "content": "Who took the axolotl?" }),
+    )
+    .await;
+    assert!(
+        prompt.contains("You remember that Bob Miller 2 said"),
+        "{prompt}"
+    );
+}
+
+#[tokio::test]
 async fn a_word_that_fits_two_members_reaches_neither() {
     let chat = ModelChat::start(Setting::Embedded, "", with_short_turns).await;
     let ann = named(&chat, "ann-login", "Ann").await;

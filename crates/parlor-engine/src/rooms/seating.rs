@@ -62,6 +62,21 @@ impl RoomRules {
         }
     }
 
+    /// Names the members of `other` for a prompt in `room`: who is in both goes by their name in `room`, and nobody
+    /// else passes for one of its members.
+    pub fn name_as_in(other: &mut Room, room: &Room) {
+        let mut taken = NamesInTalk::of(room.members.iter().map(|member| member.name.as_str()));
+        for member in &mut other.members {
+            let is_same = |one: &&RoomMember| {
+                one.account == member.account && one.character == member.character
+            };
+            member.name = match room.members.iter().find(is_same) {
+                Some(same) => same.name.clone(),
+                None => taken.take(&member.name),
+            };
+        }
+    }
+
     /// Seats a person, or gives them their old seat back under their current name.
     pub fn seat_person(
         &self,

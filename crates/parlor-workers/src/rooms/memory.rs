@@ -8,7 +8,7 @@ use super::forgetting::Forgetting;
 use super::turn::TurnContext;
 use crate::chat::off_thread::off_thread;
 use chrono::{DateTime, Utc};
-use parlor_engine::rooms::GOSSIP_LINES_MAX;
+use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
 use parlor_model::past_talks::PastTalks;
 use parlor_model::recallable::{LineInTalk, is_recallable, recallable_notes, retain_recallable};
 use parlor_model::room::{Room, RoomLine, SeatNumber};
@@ -173,9 +173,12 @@ impl RoomSearch<'_> {
         };
         let mut found = Vec::new();
         for id in ids {
-            let Some(room) = store.room(id).await? else {
+            let Some(mut room) = store.room(id).await? else {
                 continue;
             };
+            if let Some(context) = self.turn {
+                RoomRules::name_as_in(&mut room, context.room);
+            }
             let Some(filter) = self.filter(&room, OTHER_BYTES_MAX / count) else {
                 continue;
             };
