@@ -505,6 +505,68 @@ async fn a_deleted_account_leaves_no_title_and_no_line_on_an_open_page(setting: 
     until_erased(&chat, "Divorce").await;
 }
 
+/// What a store holds that was written before branches and departures were recorded.
+const AS_STORED_EARLIER: &str = "
+    UPDATE rooms SET state = json_remove(state, '$.branched_from', '$.titled_by');
+    UPDATE sessions SET branched_from = NULL;
+    UPDATE room_members SET member = json_remove(member, '$.had_seat', '$.known_as');
+    UPDATE room_lines SET audience = ' 1 2 3 4 ', line = json_set(line, '$.audience', json('[1, 2, 3, 4]'))";
+
+#[tokio::test]
+async fn rooms_and_branches_that_were_stored_earlier_follow_the_same_rules() {
+    let mut chat = start(Setting::Embedded, 1_000).await;
+    let api = Api::new(chat.api.base.clone());
+    let ann = Caller::named(&api, "Ann").await;
+    let bob = Caller::named(&api, "Bob").await;
+    let cyd = Caller::named(&api, "Cyd").await;
+    let room = ann.room_with("Divorce", &[&bob, &cyd]).await;
+    let mut anns = ann.sit(&room).await;
+    let mut bobs = bob.sit(&room).await;
+    let mut cyds = cyd.sit(&room).await;
+    let (hers, _) = exchange(&mut anns, "Tony, meet at the station.").await;
+    let (cyds_line, _) = exchange(&mut cyds, "Tony, I play the oboe.").await;
+    let (his, answer) = exchange(&mut bobs, "Tony, she is lovely.").await;
+    let branch = bob.branch(&room, &answer).await;
+    bob.edit(&branch, &his, "Tony, she is insufferable.").await;
+    ann.delete(&format!("{}/members/4", room.path))
+        .await
+        .expect(204);
+    ann.edit(&room, &hers, "Tony, meet at Elmroad.").await;
+    ann.patch("/me", json!({ "name": "Anastasia" })).await;
+    ann.sit(&room).await;
+    let talk = bob.chat().await;
+    let line = json!({ "content": "I keep a quokka." });
+    bob.post(&format!("{}/messages", talk.path), line)
+        .await
+        .expect(200);
+    let lines = bob.lines(&talk).await;
+    bob.branch(&talk, &lines[1]).await;
+
+    chat.server.kill();
+    let store = rusqlite::Connection::open(chat.scratch.dir().join("data/parlor.db")).unwrap();
+    store.execute_batch(AS_STORED_EARLIER).unwrap();
+    drop(store);
+    chat.server = chat.scratch.up(&[]).await;
+    let api = &chat.server.api().await;
+    let [ann, bob, cyd] = [ann, bob, cyd].map(|Caller { headers, .. }| Caller { api, headers });
+
+    ann.cannot_find(&["insufferable", &branch.id()]).await;
+    cyd.cannot_find(&["insufferable", &branch.id(), "Elmroad", "Anastasia"])
+        .await;
+    assert!(cyd.get("/me/export").await.to_string().contains("oboe"));
+    cyd.delete(&branch.line(&cyds_line)).await.expect(404);
+    cyd.delete(&room.line(&cyds_line)).await.expect(204);
+    bob.delete(&talk.line(&lines[0])).await.expect(204);
+    ann.delete("/me").await.expect(204);
+    bob.cannot_find(&["oboe", "quokka", "Divorce"]).await;
+    assert!(
+        bob.lines(&branch)
+            .await
+            .to_string()
+            .contains("insufferable")
+    );
+}
+
 /// 70 lines have 700 kB, and 420 more than a branch takes.
 async fn long_talks_count_by_their_bytes(setting: Setting) {
     const LINES: usize = 420;
