@@ -2,9 +2,10 @@
 //! mock provider.
 
 use crate::chatlings::{Town, without_time};
-use parlor_blackbox::{Server, ended, until};
+use parlor_blackbox::{Api, Server, Signed, ended, until};
 use parlor_dialect::llm::Provider;
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, RecordedRequest, Script};
+use reqwest::Method;
 use serde_json::{Value, json};
 
 const PEOPLE: u64 = 40;
@@ -131,6 +132,29 @@ async fn a_model_names_topics_cl2() {
     let world = written_world(&town, &[(BUNDLED_SOURCE, "source = \"llm\"")]);
     let _server = up(&town, &world).await;
     until("three topics", || async { number(&town, POOL) == 3 }).await;
+}
+
+#[tokio::test]
+async fn a_model_that_is_connected_while_the_server_runs_writes_the_next_conversation() {
+    let provider = FakeProvider::start().await;
+    let town = Town::without_people("sqlite".to_owned());
+    let server = up(&town, &written_world(&town, &[])).await;
+    let api = server.api().await;
+    let address = provider.url(Provider::Ollama);
+    let choice = json!({ "provider": "ollama", "model": "fake", "address": address });
+    let connect = api.request(Method::PUT, "/api/model").json(&choice);
+    Api::send(connect).await.expect(200);
+    let ann = Signed::up(&api, "ann").await;
+    let choose = api.request(Method::POST, "/api/chatroom/companions");
+    let choose = choose.json(&json!({ "character": "ember" }));
+    Api::send(choose.bearer_auth(&ann.token)).await.expect(201);
+    until("the model is given drafts", || async {
+        let requests = provider.requests();
+        requests
+            .iter()
+            .any(|asked| asked.user.contains("The drafts:"))
+    })
+    .await;
 }
 
 #[tokio::test]

@@ -327,14 +327,19 @@ async fn a_flag_a_variable_or_the_settings_file_wins_and_is_named() {
 #[tokio::test]
 async fn roles_that_run_apart_name_the_setting_to_give_them() {
     let provider = provider().await;
-    let scratch = Scratch::new(Setting::Split).await;
-    let gateway = scratch.role("gateway", &[]).await;
-    let api = gateway.api().await;
-    let obstacle = &state(&api).await["obstacle"];
-    assert!(obstacle["detail"].as_str().unwrap().contains("PARLOR_LLM"));
-    let refused = connect(&api, &choice(&provider, Provider::OpenAi)).await;
+    let choice = choice(&provider, Provider::OpenAi);
+    let mut scratch = Scratch::new(Setting::Shared).await;
+    let mut whole = scratch.up(&[]).await;
+    connect(&whole.api().await, &choice).await.expect(200);
+    whole.terminate().await;
+    scratch.setting = Setting::Split;
+    let apart = scratch.up(&[]).await;
+    let api = apart.api().await;
+    let state = state(&api).await;
+    assert!(state["obstacle"].to_string().contains("PARLOR_LLM"));
+    assert_eq!(state["keepsKey"], true, "what was connected stays");
+    let refused = connect(&api, &choice).await;
     assert_eq!(refused.expect(409)["code"], "roles_apart");
-    assert_eq!(provider.count(), 0);
 }
 
 #[tokio::test]
