@@ -402,7 +402,9 @@ async fn every_operation_answers_as_documented() {
             || good.text.contains("no_talks_here")
             // Fault injection is not enabled.
             || (operation.path.starts_with("/api/faults") && operation.method != "GET")
+            // This house has no rooms, and its worlds are fixed.
             || operation.path.starts_with("/me/rooms")
+            || ["/api/invitations/preview", "/api/bundled-worlds/{world}"].contains(&operation.path.as_str())
             || (operation.path == "/api/characters" && operation.method == "POST")
             || good.status.is_success();
         assert!(

@@ -84,6 +84,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/bundled-worlds": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The worlds that come with Parlor
+         * @description For operators. Empty where the worlds can't change: where roles run apart, and in a recorded run.
+         */
+        get: operations["bundled_worlds"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/bundled-worlds/{world}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Open a world that comes with Parlor
+         * @description It runs from now on, also after a restart with the same worlds named. For operators.
+         */
+        put: operations["open_world"];
+        post?: never;
+        /**
+         * Close a world that was opened
+         * @description Nothing is deleted: when it is opened again, it goes on from where it was. For operators.
+         */
+        delete: operations["close_world"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/bus/inboxes": {
         parameters: {
             query?: never;
@@ -638,7 +682,7 @@ export interface paths {
          *     | `world.paused`, `world.resumed` | WorldPaused |
          *
          *     Without `Last-Event-ID` and `after` it begins now. Comments keep the connection alive. Ids grow
-         *     along the stream. For somebody who is signed in it ends when they are signed out.
+         *     along the stream. For somebody who is signed in it ends when they are signed out, or their token expires.
          */
         get: operations["events"];
         put?: never;
@@ -734,6 +778,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/invitations/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * See who an invitation is from
+         * @description It needs no sign-in, and takes no seat. Other people in the room are not named.
+         */
+        post: operations["preview_room_invitation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/messages/{id}": {
         parameters: {
             query?: never;
@@ -748,6 +812,91 @@ export interface paths {
         get: operations["message"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/model": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The language model
+         * @description Asks no provider.
+         */
+        get: operations["model_state"];
+        /**
+         * Connect a model
+         * @description Tests it first. If it answers, characters use it from their next line on, and after a restart.
+         */
+        put: operations["connect_model"];
+        post?: never;
+        /**
+         * Disconnect the model
+         * @description Forgets the model that was connected, and its key.
+         */
+        delete: operations["disconnect_model"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/model/discover": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Find local models
+         * @description Looks for Ollama, LM Studio and llama.cpp at the addresses in the setting `llm_local`.
+         */
+        post: operations["discover_models"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/model/list": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** List a provider's models */
+        post: operations["list_provider_models"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/model/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test a model
+         * @description Asks it for one word, which costs a few tokens. Changes nothing.
+         */
+        post: operations["test_model"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1562,8 +1711,8 @@ export interface paths {
         options?: never;
         head?: never;
         /**
-         * Change what you are called
-         * @description Characters use the new name from your next connection on.
+         * Change what you are called, or refuse gossip
+         * @description Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
          */
         patch: operations["change_account"];
         trace?: never;
@@ -1825,7 +1974,7 @@ export interface paths {
         post?: never;
         /**
          * Remove a member, or give up your seat
-         * @description A person who is removed is disconnected at once, and needs a newer invitation to come back.
+         * @description A person who is removed is disconnected at once, and the invitation ends for everybody.
          */
         delete: operations["remove_member"];
         options?: never;
@@ -1863,7 +2012,8 @@ export interface paths {
         post?: never;
         /**
          * Delete a line of a room
-         * @description Its text is deleted permanently, with the gossip that passed it on. Its position remains.
+         * @description Its text is deleted permanently, with its copies in branches and the gossip that passed it on. Its position remains.
+         *     You can delete your own lines even after you have lost your seat.
          */
         delete: operations["delete_room_line"];
         options?: never;
@@ -2047,7 +2197,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a line
-         * @description Its text is deleted permanently, also from the character's memory. Its position remains, so `order` has no gaps.
+         * @description Its text is deleted permanently, also from branches and the character's memory. Its position remains, so `order` has no gaps.
          */
         delete: operations["delete_line"];
         options?: never;
@@ -2394,7 +2544,8 @@ export interface components {
          *       "role": "user",
          *       "coins": 0,
          *       "createdAt": "2026-01-02T03:04:05Z",
-         *       "lastLoginAt": null
+         *       "lastLoginAt": null,
+         *       "gossip": true
          *     }
          */
         Account: {
@@ -2413,6 +2564,8 @@ export interface components {
              * @description When they signed up.
              */
             createdAt: string;
+            /** @description False if characters pass on nothing that they say. */
+            gossip: boolean;
             /** @description Only present for a guest. */
             guest?: components["schemas"]["Guest"];
             /**
@@ -2439,6 +2592,8 @@ export interface components {
          *     }
          */
         AccountChange: {
+            /** @description False: characters pass on nothing that you say. Unchanged if omitted. */
+            gossip?: boolean | null;
             /**
              * @description What characters call you: 1 to 100 characters in one line, none of them hidden. An empty string removes the
              *     name. Unchanged if omitted.
@@ -2712,6 +2867,33 @@ export interface components {
             /** @description The world's slug. */
             world: string;
         };
+        /**
+         * @description A world that comes with Parlor.
+         * @example {
+         *       "name": "hogwarts",
+         *       "title": "Hogwarts",
+         *       "about": "Witches and wizards, on their way between seven places.",
+         *       "stage": "map",
+         *       "talk": "room",
+         *       "open": false,
+         *       "fixed": false
+         *     }
+         */
+        BundledWorld: {
+            /** @description One sentence about it. */
+            about: string;
+            /** @description The server was started with a world of this name, which can't be closed. */
+            fixed: boolean;
+            /** @description Its slug. */
+            name: string;
+            /** @description It runs on this server. */
+            open: boolean;
+            /** @description How the page draws it. */
+            stage: components["schemas"]["Stage"];
+            talk: components["schemas"]["TalkKind"] | null;
+            /** @description Its display name. */
+            title: string;
+        };
         /** @description A message on its way to one recipient. */
         BusDelivery: {
             /** @description What is sent. */
@@ -2936,6 +3118,23 @@ export interface components {
             madeAt: string;
         };
         /**
+         * @description A model, its provider, and how to get in.
+         * @example {
+         *       "provider": "openai",
+         *       "model": "gpt-4o-mini"
+         *     }
+         */
+        ConnectRequest: {
+            /** @description Such as `http://gpu:8000/v1`; left out for the provider's own address. */
+            address?: string | null;
+            /** @description If it is left out, the key that the server has for this very address is used. */
+            key?: string | null;
+            /** @description Its name at the provider. */
+            model: string;
+            /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
+            provider: string;
+        };
+        /**
          * @description A conversation.
          * @example {
          *       "id": "5b0e2f3c-6b1e-5c53-9d0b-0d7c1a2f9f10",
@@ -3061,6 +3260,15 @@ export interface components {
             times: number;
             /** @description The world's slug. */
             world: string;
+        };
+        /** @description A model in use. */
+        CurrentModel: {
+            /** @description Null at the provider's own address. */
+            address: string | null;
+            /** @description Its name at the provider. */
+            model: string;
+            /** @description `gemini`, `openai`, `anthropic` or `ollama`. */
+            provider: string;
         };
         /** @description What one world asked of one model on one day. */
         DayUsage: {
@@ -3478,6 +3686,20 @@ export interface components {
             /** @description What it is called, in one line of at most 60 characters. Defaults to the character's name. */
             name?: string | null;
         };
+        /** @description A program that serves models. */
+        FoundProvider: {
+            address: string;
+            /** @description The names of its models. */
+            models: string[];
+            /** @description The provider to connect it as. */
+            provider: string;
+            /** @description `Ollama`, `LM Studio` or `llama.cpp`. */
+            title: string;
+        };
+        /** @description The programs on the server's machine that serve models. */
+        FoundProviders: {
+            items: components["schemas"]["FoundProvider"][];
+        };
         /** @description A line that you said or heard. */
         FoundTalkLine: {
             /** Format: date-time */
@@ -3803,6 +4025,22 @@ export interface components {
             /** @description The trace that it belongs to, as in `traceparent`: that of the conversation that began it all. */
             traceId: string;
         };
+        /**
+         * @description What an invitation tells before it is accepted.
+         * @example {
+         *       "host": "Ann",
+         *       "characters": [
+         *         "Ross",
+         *         "Rachel"
+         *       ]
+         *     }
+         */
+        InvitationPreview: {
+            /** @description The names of the characters who have a seat. */
+            characters: string[];
+            /** @description The name of the room's owner at its table. */
+            host: string;
+        };
         /** @description The journey of a character, or a part of it. */
         Journey: {
             /** @description Display name. */
@@ -3936,6 +4174,27 @@ export interface components {
             timestamp: string;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
+        };
+        /** @description One page of a list. */
+        List_BundledWorld: {
+            /** @description The items. */
+            items: {
+                /** @description One sentence about it. */
+                about: string;
+                /** @description The server was started with a world of this name, which can't be closed. */
+                fixed: boolean;
+                /** @description Its slug. */
+                name: string;
+                /** @description It runs on this server. */
+                open: boolean;
+                /** @description How the page draws it. */
+                stage: components["schemas"]["Stage"];
+                talk: components["schemas"]["TalkKind"] | null;
+                /** @description Its display name. */
+                title: string;
+            }[];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
         };
         /** @description One page of a list. */
         List_Candidate: {
@@ -4694,6 +4953,28 @@ export interface components {
          * @enum {string}
          */
         MessageKind: "line" | "aside" | "scene";
+        /** @description Why no model can be connected. */
+        ModelObstacle: {
+            /** @description `model_is_set`, `roles_apart` or `recording`. */
+            code: string;
+            /** @description The reason and the remedy, for people. */
+            detail: string;
+        };
+        /** @description Which language model speaks, and whether another can be connected. */
+        ModelState: {
+            /** @description It was connected with `PUT /api/model`, and does not come from the settings. */
+            connected: boolean;
+            current: components["schemas"]["CurrentModel"] | null;
+            /** @description A key was given with it, and is kept for its address. */
+            keepsKey: boolean;
+            /** @description By provider, the variable that holds its key, where one is set. That key is used at the provider's own address. */
+            keyVariables: {
+                [key: string]: string;
+            };
+            obstacle: components["schemas"]["ModelObstacle"] | null;
+            /** @description The worlds whose characters stay scripted with any model, because none has a dialect of kind `llm`. */
+            scriptedWorlds: string[];
+        };
         /**
          * @description How a companion feels.
          * @enum {string}
@@ -5147,6 +5428,24 @@ export interface components {
         ProfilePlace: {
             name: string;
             slug: string;
+        };
+        /** @description The names of a provider's models, in its order. */
+        ProviderModels: {
+            items: string[];
+        };
+        /**
+         * @description A provider, and how to get in.
+         * @example {
+         *       "provider": "openai"
+         *     }
+         */
+        ProviderRequest: {
+            /** @description Such as `http://gpu:8000/v1`; left out for the provider's own address. */
+            address?: string | null;
+            /** @description If it is left out, the key that the server has for this very address is used. */
+            key?: string | null;
+            /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
+            provider: string;
         };
         /**
          * @description Whether all dependencies are available.
@@ -5940,6 +6239,13 @@ export interface components {
             /** @description Ids of all the companions for the team, one per place. */
             members: string[];
         };
+        /** @description How a model answered "Hello!". */
+        TestResult: {
+            /** Format: int64 */
+            elapsedMs: number;
+            /** @description Null if it answered with nothing that a character could say. */
+            reply: string | null;
+        };
         /**
          * @description What keeps a program signed in (RFC 6749, section 5.1).
          * @example {
@@ -6619,6 +6925,218 @@ export interface operations {
             };
         };
     };
+    bundled_worlds: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All of them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_BundledWorld"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    open_world: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example hogwarts
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is open. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `worlds_are_fixed`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    close_world: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example hogwarts
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is closed. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `worlds_are_fixed`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     inboxes: {
         parameters: {
             query?: {
@@ -6881,6 +7399,15 @@ export interface operations {
             };
             /** @description `too_long`, `invalid_character` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -7157,6 +7684,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `internal` */
             500: {
                 headers: {
@@ -7346,6 +7882,15 @@ export interface operations {
             };
             /** @description `invalid_picture` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -7751,6 +8296,15 @@ export interface operations {
             };
             /** @description `invalid_name` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -10129,6 +10683,102 @@ export interface operations {
             };
         };
     };
+    preview_room_invitation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["RoomInvitation"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InvitationPreview"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_invitation`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     message: {
         parameters: {
             query?: {
@@ -10191,6 +10841,525 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    model_state: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As it is now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ModelState"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    connect_model: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["ConnectRequest"];
+            };
+        };
+        responses: {
+            /** @description It is connected. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ModelState"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_saved`, `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_failed`, `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    disconnect_model: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description None is connected. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ModelState"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_saved`, `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    discover_models: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Those that answered. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FoundProviders"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_provider_models: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["ProviderRequest"];
+            };
+        };
+        responses: {
+            /** @description The provider's own list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProviderModels"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_failed`, `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    test_model: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["ConnectRequest"];
+            };
+        };
+        responses: {
+            /** @description It answered. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TestResult"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_failed`, `invalid_model` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -14088,6 +15257,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `internal` */
             500: {
                 headers: {
@@ -14261,6 +15439,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `internal` */
             500: {
                 headers: {
@@ -14392,6 +15579,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `internal` */
             500: {
                 headers: {
@@ -14414,10 +15610,13 @@ export interface operations {
     };
     read_memory: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
             header?: never;
             path: {
-                /** @description Id or slug of the character. */
+                /** @description Id or slug of the character, or id of a companion. */
                 id: string;
             };
             cookie?: never;
@@ -14433,6 +15632,15 @@ export interface operations {
                     "application/json": components["schemas"]["MemoryShape"];
                 };
             };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
@@ -14444,6 +15652,15 @@ export interface operations {
             };
             /** @description `unknown_character` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `ambiguous_character` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -14482,10 +15699,13 @@ export interface operations {
     };
     correct_memory: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
             header?: never;
             path: {
-                /** @description Id or slug of the character. */
+                /** @description Id or slug of the character, or id of a companion. */
                 id: string;
             };
             cookie?: never;
@@ -14505,7 +15725,7 @@ export interface operations {
                     "application/json": components["schemas"]["MemoryShape"];
                 };
             };
-            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14534,6 +15754,15 @@ export interface operations {
             };
             /** @description `unknown_character` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `ambiguous_character` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -14577,6 +15806,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `internal` */
             500: {
                 headers: {
@@ -14599,10 +15837,13 @@ export interface operations {
     };
     delete_memory: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
             header?: never;
             path: {
-                /** @description Id or slug of the character. */
+                /** @description Id or slug of the character, or id of a companion. */
                 id: string;
             };
             cookie?: never;
@@ -14615,6 +15856,15 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
             };
             /** @description `invalid_token`, `sign_in_required` */
             401: {
@@ -14643,8 +15893,26 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `ambiguous_character` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -15635,6 +16903,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `internal` */
             500: {
                 headers: {
@@ -16364,6 +17641,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `impossible` (more than 4 MB to copy) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `too_fast` */
             429: {
                 headers: {
@@ -16636,6 +17922,15 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -17023,6 +18318,15 @@ export interface operations {
             };
             /** @description `invalid_title` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -17643,6 +18947,15 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` (more than 4 MB to copy) */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
