@@ -139,9 +139,8 @@ fn every_kind_of_scripted_dialect_has_the_answers_but_only_for_people() {
 #[test]
 fn no_sentence_comes_three_times_in_a_talk() {
     let lines = ["Where do you work?", "Why is ice slippery?", "It rained."].repeat(5);
-    for name in ["friends", "companions", "hogwarts"] {
-        let source = std::fs::read_to_string(worlds().join(format!("{name}.toml"))).unwrap();
-        let world = load(&source).unwrap_or_else(|problems| panic!("{problems}"));
+    for name in ["friends", "companions", "hogwarts", "chatlings"] {
+        let world = bundled(name);
         for character in &world.cast {
             let said = talk(&world, character.slug.as_str(), &lines);
             let mut times: HashMap<&str, u32> = HashMap::new();
@@ -173,5 +172,28 @@ fn a_mistake_in_the_answers_is_told_with_its_place_and_remedy() {
         let source = format!("[world]\nname = \"w\"\n{tables}\n{CAST}");
         let problems = load(&source).unwrap_err().to_string();
         assert!(parts.iter().all(|it| problems.contains(it)), "{problems}");
+    }
+}
+
+/// A bundled world without its mechanics, which this crate does not know.
+fn bundled(name: &str) -> World {
+    let source = std::fs::read_to_string(worlds().join(format!("{name}.toml"))).unwrap();
+    let mut file: toml::Table = source.parse().unwrap();
+    file.remove("mechanics");
+    load(&file.to_string()).unwrap_or_else(|problems| panic!("{problems}"))
+}
+
+/// With `--nocapture` it prints the talks, to be read after a change to the patterns or the answers.
+#[test]
+fn what_strangers_type_gets_whole_sentences() {
+    for row in include_str!("strangers.txt").lines() {
+        let (who, lines) = row.split_once('|').unwrap();
+        let (world, slug) = who.split_once('/').unwrap();
+        let lines: Vec<_> = lines.split('|').collect();
+        for (line, said) in lines.iter().zip(talk(&bundled(world), slug, &lines)) {
+            println!("{slug}: {line} => {said}");
+            let holes = ["#", "((", "Guest", "SOMEBODY", "  "];
+            assert!(!holes.iter().any(|hole| said.contains(hole)), "{said}");
+        }
     }
 }
