@@ -155,7 +155,9 @@ fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
 /// True for "I am Nora" and "my name is Nora".
 fn is_introduction(words: &[TypedWord]) -> bool {
     words.split_last().is_some_and(|(name, start)| {
-        matches!(text_of(start).as_str(), "i am" | "my name is") && !name.plain.ends_with("ing")
+        matches!(text_of(start).as_str(), "i am" | "my name is")
+            && !name.plain.ends_with("ing")
+            && !ENGLISH.not_names.contains(&name.plain)
     })
 }
 

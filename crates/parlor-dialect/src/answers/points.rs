@@ -16,6 +16,12 @@ const POINTS_MAX: usize = 3;
 const PASSING: [&str; 3] = ["hello", "laugh", "okay"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
+/// The answers that are searched for the words of a question, in this order.
+const ABOUT_THE_SPEAKER: [&str; 9] = [
+    "work", "who", "family", "love", "food", "likes", "pets", "home", "friends",
+];
+/// A shorter word is too common to choose an answer by.
+const TELLING_BYTES_MIN: usize = 5;
 
 /// Something to answer.
 #[derive(Debug, Clone, PartialEq)]
@@ -138,6 +144,10 @@ impl<'a> HeardLine<'a> {
         if points.iter().any(|point| point.question == "good-night") {
             points.retain(|point| point.question != "goodbye");
         }
+        if points.len() > 1 {
+            // "Sorry, I have to go" asks for no forgiveness.
+            points.retain(|point| point.question != "sorry");
+        }
         if points.is_empty() && self.line.sentiment >= STRONG_FEELING {
             points.push(LinePoint::of("praise"));
         }
@@ -156,7 +166,7 @@ impl<'a> HeardLine<'a> {
             return Some(LinePoint::of(own));
         }
         let Some(ClauseMeaning { form, name }) = meant else {
-            return self.liked(clause);
+            return self.by_words(clause);
         };
         Some(match form.means.as_str() {
             "and-you" => LinePoint::of(self.handed_back()),
@@ -184,6 +194,25 @@ impl<'a> HeardLine<'a> {
         LinePoint::with(own.as_deref().unwrap_or("opinion"), "other", other)
     }
 
+    /// A question of no known form that is about the speaker, or asks about one word: "Who is Pepper?" It gets an
+    /// answer in which the speaker uses one of its words.
+    fn by_words(&self, clause: &TypedClause) -> Option<LinePoint> {
+        let wanted: Vec<_> = stems(&clause.words).collect();
+        let mut words = clause.words.iter();
+        let is_about_speaker = words.any(|word| matches!(&*word.plain, "you" | "your"));
+        if clause.kind != ClauseKind::Asked || !(is_about_speaker || wanted.len() == 1) {
+            return None;
+        }
+        let has_word = |answer: &String| {
+            stems(&words_of(answer)).any(|it| it.len() >= TELLING_BYTES_MIN && wanted.contains(&it))
+        };
+        let own = |question: &str| self.book.own(question, &self.prompt.speaker);
+        let question = ABOUT_THE_SPEAKER
+            .into_iter()
+            .find(|it| own(it).iter().any(has_word));
+        question.map(LinePoint::of).or_else(|| self.liked(clause))
+    }
+
     /// A question that names something the speaker likes.
     fn liked(&self, clause: &TypedClause) -> Option<LinePoint> {
         let is_named = |like: &&String| {
@@ -192,7 +221,7 @@ impl<'a> HeardLine<'a> {
             stems(&clause.words).any(|stem| Some(stem) == last)
         };
         let like = self.prompt.speaker.likes.iter().find(is_named)?;
-        (clause.kind == ClauseKind::Asked).then(|| LinePoint::with("liked", "like", like.clone()))
+        Some(LinePoint::with("liked", "like", like.clone()))
     }
 
     /// The question that "And you?" stands for: that which the person has just answered.
