@@ -8,6 +8,9 @@ use parlor_model::name::NAME_CHARS_MAX;
 /// A clause of more words says more than its opener does: "hey, the roof is leaking".
 pub(super) const PASSING_WORDS_MAX: usize = 2;
 const NAME_WORDS_MAX: usize = 2;
+const ADJECTIVE_ENDINGS: [&str; 9] = [
+    "ing", "ed", "ful", "ous", "ish", "ive", "less", "ble", "ent",
+];
 
 pub(super) struct ClauseMeaning {
     pub(super) form: &'static ClauseForm,
@@ -15,10 +18,9 @@ pub(super) struct ClauseMeaning {
     pub(super) name: Option<String>,
 }
 
-/// The first form that a clause has, among those that are `wanted`. `has_greeted`: its line has a greeting.
+/// The first form that a clause has, among those that are `wanted`.
 pub(super) fn meaning(
     clause: &TypedClause,
-    has_greeted: bool,
     wanted: impl Fn(&ClauseForm) -> bool,
 ) -> Option<ClauseMeaning> {
     let forms = || ENGLISH.forms.iter().filter(|form| wanted(form));
@@ -31,7 +33,7 @@ pub(super) fn meaning(
         let before = clause.text[..found.end()].split_whitespace().count();
         let after = clause.words.get(before..)?;
         let name = if form.is_unsure {
-            likely_name(after, has_greeted)
+            likely_name(after, clause.text.starts_with("i am "))
         } else {
             name_in(after)
         };
@@ -47,11 +49,6 @@ pub(super) fn meaning(
         Some(ClauseMeaning { form, name: None })
     };
     of_words.or_else(of_opener)
-}
-
-pub(super) fn has_greeting(clauses: &[TypedClause]) -> bool {
-    let mut openers = clauses.iter().flat_map(|clause| &clause.openers);
-    openers.any(|word| ENGLISH.greetings.contains(word))
 }
 
 /// The name that `words` begin with, where one is expected.
@@ -70,11 +67,14 @@ pub(super) fn name_in(words: &[TypedWord]) -> Option<String> {
     (name.chars().count() <= NAME_CHARS_MAX).then_some(name)
 }
 
-/// The name that `words` begin with, after words that more often lead to something else: "I am".
-fn likely_name(words: &[TypedWord], has_greeted: bool) -> Option<String> {
+/// The name that `words` begin with, after words that more often lead to something else: "I am", "this is".
+/// A word without a capital counts only if the person speaks of themselves, and it ends the clause.
+fn likely_name(words: &[TypedWord], is_of_self: bool) -> Option<String> {
     let first = words.first()?;
-    let is_verb = first.plain.ends_with("ing") || first.plain.ends_with("ed");
-    let is_alone = has_greeted && words.len() == 1 && !is_verb;
+    let is_adjective = ADJECTIVE_ENDINGS
+        .iter()
+        .any(|end| first.plain.ends_with(end));
+    let is_alone = is_of_self && words.len() == 1 && !is_adjective;
     let is_other_word = ENGLISH.not_names.contains(&first.plain)
         || (!has_capital(first) && is_stop_word(&first.plain));
     name_in(words).filter(|_| (has_capital(first) || is_alone) && !is_other_word)

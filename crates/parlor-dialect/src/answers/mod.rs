@@ -209,7 +209,7 @@ fn is_whole(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
 fn times_said(text: &str, prompt: &Prompt) -> usize {
     let lines = prompt.memory.iter();
     let own = lines.filter(|line| line.from == prompt.speaker.name);
-    let sentences = text.split_inclusive(['.', '!', '?']).map(str::trim);
+    let sentences = text.split(['.', '!', '?']).map(str::trim);
     let long = sentences.filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN);
     let times = |it: &str| own.clone().filter(|line| line.text.contains(it)).count();
     long.chain([text]).map(times).max().unwrap_or(0)
@@ -251,13 +251,17 @@ impl AnsweringDialect {
         }
         let heard = HeardLine::of(&self.book, prompt)?;
         let mut points = heard.points();
-        if points.is_empty() {
+        // What a grammar says on a subject is about the speaker, so it answers no other kind of question.
+        let is_open = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
+        if points.is_empty() || is_open {
             let slug = prompt.speaker.slug.as_str();
             let cued = grammar.filter(|grammar| grammar.has_reply_to(line, slug));
             let own = cued.and_then(|grammar| grammar.line(prompt));
             if let Some(own) = own.filter(|own| times_said(own, prompt) == 0) {
                 return Some(own);
             }
+        }
+        if points.is_empty() {
             points.push(LinePoint::of("listening"));
         }
         let name = heard.told.name.as_deref();

@@ -3,7 +3,7 @@
 use super::AnswerBook;
 use super::clauses::{NamesAround, TypedClause, clauses, words_of};
 use super::english::{ClauseForm, ClauseKind};
-use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, has_greeting, meaning, name_in};
+use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning, name_in};
 use super::told::{ToldSoFar, said_back, stems};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
@@ -102,7 +102,7 @@ impl<'a> HeardLine<'a> {
             [only]
                 if is_name_wanted && only.words.len() == 1 && only.kind == ClauseKind::Stated =>
             {
-                name_in(&only.words).filter(|_| meaning(only, false, |_| true).is_none())
+                name_in(&only.words).filter(|_| meaning(only, |_| true).is_none())
             }
             _ => None,
         };
@@ -154,12 +154,17 @@ impl<'a> HeardLine<'a> {
         points.split_off(points.len().saturating_sub(POINTS_MAX))
     }
 
+    /// True if the line speaks of its listener.
+    pub(super) fn is_about_speaker(&self) -> bool {
+        self.clauses.iter().any(says_you)
+    }
+
     fn has(&self, question: &str) -> bool {
         self.book.has(question, &self.prompt.speaker)
     }
 
     fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let meant = meaning(clause, has_greeting(&self.clauses), |_| true);
+        let meant = meaning(clause, |_| true);
         let means = meant.as_ref().map_or("", |meant| &meant.form.means);
         let own = self.book.own_question(clause, &self.prompt.speaker);
         if let Some(own) = own.filter(|_| !ABOUT_THE_PERSON.contains(&means)) {
@@ -198,9 +203,13 @@ impl<'a> HeardLine<'a> {
     /// answer in which the speaker uses one of its words.
     fn by_words(&self, clause: &TypedClause) -> Option<LinePoint> {
         let wanted: Vec<_> = stems(&clause.words).collect();
-        let mut words = clause.words.iter();
-        let is_about_speaker = words.any(|word| matches!(&*word.plain, "you" | "your"));
-        if clause.kind != ClauseKind::Asked || !(is_about_speaker || wanted.len() == 1) {
+        if clause.kind != ClauseKind::Asked {
+            return None;
+        }
+        if let Some(other) = &clause.other {
+            return Some(self.opinion(other.clone()));
+        }
+        if !says_you(clause) && wanted.len() != 1 {
             return None;
         }
         let has_word = |answer: &String| {
@@ -229,7 +238,7 @@ impl<'a> HeardLine<'a> {
         let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
         let mut latest = self.before.iter().chain(&self.clauses).rev();
         let question = latest.find_map(|clause| {
-            let form = meaning(clause, true, tells)?.form;
+            let form = meaning(clause, tells)?.form;
             match (
                 form.means.as_str(),
                 form.subjects.first().map(String::as_str),
@@ -243,6 +252,11 @@ impl<'a> HeardLine<'a> {
         });
         question.unwrap_or("how-are-you")
     }
+}
+
+fn says_you(clause: &TypedClause) -> bool {
+    let mut words = clause.words.iter();
+    words.any(|word| matches!(&*word.plain, "you" | "your"))
 }
 
 /// Adds a point. Several things that are told, or asked for, are said back in one answer.

@@ -2,7 +2,7 @@
 
 use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind};
-use super::meaning::{has_greeting, meaning};
+use super::meaning::meaning;
 use crate::grammar::is_stop_word;
 use std::ops::RangeInclusive;
 
@@ -30,10 +30,9 @@ pub(super) struct ToldSoFar {
 impl ToldSoFar {
     /// Adds what the clauses of one line tell.
     pub(super) fn add(&mut self, clauses: &[TypedClause]) {
-        let has_greeted = has_greeting(clauses);
         let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
         for clause in clauses.iter().filter(|it| it.kind == ClauseKind::Stated) {
-            let meant = meaning(clause, has_greeted, tells);
+            let meant = meaning(clause, tells);
             let form = meant.as_ref().map(|meant| meant.form);
             if let Some(name) = meant.and_then(|meant| meant.name) {
                 self.name = Some(name);

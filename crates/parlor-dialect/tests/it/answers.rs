@@ -83,6 +83,8 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
         ("hi im nora", "<introduced Nora>"),
         ("I'm Élodie.", "<introduced Élodie>"),
         ("I'm Portuguese.", "<listening>"),
+        ("im mia", "<introduced Mia>"),
+        ("im tall", "<listening>"),
         ("hi im tired", "<bad-day>"),
         ("My name is Dana. What's yours?", "<introduced Dana> <who>"),
         ("What's my name?", "<no-name>"),
