@@ -2,7 +2,6 @@
 
 use super::index::IndexedPhrases;
 use super::letters::Letters;
-use super::pain::PainTable;
 use super::phrase::{CrisisPhrase, NamedChoices, PhraseSearch, alternatives, find_all, is_outside};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -37,6 +36,20 @@ pub struct LanguageFile {
     pub harmless: Vec<String>,
     /// What else is painful to speak of.
     pub pain: PainTable,
+}
+
+/// `[pain]` in a language's file. An entry of a list may hold several phrases, separated by `|`.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct PainTable {
+    /// What a character without a language model says to a painful line.
+    pub answers: Vec<String>,
+    /// How people tell of a death, an illness, abuse or despair.
+    pub phrases: Vec<String>,
+    /// Words that often belong to such a line, but not always.
+    pub hints: Vec<String>,
+    /// What means something else.
+    pub harmless: Vec<String>,
 }
 
 impl LanguageFile {

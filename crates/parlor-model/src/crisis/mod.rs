@@ -11,8 +11,8 @@ mod letters;
 mod pain;
 mod phrase;
 
-pub use language::{CrisisLanguage, LanguageFile};
-pub use pain::{Pain, PainLanguage, PainTable, Tact};
+pub use language::{CrisisLanguage, LanguageFile, PainTable};
+pub use pain::{Pain, PainLanguage, Tact};
 
 use crate::conversation::SpeakerRole;
 use crate::dice::Dice;

@@ -6,8 +6,6 @@ use super::letters::Letters;
 use super::phrase::{CrisisPhrase, PhraseSearch, find_all, is_outside};
 use super::unsaid;
 use crate::dice::Dice;
-use schemars::JsonSchema;
-use serde::Deserialize;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -15,20 +13,6 @@ use std::sync::Arc;
 const DEFAULT_LANGUAGE: &str = "en";
 /// Where several languages match, a typical word counts as much as this many letters of the match.
 const TYPICAL_WORD_LETTERS: usize = 3;
-
-/// `[pain]` in a language's file. An entry of a list may hold several phrases, separated by `|`.
-#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
-#[serde(default, deny_unknown_fields)]
-pub struct PainTable {
-    /// What a character without a language model says to a painful line.
-    pub answers: Vec<String>,
-    /// How people tell of a death, an illness, abuse or despair.
-    pub phrases: Vec<String>,
-    /// Words that often belong to such a line, but not always.
-    pub hints: Vec<String>,
-    /// What means something else.
-    pub harmless: Vec<String>,
-}
 
 /// How painful a line is. No such line is passed on as gossip.
 #[derive(Debug, Clone)]
