@@ -2,6 +2,7 @@
 
 use super::forgetting::Forgetting;
 use super::turn::TurnContext;
+use crate::chat::limits::HISTORY_BYTES_MAX;
 use parlor_model::World;
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
@@ -10,8 +11,6 @@ use parlor_ports::store::Store;
 
 /// Most lines read for a model. Those older than the last two or three blocks are only recalled when relevant.
 const MODEL_LINES_MAX: u32 = 2_000;
-/// Bytes of text read for one answer: about 250,000 tokens.
-const HEARD_BYTES_MAX: u32 = 1 << 20;
 /// The start of a model's history advances in blocks of this many lines, so that its provider can cache the prompt.
 const BLOCK_LINES: u32 = 100;
 /// The same where lines are so long that those blocks exceed the bytes.
@@ -42,7 +41,7 @@ impl RoomHistory {
             gossip_about: Vec::new(),
             before,
             lines_max: MODEL_LINES_MAX,
-            bytes_max: HEARD_BYTES_MAX,
+            bytes_max: HISTORY_BYTES_MAX,
         };
         if has_model {
             filter.gossip_about = context.listeners();
@@ -75,7 +74,7 @@ fn start(heard: &[RoomLine], before: u32) -> u32 {
     let by_lines = ((before - 1) / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES;
     let bytes: usize = heard.iter().map(|line| line.text.len()).sum();
     match heard.first() {
-        Some(oldest) if bytes >= HEARD_BYTES_MAX as usize => {
+        Some(oldest) if bytes >= HISTORY_BYTES_MAX as usize => {
             by_lines.max(oldest.order.next_multiple_of(LONG_BLOCK_LINES))
         }
         _ => by_lines,

@@ -1,5 +1,6 @@
 //! The lines of a session that a character answers from, and whether an answer is still needed.
 
+use crate::chat::limits::HISTORY_BYTES_MAX;
 use crate::chat::parts::ChatParts;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{
@@ -9,6 +10,7 @@ use parlor_model::{
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
 use parlor_ports::completion::{HistoryLine, HistorySpeaker};
+use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -186,9 +188,24 @@ impl HistoryReader<'_> {
         self.read_stored(after, through).await
     }
 
+    /// Reads backwards, and no further piece once there are enough bytes. Pieces begin at fixed places, so the start
+    /// of such a history rarely moves either.
     async fn read_stored(&self, after: u32, through: u32) -> PortResult<Vec<SessionLine>> {
         let (store, session) = (self.parts.runner.store(), self.said.session_id);
-        let lines = store.session_lines(session, after, through - after).await?;
+        let mut lines = Vec::new();
+        let mut bytes = 0;
+        let mut until = through;
+        while until > after && bytes < HISTORY_BYTES_MAX as usize {
+            // A short history takes one query.
+            let from = match until - after <= PIECE_LINES {
+                true => after,
+                false => (until - 1) / PIECE_LINES * PIECE_LINES,
+            };
+            let piece = store.session_lines(session, from, until - from).await?;
+            bytes += piece.iter().map(|line| line.text.len()).sum::<usize>();
+            lines.splice(..0, piece);
+            until = from;
+        }
         // Cache them for the next line. An unavailable cache logs its own error.
         let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
         if !latest.is_empty() {
