@@ -132,8 +132,10 @@ impl Socket {
     /// # Panics
     /// Nothing arrives in time, or the frame is not JSON.
     pub async fn next(&mut self) -> Result<Value, Code> {
+        // Pings don't put this off, but a server may be recovering from a kill.
+        let deadline = tokio::time::Instant::now() + 3 * SOON;
         loop {
-            let next = tokio::time::timeout(SOON, self.0.next()).await;
+            let next = tokio::time::timeout_at(deadline, self.0.next()).await;
             let frame = next.unwrap_or_else(|_| panic!("no frame came"));
             match frame {
                 Some(Ok(Message::Text(text))) => {
