@@ -170,3 +170,25 @@ async fn knows_and_bonds_agree_with_the_export_on_sqlite() {
 async fn knows_and_bonds_agree_with_the_export_on_postgres() {
     both_agree_with_the_export(Setting::Shared).await;
 }
+
+#[tokio::test]
+async fn bonds_differ_after_a_few_conversations() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    let world = &scratch.world.name;
+    let server = scratch.up(&["--seed", "3"]).await;
+    let api = server.api().await;
+    let pleasant = json!({ "message": "The cake at that lovely party was great." });
+    for _ in 0..8 {
+        api.start(world, &pleasant).await;
+    }
+    api.quiet(world).await;
+    let graph = api
+        .get(&format!("/api/worlds/{world}/bonds"))
+        .await
+        .expect(200);
+    let bonds = graph["bonds"].as_array().unwrap().iter();
+    let hundredths: BTreeSet<_> = bonds
+        .map(|bond| format!("{:.2}", bond["affinity"].as_f64().unwrap()))
+        .collect();
+    assert!(hundredths.len() > 2, "{graph}");
+}

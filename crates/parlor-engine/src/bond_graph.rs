@@ -1,6 +1,6 @@
 //! Who speaks to whom, how often and how warmly, over time.
 
-use crate::mood::bond_after;
+use crate::mood::affinity_after;
 use crate::treatment::Treatment;
 use chrono::{DateTime, Datelike, Days, NaiveTime, TimeDelta, Timelike, Utc};
 use parlor_model::{Message, MessageKind, Name};
@@ -125,7 +125,7 @@ fn edges_of(
     let (mut edges, mut affinity, mut before) = ([None, None], 0.0, None);
     for line in lines {
         let gap = line.at - before.replace(line.at).unwrap_or(line.at);
-        affinity = bond_after(affinity, gap, line.treatment);
+        affinity = affinity_after(affinity, gap, line.treatment, line.sentiment);
         let (from, to) = if line.is_back {
             (&pair.1, &pair.0)
         } else {

@@ -14,6 +14,9 @@
 //! Among characters, a line also affects its speaker: one who insults is angry too. People are different: their
 //! kindness soothes a character but does not cheer it up, because a kind person may be sad ([`treated`],
 //! [`bond_treated`]).
+//!
+//! Few lines are aimed at anybody, so the affinity that is shown of two characters also grows a little with each
+//! pleasant line between them ([`affinity_after`]). That never reaches a prompt: what is said goes by treatment alone.
 
 use crate::treatment::Treatment;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -72,7 +75,7 @@ pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
             with: with.to_owned(),
             lines: u32::try_from(lines.len()).unwrap_or(u32::MAX),
             last_at: lines.iter().map(|line| line.created_at).max()?,
-            affinity: feeling_from(lines, LEFT_OF_BOND, BOND_HALF_LIFE)?,
+            affinity: affinity_from(lines)?,
         })
     });
     let mut bonds: Vec<_> = bonds.collect();
@@ -89,6 +92,8 @@ pub const TREATED_LINES_MAX: usize = 64;
 const HURT: f64 = 0.35;
 /// The fraction of the distance to 1.0 that kindness covers.
 const WARMTH: f64 = 0.3;
+/// The fraction of the distance to 1.0 that a wholly pleasant line covers: a tenth of what kindness does.
+const COMPANY: f64 = WARMTH / 10.0;
 /// The fraction of resentment that remains after an apology.
 const LEFT_OF_RESENTMENT: f64 = 0.4;
 
@@ -110,6 +115,31 @@ pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Optio
 pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
     let faded = bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE);
     next(faded, line, warmed)
+}
+
+/// The affinity after one more line, said `gap` after the previous one. A line that is aimed at nobody draws the two
+/// together by as much as it is pleasant; a sad one drives nobody apart.
+pub fn affinity_after(
+    affinity: f64,
+    gap: TimeDelta,
+    line: Option<Treatment>,
+    sentiment: f64,
+) -> f64 {
+    let bond = bond_after(affinity, gap, line);
+    match line {
+        Some(_) => bond,
+        None => bond + COMPANY * sentiment.max(0.0) * (1.0 - bond),
+    }
+}
+
+/// The affinity that results from lines between two characters, given in any order. `None` if there are none.
+fn affinity_from(mut lines: Vec<&Message>) -> Option<f64> {
+    lines.sort_by_key(|line| (line.created_at, line.id));
+    let mut before = lines.first()?.created_at;
+    Some(lines.into_iter().fold(0.0, |affinity, line| {
+        let gap = line.created_at - std::mem::replace(&mut before, line.created_at);
+        affinity_after(affinity, gap, Treatment::of_line(line), line.sentiment)
+    }))
 }
 
 /// The feeling that results from lines between characters, given in any order. `None` if there are none.
@@ -245,6 +275,20 @@ mod tests {
             bonds[0].affinity > 0.2 && bonds[1].affinity < -0.5,
             "{bonds:?}"
         );
+    }
+
+    #[test]
+    fn pleasant_talk_shows_as_affinity_and_changes_no_prompt() {
+        let pleasant = line(
+            "Rachel",
+            "Ross",
+            "The cake at that lovely party was great.",
+            0,
+        );
+        let lines = vec![pleasant; 10];
+        let affinity = |count: usize| bonds("Ross", &lines[..count])[0].affinity;
+        assert!(0.0 < affinity(1) && affinity(1) < affinity(10) && affinity(10) < WARMTH);
+        assert_eq!(bond("Ross", &["Rachel".into()], &lines), Some(0.0));
     }
 
     #[test]
