@@ -291,3 +291,21 @@ async fn programs_post_and_follow_over_http_rc26() {
 async fn programs_post_and_follow_over_rabbitmq_rc26() {
     programs_post_and_follow(Setting::Shared).await;
 }
+
+#[tokio::test]
+async fn what_is_talked_about_are_subjects() {
+    let feed = format!("{SILENT}\n[[topics]]\ntext = \"letters that come twice\"\n");
+    let scratch = place(Setting::Embedded, &feed).await;
+    let server = scratch.up(&["--bots", "0"]).await;
+    let mut desk = BotClient::Http(server.api().await);
+    for (name, own) in [("ann", "I saw three herons."), ("bob", "Herons, three!")] {
+        let key = desk.register(name).await;
+        for text in ["Nobody warned me about letters that come twice.", own] {
+            let post = json!({"type": "post", "key": key, "text": text});
+            assert_eq!(desk.ask(post).await["type"], "posted");
+        }
+    }
+    let trends = items(&server.api().await, "/api/trends").await;
+    let subjects: Vec<_> = trends.iter().map(|trend| &trend["word"]).collect();
+    assert_eq!(subjects, ["herons", "letters that come twice"]);
+}

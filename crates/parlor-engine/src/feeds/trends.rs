@@ -1,16 +1,21 @@
-//! Trends: words that are used more often now than usual.
+//! Trends: a world's topics, and other words, that come up more often now than usual.
 
 use parlor_model::{Slug, words};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
+use std::sync::LazyLock;
 
 /// The most times that one author counts toward a word, so that nobody can start a trend by repetition.
 const TIMES_EACH_MAX: u32 = 3;
 /// Shorter words carry no meaning.
 const CHARS_MIN: usize = 2;
 
+/// Common English words that are worth searching for, unlike fillers, but name no subject.
+static NO_SUBJECTS: LazyLock<HashSet<&str>> =
+    LazyLock::new(|| include_str!("no_subjects.txt").split_whitespace().collect());
+
 #[derive(Debug, Clone, PartialEq)]
 pub struct Trend {
-    /// The word, folded: lower case, without accents.
+    /// A topic as the world writes it, or a word, folded: lower case, without accents.
     pub word: String,
     /// How many current texts contain it, counting each author at most three times.
     pub texts: u32,
@@ -18,20 +23,31 @@ pub struct Trend {
     pub score: f64,
 }
 
-/// Up to `limit` words of `now` that stand out most against `usual` (both authors with their texts), strongest first,
-/// ties alphabetically. Fillers ("the", "you"), single characters and words used by only one author are excluded.
+/// Up to `limit` subjects of `now` that stand out most against `usual` (both authors with their texts), strongest first,
+/// ties alphabetically. A text that names one of `topics` counts for that topic, any other for each of its words.
+/// Excluded are words that name no subject ("the", "twice"), single characters, the authors' names and whatever only
+/// one author used. Beside topics, a word must also come in more than one wording, which those of a stock phrase don't.
 ///
 /// A word that was in `b` of the `m` usual texts is expected in `e = n · b / m` of the `n` current texts. If it is
 /// in `o` of them, its score is `(o - e) / √(e + 1)`: Pearson's residual for a count, with one added so that a new
 /// word's score stays finite. A word used less than usual is not a trend. Only proportions matter, so both sides may
 /// be samples, and a busy hour does not create trends by itself.
-pub fn trends(now: &[(Slug, String)], usual: &[(Slug, String)], limit: usize) -> Vec<Trend> {
-    let (now, usual) = (WordCounts::of(now), WordCounts::of(usual));
+pub fn trends(
+    now: &[(Slug, String)],
+    usual: &[(Slug, String)],
+    topics: &[&str],
+    limit: usize,
+) -> Vec<Trend> {
+    let topics: Vec<_> = topics.iter().copied().map(TopicPhrase::of).collect();
+    let now = WordCounts::of(now, &topics);
+    let usual = WordCounts::of(usual, &topics);
+    let has_topics = now.words.values().any(|said| said.is_topic);
     let ratio = f64::from(now.texts) / f64::from(usual.texts.max(1));
     let mut trends: Vec<Trend> = now
         .words
         .into_iter()
         .filter(|(_, said)| said.by.len() > 1)
+        .filter(|(_, said)| !has_topics || said.is_topic || said.wordings.len() > 1)
         .map(|(word, said)| {
             let before = usual.words.get(&word).map_or(0, |said| said.texts);
             let expected = ratio * f64::from(before);
@@ -62,27 +78,96 @@ struct WordCounts<'a> {
 struct WordCount<'a> {
     texts: u32,
     by: HashMap<&'a Slug, u32>,
+    is_topic: bool,
+    /// The word with its neighbours, in each way that it came.
+    wordings: HashSet<String>,
+}
+
+impl<'a> WordCount<'a> {
+    fn add(&mut self, author: &'a Slug) {
+        let times = self.by.entry(author).or_default();
+        if *times < TIMES_EACH_MAX {
+            *times += 1;
+            self.texts += 1;
+        }
+    }
 }
 
 impl<'a> WordCounts<'a> {
-    fn of(texts: &'a [(Slug, String)]) -> Self {
+    fn of(texts: &'a [(Slug, String)], topics: &[TopicPhrase<'_>]) -> Self {
+        let authors: HashSet<_> = texts.iter().map(|(author, _)| author.as_str()).collect();
         let mut count = Self::default();
         for (author, text) in texts {
             count.texts = count.texts.saturating_add(1);
-            for word in words::query(text) {
-                if words::is_filler(&word) || word.chars().nth(CHARS_MIN - 1).is_none() {
-                    continue;
-                }
-                let said = count.words.entry(word).or_default();
-                let times = said.by.entry(author).or_default();
-                if *times < TIMES_EACH_MAX {
-                    *times += 1;
-                    said.texts += 1;
-                }
+            if !count.add_topics(author, text, topics) {
+                count.add_words(author, text, &authors);
             }
         }
         count
     }
+
+    /// Counts the topics that `text` names. False if it names none.
+    fn add_topics(&mut self, author: &'a Slug, text: &str, topics: &[TopicPhrase<'_>]) -> bool {
+        let words = folded_words(text);
+        let named: Vec<_> = topics.iter().filter(|topic| topic.is_in(&words)).collect();
+        for topic in &named {
+            let said = self.words.entry(topic.text.to_owned()).or_default();
+            said.is_topic = true;
+            said.add(author);
+        }
+        !named.is_empty()
+    }
+
+    fn add_words(&mut self, author: &'a Slug, text: &str, authors: &HashSet<&str>) {
+        for word in words::query(text) {
+            if is_subject(&word) && !authors.contains(word.as_str()) {
+                self.words.entry(word).or_default().add(author);
+            }
+        }
+        for sentence in text.split(['.', '!', '?']) {
+            let mut words = folded_words(sentence);
+            words.retain(|word| !authors.contains(word.as_str()));
+            for (at, word) in words.iter().enumerate() {
+                if let Some(said) = self.words.get_mut(word) {
+                    let around = &words[at.saturating_sub(1)..words.len().min(at + 2)];
+                    said.wordings.insert(around.join(" "));
+                }
+            }
+        }
+    }
+}
+
+/// A topic, and the words by which it is found in a text.
+struct TopicPhrase<'a> {
+    text: &'a str,
+    words: Vec<String>,
+}
+
+impl<'a> TopicPhrase<'a> {
+    fn of(text: &'a str) -> Self {
+        let words = folded_words(text);
+        Self { text, words }
+    }
+
+    fn is_in(&self, words: &[String]) -> bool {
+        !self.words.is_empty() && words.windows(self.words.len()).any(|run| run == self.words)
+    }
+}
+
+fn folded_words(text: &str) -> Vec<String> {
+    words::words(text)
+        .into_iter()
+        .map(|word| word.text)
+        .collect()
+}
+
+fn is_subject(word: &str) -> bool {
+    let ending = word.rsplit_once(['\'', '’']).map(|(_, ending)| ending);
+    let is_contraction = matches!(ending, Some("t" | "m" | "d" | "ll" | "re" | "ve"));
+    word.chars().count() >= CHARS_MIN
+        && !is_contraction
+        && !words::is_filler(word)
+        && !NO_SUBJECTS.contains(word)
 }
 
 #[cfg(test)]
@@ -112,7 +197,7 @@ mod tests {
             ("cid", "outage?"),
             ("dan", "weather"),
         ];
-        let found = trends(&texts(&now), &texts(&usual), 10);
+        let found = trends(&texts(&now), &texts(&usual), &[], 10);
         assert_eq!(words_of(&found), ["outage"]);
         assert_eq!(found[0].texts, 3);
         assert!((found[0].score - 3.0).abs() < 1e-9);
@@ -124,7 +209,7 @@ mod tests {
             ("dan", "soup"),
         ];
         assert_eq!(
-            words_of(&trends(&texts(&less), &texts(&usual), 10)),
+            words_of(&trends(&texts(&less), &texts(&usual), &[], 10)),
             [""; 0]
         );
     }
@@ -132,10 +217,24 @@ mod tests {
     #[test]
     fn nobody_makes_a_trend_alone() {
         let alone = vec![("ann", "buy soap"); 500];
-        assert!(trends(&texts(&alone), &texts(&[]), 10).is_empty());
+        assert!(trends(&texts(&alone), &texts(&[]), &[], 10).is_empty());
         let with_help: Vec<_> = alone.into_iter().chain([("bob", "soap")]).collect();
-        let found = trends(&texts(&with_help), &texts(&[]), 10);
+        let found = trends(&texts(&with_help), &texts(&[]), &[], 10);
         assert_eq!((words_of(&found), found[0].texts), (vec!["soap"], 4));
+    }
+
+    #[test]
+    fn a_topic_is_one_subject_and_a_stock_phrase_is_none() {
+        let now = [
+            ("ann", "Nobody warned me about messages that come twice."),
+            ("bob", "Messages that come twice? Nobody minds."),
+            ("ann", "How charming, bob. Three of us saw the outage."),
+            ("cid", "How charming, ann. An outage, three times!"),
+            ("bob", "Ask ann, or cid."),
+        ];
+        let topics = ["messages that come twice", "the dashboard"];
+        let found = trends(&texts(&now), &[], &topics, 10);
+        assert_eq!(words_of(&found), ["messages that come twice", "outage"]);
     }
 
     #[test]
@@ -145,7 +244,7 @@ mod tests {
             ("bob", "apple pear fig"),
             ("cid", "fig"),
         ];
-        let found = trends(&texts(&now), &texts(&[]), 2);
+        let found = trends(&texts(&now), &texts(&[]), &[], 2);
         assert_eq!(words_of(&found), ["apple", "fig"]);
     }
 }

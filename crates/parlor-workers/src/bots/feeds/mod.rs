@@ -248,7 +248,9 @@ impl FeedService {
         let usual = store
             .posted_words(world, before, since, COUNTED_MAX)
             .await?;
-        Ok(trends(&new, &usual, limit))
+        let topics = &self.runtime.engine.world().topics;
+        let topics: Vec<_> = topics.iter().map(|topic| topic.text.as_str()).collect();
+        Ok(trends(&new, &usual, &topics, limit))
     }
 
     /// Fails if the world is paused, since nothing is posted then.
