@@ -90,6 +90,9 @@ async fn operation(api: &Api, setting: Setting) {
     let page = api.get("/docs/").await;
     assert_eq!(page.status, 200);
     assert!(page.header("content-type").starts_with("text/html"));
+    for own in ["<title>API · Parlor</title>", r#"<a href="/">"#] {
+        assert!(page.text.contains(own), "{}", page.text);
+    }
 }
 
 async fn worlds(api: &Api, name: &str) {

@@ -18,17 +18,18 @@ use zip::result::ZipResult;
 /// The AsyncAPI contract for programs that run their own bots.
 const ASYNC_API: &str = include_str!("../asyncapi.json");
 
+/// Replaces Swagger UI's own page, to have Parlor's name and a way back.
+const PAGE: &str = include_str!("docs.html");
+
 /// Replaces Swagger UI's default initializer, which shows the pet store demo.
 const INITIALIZER: &str = r##"window.onload = () => {
   window.ui = SwaggerUIBundle({
     url: "/openapi.json",
     dom_id: "#swagger-ui",
-    layout: "StandaloneLayout",
     deepLinking: true,
     tryItOutEnabled: true,
     validatorUrl: "none",
-    presets: [SwaggerUIBundle.presets.apis, SwaggerUIStandalonePreset],
-    plugins: [SwaggerUIBundle.plugins.DownloadUrl],
+    presets: [SwaggerUIBundle.presets.apis],
   });
 };
 "##;
@@ -92,6 +93,7 @@ fn unpack() -> ZipResult<HashMap<String, Bytes>> {
             files.insert(name.to_owned(), bytes.into());
         }
     }
+    files.insert("index.html".to_owned(), PAGE.into());
     files.insert("swagger-initializer.js".to_owned(), INITIALIZER.into());
     Ok(files)
 }
