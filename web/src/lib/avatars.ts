@@ -1,24 +1,12 @@
-// Avatars: the picture from a character's card, or an ink portrait that a library draws from the
-// name. They load after the first view, so each face shows its initials first.
+// Avatars: the picture from a character's card, or a portrait drawn from the name in the style of the
+// bundled casts. They load after the first view, so each face shows its initials first.
 
-type Draw = (name: string) => string;
-
-let draw: Promise<Draw> | null = null;
 const drawn = new Map<string, string>();
 const pending = new Map<string, Promise<string>>();
 /** How many portraits are cached. */
 const DRAWN_MAX = 400;
 /** Side of a portrait in pixels: sharp on the largest face of a dense screen. */
 const SIDE = 256;
-
-async function load(): Promise<Draw> {
-  const [{ createAvatar }, style] = await Promise.all([
-    import('@dicebear/core'),
-    import('@dicebear/lorelei'),
-  ]);
-  return (name) =>
-    createAvatar(style, { seed: name, size: SIDE, scale: 112, translateY: 4 }).toDataUri();
-}
 
 /** Faces are cached by their picture's URL, or by the name they are drawn from. */
 const keyOf = (name: string, card: string | null): string => card ?? `\n${name}`;
@@ -52,8 +40,8 @@ async function paint(key: string, name: string, card: string | null): Promise<st
 }
 
 async function ink(name: string): Promise<string> {
-  draw ??= load();
-  return bitmap((await draw)(name));
+  const { stranger } = await import('../../../worlds/faces/drawing/stranger.mjs');
+  return bitmap(`data:image/svg+xml,${encodeURIComponent(stranger(name))}`);
 }
 
 /**

@@ -1,10 +1,12 @@
 // How the people of the bundled worlds look, after what their personas say. None is a likeness of an actor.
 // `features` are eyes, brows, nose and mouth; `wears` is a colour, a cut and the colours of its trim.
 
-const [PALE, FAIR, OLIVE, TAN, BROWN, DEEP, RUDDY] = ['#fbe0cb', '#f5cfae', '#e6b78c', '#d39c6c', '#b57a50', '#96603e', '#eda793'];
-const [BLACK, DARK, CHESTNUT, SANDY, BLOND, FLAXEN, GINGER, GREY, SNOW] = ['#2e2a30', '#4d3528', '#84502f', '#b98a55', '#e3bb5e', '#f2e2ae', '#d5652b', '#a9a6a3', '#efece6'];
-const [SAGE, HONEY, ROSE, SKY, LILAC, MOSS, NIGHT] = ['#b3d0bd', '#ecce96', '#e6b9b1', '#b2cce0', '#cbc2dc', '#d0d6a2', '#41568a'];
-const [WINE, NAVY, PINE, MUSTARD, PLUM, TEAL, TWEED, ROBE, CREAM, GOLD] = ['#a8323a', '#2f5586', '#2f6a4c', '#dba62f', '#74467f', '#2f8083', '#8c6a45', '#3d3a45', '#fffaf0', '#e2ab3f'];
+import { CLOTH_COLOURS, HAIR_COLOURS, SKINS, WALLS } from './palette.mjs';
+
+const [PALE, FAIR, OLIVE, TAN, BROWN, DEEP, RUDDY] = SKINS;
+const [BLACK, DARK, CHESTNUT, SANDY, BLOND, FLAXEN, GINGER, GREY, SNOW] = HAIR_COLOURS;
+const [SAGE, HONEY, ROSE, SKY, LILAC, MOSS, NIGHT] = WALLS;
+const [WINE, NAVY, PINE, MUSTARD, PLUM, TEAL, TWEED, ROBE, CREAM, GOLD] = CLOTH_COLOURS;
 
 const look = (wall, skin, head, hair, features, wears, more = {}) => ({ wall, skin, head, hair, features, wears, ...more });
 
