@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Edge, strongest } from './graph';
+import { type Edge, edgesOf, strongest } from './graph';
 import { NODE_PX, placesOf } from './layout';
 
 /** Everybody speaks to some others, the first ones most. */
@@ -10,7 +10,20 @@ const edgesAmong = (count: number): Edge[] =>
     lines: 3 * count - at,
     warmth: 0,
     affinity: 0,
+    tone: 'even',
   }));
+
+describe('the tone of a bond', () => {
+  it.each([
+    ['small talk', [0.3, 0.19, 0.11], ['warm', 'even', 'cool']],
+    ['a cast that is all fond', [0.7, 0.6], ['warm', 'warm']],
+    ['a cast that is all hostile', [-0.3, -0.6], ['cool', 'cool']],
+  ])('in %s is measured against ordinary talk', (_, warmths, tones) => {
+    const bonds = warmths.map((warmth, at) => ({ from: 'a', to: `c${at}`, lines: 5, warmth, affinity: 0, firstAt: '', lastAt: '', periods: [] }));
+    const edges = edgesOf({ world: 'w', every: null, complete: true, characters: [], bonds }, null);
+    expect(edges.map(({ tone }) => tone)).toEqual(tones);
+  });
+});
 
 describe('the drawing of bonds', () => {
   it.each([

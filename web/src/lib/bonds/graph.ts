@@ -13,12 +13,15 @@ export interface Edge {
   lines: number;
   warmth: number;
   affinity: number;
+  tone: Tone;
 }
 
-export type Tone = 'warm' | 'even' | 'cold';
+export type Tone = 'warm' | 'even' | 'cool';
 
-/** Warmth closer to zero than this is neither warm nor cold. */
-const EVEN_WARMTH_MAX = 0.1;
+/** Warmth closer to the usual than this is neither warm nor cool. */
+const EVEN_WITHIN = 0.07;
+/** What small talk scores. Beyond it a cast is really warm, even if all of it is. */
+const USUAL_WARMTH_MAX = 0.2;
 
 export async function askBonds(world: string, every: Every | null): Promise<BondGraph> {
   const params = { path: { world }, query: every === null ? {} : { every } };
@@ -29,9 +32,16 @@ export async function askBonds(world: string, every: Every | null): Promise<Bond
 export const graphMlPath = (world: string, every: Every | null): string =>
   `/api/worlds/${encodeURIComponent(world)}/bonds?format=graphml${every === null ? '' : `&every=${every}`}`;
 
-export function toneOf(warmth: number): Tone {
-  if (Math.abs(warmth) < EVEN_WARMTH_MAX) return 'even';
-  return warmth > 0 ? 'warm' : 'cold';
+/** The warmth of an ordinary line in this world. Everyday words score above zero, so against zero all would be warm. */
+function usualWarmth(bonds: BondGraph['bonds']): number {
+  const lines = bonds.reduce((sum, bond) => sum + bond.lines, 0);
+  const mean = bonds.reduce((sum, bond) => sum + (bond.warmth * bond.lines) / lines, 0);
+  return Math.min(Math.max(mean, 0), USUAL_WARMTH_MAX);
+}
+
+function toneOf(aboveUsual: number): Tone {
+  if (Math.abs(aboveUsual) < EVEN_WITHIN) return 'even';
+  return aboveUsual > 0 ? 'warm' : 'cool';
 }
 
 /** The starts of the periods in which anybody spoke, oldest first. */
@@ -40,9 +50,12 @@ export const periodsOf = ({ bonds }: BondGraph): string[] =>
 
 /** The edges of the period with this start, or of all the time; most lines first. */
 export function edgesOf({ bonds }: BondGraph, start: string | null): Edge[] {
+  const usual = usualWarmth(bonds);
   const edges = bonds.flatMap((bond) => {
     const figures = start === null ? bond : bond.periods.find((period) => period.start === start);
-    return figures ? [{ from: bond.from, to: bond.to, lines: figures.lines, warmth: figures.warmth, affinity: figures.affinity }] : [];
+    if (!figures) return [];
+    const { lines, warmth, affinity } = figures;
+    return [{ from: bond.from, to: bond.to, lines, warmth, affinity, tone: toneOf(warmth - usual) }];
   });
   return edges.sort((a, b) => b.lines - a.lines);
 }

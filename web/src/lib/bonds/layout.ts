@@ -14,7 +14,7 @@ interface Node extends Point {
   name: string;
 }
 
-export function placesOf(names: readonly string[], edges: readonly Edge[], sheet: Size): Map<string, Point> {
+export function placesOf(names: readonly string[], edges: readonly Omit<Edge, 'tone'>[], sheet: Size): Map<string, Point> {
   const nodes: Node[] = names.map((name, at) => {
     const angle = (2 * Math.PI * at) / names.length;
     return { name, x: 200 * Math.sin(angle), y: -200 * Math.cos(angle) };
@@ -26,7 +26,7 @@ export function placesOf(names: readonly string[], edges: readonly Edge[], sheet
   return new Map(nodes.map(({ name, x, y }) => [name, { x, y }]));
 }
 
-function pull(nodes: Node[], edges: readonly Edge[]): void {
+function pull(nodes: Node[], edges: readonly Omit<Edge, 'tone'>[]): void {
   const names = new Set(nodes.map(({ name }) => name));
   const among = edges.filter(({ from, to }) => names.has(from) && names.has(to));
   const most = among.reduce((found, { lines }) => Math.max(found, lines), 1);

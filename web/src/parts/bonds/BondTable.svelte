@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { toneOf, type Edge } from '../../lib/bonds/graph';
+  import type { Edge } from '../../lib/bonds/graph';
   import { count, plural } from '../../lib/format';
 
   /** Most lines first. */
@@ -14,18 +14,18 @@
   <table>
     <caption>
       <h2>{plural(edges.length, 'bond')}, the strongest first</h2>
-      <p class="soft">Warmth is how kindly the one spoke, affinity how the two stood afterwards: both from −1 to +1.</p>
+      <p class="soft">Warmth is how pleasant the one’s words were, affinity how the two stood afterwards: both from −1 to +1. Warm and cool are measured against ordinary talk here.</p>
     </caption>
     <thead>
       <tr><th scope="col">From</th><th scope="col">To</th><th scope="col" class="figure">Lines</th><th scope="col" class="figure">Warmth</th><th scope="col" class="figure">Affinity</th></tr>
     </thead>
     <tbody>
-      {#each edges.slice(0, shown) as { from, to, lines, warmth, affinity } (`${from}\n${to}`)}
+      {#each edges.slice(0, shown) as { from, to, lines, warmth, affinity, tone } (`${from}\n${to}`)}
         <tr>
           <th scope="row"><span class="name two-lines" title={from}>{from}</span></th>
           <td><span class="name two-lines" title={to}>{to}</span></td>
           <td class="figure">{count(lines)}</td>
-          <td class="figure"><span class="soft">{toneOf(warmth)}</span> {signed.format(warmth)}</td>
+          <td class="figure"><span class="soft">{tone}</span> {signed.format(warmth)}</td>
           <td class="figure">{signed.format(affinity)}</td>
         </tr>
       {/each}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { strongest, toneOf, type BondGraph, type Edge } from '../../lib/bonds/graph';
+  import { strongest, type BondGraph, type Edge } from '../../lib/bonds/graph';
   import { bowOf, NODE_PX, placesOf } from '../../lib/bonds/layout';
   import { plural } from '../../lib/format';
   import Face from '../Face.svelte';
@@ -22,7 +22,7 @@
   const [WIDTH_PX_MIN, WIDTH_PX_MAX] = [1.5, 8];
   /** The area per name, which leaves room for the threads. */
   const ROOM_PER_NAME = 1.9 * NODE_PX * NODE_PX;
-  const TONES = [['warm', 0.5], ['even', 0], ['cold', -0.5]] as const;
+  const TONES = [['warm', 0.5], ['even', 0], ['cool', -0.5]] as const;
 
   let w = $state(0);
   let h = $state(0);
@@ -39,14 +39,15 @@
   <div class="sheet-of-bonds" bind:clientWidth={w} bind:clientHeight={h}>
     {#if places}
       <svg width={w} height={h} role="img" aria-label="Threads between those who speak to each other. The table has the same.">
-        {#each drawn.edges.toReversed() as { from, to, lines, warmth } (`${from}\n${to}`)}
+        {#each drawn.edges.toReversed() as { from, to, lines, warmth, tone } (`${from}\n${to}`)}
           {@const [start, end] = [places.get(from), places.get(to)]}
           {#if start && end}
             <Thread
               {...bowOf(start, end)}
               {warmth}
+              {tone}
               widthPx={WIDTH_PX_MIN + (WIDTH_PX_MAX - WIDTH_PX_MIN) * (lines / linesMax)}
-              title="{from} to {to}: {plural(lines, 'line')}, {toneOf(warmth)}"
+              title="{from} to {to}: {plural(lines, 'line')}, {tone}"
             />
           {/if}
         {/each}
@@ -68,7 +69,7 @@
   </div>
   <figcaption class="soft">
     {#each TONES as [tone, warmth] (tone)}
-      <span class="key"><svg width="56" height="14" aria-hidden="true"><Thread path="M2 7H48" arrow="translate(48 7)" widthPx={3} {warmth} /></svg>{tone}</span>
+      <span class="key"><svg width="56" height="14" aria-hidden="true"><Thread path="M2 7H48" arrow="translate(48 7)" widthPx={3} {warmth} {tone} /></svg>{tone}</span>
     {/each}
     <span>Thicker is more lines.</span>
     {#if drawn.edges.length < edges.length}<span>Drawn: the strongest {drawn.edges.length} of {plural(edges.length, 'bond')}.</span>{/if}

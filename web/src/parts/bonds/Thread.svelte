@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { toneOf } from '../../lib/bonds/graph';
+  import type { Tone } from '../../lib/bonds/graph';
 
   interface Props {
     path: string;
@@ -7,15 +7,16 @@
     arrow: string;
     widthPx: number;
     warmth: number;
+    tone: Tone;
     title?: string;
   }
-  let { path, arrow, widthPx, warmth, title }: Props = $props();
+  let { path, arrow, widthPx, warmth, tone, title }: Props = $props();
 </script>
 
 <svelte:options namespace="svg" />
 
 <!-- Both pattern and colour show its tone. -->
-<g class="thread {toneOf(warmth)}" style:--width={widthPx} style:--strength="{Math.round(Math.min(100, 55 + Math.abs(warmth) * 120))}%">
+<g class="thread {tone}" style:--width={widthPx} style:--strength="{Math.round(Math.min(100, 55 + Math.abs(warmth) * 120))}%">
   {#if title}<title>{title}</title>{/if}
   <path class="bow" d={path} />
   <path class="arrow" d="M-3 -4L5 0L-3 4Z" transform="{arrow} scale({0.9 + widthPx * 0.17})" />
@@ -41,10 +42,10 @@
   .even .bow {
     stroke-dasharray: 14 4;
   }
-  .cold {
+  .cool {
     color: color-mix(in oklab, light-dark(#0d5fc0, #79bfff) var(--strength), var(--plain));
   }
-  .cold .bow {
+  .cool .bow {
     stroke-linecap: round;
     stroke-dasharray: 0 calc(var(--width) * 1.5px + 2px);
     opacity: 1;
