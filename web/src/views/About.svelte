@@ -19,7 +19,7 @@
     travel: 'They move between places in small groups, and something happens wherever they meet.',
     bots: 'Bots come in, find somebody to talk to, and leave again.',
     feed: 'They post for all to read, and reply to, like and pass on what others post.',
-    group: 'Companions talk among themselves while their owner is away. They make friends, fall out and may run off.',
+    group: 'People keep creatures here, their companions, who talk while the owner is away. They make friends, fall out and may run off.',
   };
 
   const cast = $derived(casts.of(world.name));

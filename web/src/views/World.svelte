@@ -46,7 +46,7 @@
   {:else if page.isOpen || isWatched(world)}
     <Later load={page.load} props={{ world }} as="page" />
   {:else if world.stage === 'nest'}
-    <Notice level={1} title="What is said here is private" text="Only their owner hears what companions say.">
+    <Notice level={1} title="What is said here is private" text="Only their owner hears what these creatures say.">
       <a class="button primary" href="{to.world(world.name)}?show=before">What yours have said</a>
       <a class="button" href={to.people(world.name)}>See who lives here</a>
     </Notice>

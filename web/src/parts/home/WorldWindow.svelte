@@ -31,7 +31,7 @@
   });
   const mark = $derived(world.paused ? 'Paused' : MARKS[line?.when ?? 'saying']);
   const action = $derived(isWatched(world) ? 'Look in' : stage === 'nest' ? 'Visit the nest' : world.talk ? 'Talk with one' : 'See who lives here');
-  const quiet = $derived(stage === 'nest' ? 'Here companions of your own talk about you while you are away.' : '');
+  const quiet = $derived(stage === 'nest' ? 'Here creatures of your own talk about you while you are away.' : '');
 
   offerPictures((name) => casts.picture(world.name, name));
   $effect(() => () => glimpse.leave());

@@ -62,7 +62,7 @@
 
 {#snippet starters()}
   {#if isNew && nest}
-    <Starters world={nest.name} legend={needsStarter ? 'Your first companion' : `A first companion in ${nest.title}, if you like`} isRequired={needsStarter} bind:chosen={starter} bind:name={starterName} />
+    <Starters world={nest.name} legend={needsStarter ? 'Your first companion' : `A first creature for your nest in ${nest.title}, if you like`} isRequired={needsStarter} bind:chosen={starter} bind:name={starterName} />
   {/if}
 {/snippet}
 

@@ -56,7 +56,7 @@
   {:else if all === null}
     <p class="soft" role="status">One moment …</p>
   {:else if all.length === 0 && hasCompanions(world)}
-    <p class="soft">You have no companions yet. <a href={to.world(world.name)}>Choose your first one</a>.</p>
+    <p class="soft">Nobody lives in your nest in {world.title} yet. <a href={to.world(world.name)}>Choose your first creature</a>.</p>
   {:else if free.length === 0}
     <p class="soft">There is nobody else to bring.</p>
   {:else}
