@@ -139,7 +139,7 @@
         {/if}
         <section aria-labelledby="trends">
           <h2 id="trends">Talked about</h2>
-          {#if stream?.trends?.length === 0}<p class="soft small">No word stands out.</p>{/if}
+          {#if stream?.trends?.length === 0}<p class="soft small">No subject stands out.</p>{/if}
           <ol class="trends">
             {#each stream?.trends ?? [] as { word, posts } (word)}
               <li>
