@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use std::time::Duration;
 
 /// The first call uses it up.
-const TINY: &str = "[limits]\ntokens_per_person_day = 50";
+const TINY: &str = "[limits]\ntokens_per_person_day = 5";
 
 fn over_v1(chat: &ModelChat, who: &Signed, stream: bool) -> RequestBuilder {
     let model = format!("{}/tony-stark", chat.scratch.world.name);

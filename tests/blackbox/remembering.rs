@@ -485,7 +485,7 @@ async fn long_lines_keep_the_start_of_the_history_and_crowd_out_no_other_room() 
     let bob = Talker::up(&chat.api, "Bob").await;
     leave(&mut bob.sit(&room).await, "Bob").await;
     let mut socket = ann.sit(&room).await;
-    let line = |n| format!("Line {n}: {}", "x".repeat(9_900));
+    let line = |n| format!("Line {n}: {}", "tea, ".repeat(1_980));
     for n in 0..103 {
         // Tony hears these, and leaves them to Bob.
         let frame = json!({ "content": line(n), "to": ["Bob"] });

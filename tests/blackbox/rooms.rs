@@ -364,8 +364,7 @@ async fn nothing_is_lost_or_said_twice_across_gateways_that_are_killed() {
         .make(&chat.api, json!({ "characters": ["ines", "wren"] }))
         .await;
     bob.accept(&chat.api, &room).await.expect(200);
-    let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
-    let cache = format!("--cache={redis}?prefix={}", chat.scratch.world.name);
+    let cache = chat.scratch.shared_cache();
     let other = chat.scratch.role("gateway", &[&cache]).await;
     let mut bobs = bob.sit(&other.api().await, &room, "").await;
     let mut anns = ann.sit(&chat.api, &room, "").await;

@@ -187,12 +187,7 @@ async fn launch(scratch: &Scratch) -> (Server, Api) {
         let api = server.api().await;
         return (server, api);
     }
-    let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
-    let server = scratch.launch(&[
-        "--no-start",
-        "--cache",
-        &format!("{redis}?prefix={}", scratch.world.name),
-    ]);
+    let server = scratch.launch(&["--no-start", &scratch.shared_cache()]);
     server.roles_ready(&ROLES).await;
     let api = Api::new(server.roles()["gateway"].address.clone().unwrap());
     (server, api)

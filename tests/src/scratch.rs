@@ -219,6 +219,15 @@ impl Scratch {
         flags
     }
 
+    /// The flag for a cache that this place's processes share.
+    ///
+    /// # Panics
+    /// No Redis is running for the tests.
+    pub fn shared_cache(&self) -> String {
+        let redis = std::env::var("PARLOR_TEST_REDIS_URL").expect("run it by 'make test'");
+        format!("--cache={redis}?prefix={}", self.world.name)
+    }
+
     /// Runs a command of the binary to its end.
     pub async fn parlor(&self, args: &[&str]) -> Ended {
         let mut command = command(self.dir.path());

@@ -168,8 +168,9 @@ impl Scene<'_> {
 async fn people_on_a_frozen_gateway_get_what_they_would_have_heard_and_nothing_else() {
     let chat = ModelChat::start(Setting::Shared, TALKATIVE, with_one_answer).await;
     let api = &chat.api;
-    let frozen = chat.scratch.role("gateway", &[]).await;
-    let mut killed = chat.scratch.role("gateway", &[]).await;
+    let cache = chat.scratch.shared_cache();
+    let frozen = chat.scratch.role("gateway", &[&cache]).await;
+    let mut killed = chat.scratch.role("gateway", &[&cache]).await;
     let ann = Signed::up(api, "ann").await;
     let bob = Signed::up(api, "bob").await;
     let mut scenes = Vec::new();

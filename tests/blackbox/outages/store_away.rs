@@ -46,9 +46,10 @@ impl Rooms {
         let world = std::fs::read_to_string(&scratch.world.source).unwrap();
         std::fs::write(&scratch.world.source, with_one_answer(world)).unwrap();
         std::fs::write(scratch.dir().join("parlor.toml"), TALKATIVE).unwrap();
+        let cache = scratch.shared_cache();
         let gateways = [
-            scratch.role("gateway", &[]).await,
-            scratch.role("gateway", &[]).await,
+            scratch.role("gateway", &[&cache]).await,
+            scratch.role("gateway", &[&cache]).await,
         ];
         let api = gateways[0].api().await;
         let other = gateways[1].api().await;
