@@ -17,7 +17,7 @@ after(async () => {
 
 const places = () => server.get('/api/worlds/hogwarts/places');
 /** Names of those who are drawn, each as often as they are. */
-const shown = (page) => page.locator('.here a').evaluateAll((all) => all.map((one) => one.title.split(',')[0]));
+const shown = (page) => page.locator('.here a').evaluateAll((all) => all.map((one) => one.querySelector('bdi').textContent));
 
 test('everybody sets out when a visitor looks, who sees them walk, what happens, and where they have been', async () => {
   const page = await visit(browser, server.url + path);
@@ -53,7 +53,7 @@ test('nobody is drawn twice, and once all stand still each is where the server s
   await until('everybody in their places', async () => {
     const { items } = await places();
     const drawnAt = await page.locator('.places .place').evaluateAll((all) =>
-      all.map((place) => [place.querySelector('h2').textContent, [...place.querySelectorAll('.here a')].map((one) => one.title.split(',')[0]).sort()]),
+      all.map((place) => [place.querySelector('h2').textContent, [...place.querySelectorAll('.here a')].map((one) => one.querySelector('bdi').textContent).sort()]),
     );
     return items.every(({ place, characters }) => {
       const here = drawnAt.find(([name]) => name === place)?.[1] ?? [];
@@ -62,6 +62,46 @@ test('nobody is drawn twice, and once all stand still each is where the server s
   });
   await page.getByRole('button', { name: 'Resume' }).click();
   assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+/** Moves all travellers to this part of their way, and returns what lies over a face; false if nobody travels. */
+const coversAt = (page, part) =>
+  page.evaluate((part) => {
+    const walks = [...document.querySelectorAll('.party')].flatMap((party) => party.getAnimations());
+    for (const walk of walks) walk.currentTime = walk.effect.getComputedTiming().duration * part;
+    const covers = [...document.querySelectorAll('.chart .face')].flatMap((face) => {
+      const { x, y, width, height } = face.getBoundingClientRect();
+      return document.elementFromPoint(x + width / 2, y + height / 2)?.closest('.drawing, h2, .join')?.outerHTML.slice(0, 80) ?? [];
+    });
+    return walks.length > 0 && covers;
+  }, part);
+
+test('no building, name or button covers a face, each face has a name, and a caption repeats no goal', async () => {
+  const page = await visit(browser, server.url + path);
+  await live(page);
+  await page.locator('.here a').first().waitFor();
+  await page.getByRole('img', { name: /^.+, on the way to .+/ }).first().waitFor();
+  for (const viewport of [{ width: 390, height: 844 }, SIZES[1]]) {
+    await page.setViewportSize(viewport);
+    for (const part of [0, 0.5, 0.99]) assert.deepEqual(await until('travellers', () => coversAt(page, part)), []);
+  }
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.getByRole('button', { name: 'Resume' }).waitFor();
+  const faces = page.locator('.here:has(li + li a)').first().locator('a');
+  await until('a name under the pointer', async () => {
+    await faces.first().hover();
+    return faces.first().locator('.tag').isVisible();
+  });
+  await until('the name of the next face, by keyboard', async () => {
+    await faces.first().press('ArrowRight');
+    return faces.nth(1).locator('.tag').isVisible();
+  });
+  await page.getByRole('button', { name: 'Resume' }).click();
+  await page.locator('.scene .leaves').first().waitFor();
+  const scenes = await page.locator('.scene:has(.leaves)').evaluateAll((all) => all.map((one) => [one.querySelector('.what').textContent, one.querySelector('.leaves').textContent]));
+  const names = (await places()).items.map(({ place }) => place);
+  assert.deepEqual(scenes.filter((texts) => names.some((name) => texts.every((text) => text.includes(name)))), []);
   await page.context().close();
 });
 

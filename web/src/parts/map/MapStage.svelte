@@ -32,19 +32,20 @@
 <section class="chart" aria-label="The map" use:sized={(measured) => (size = measured)}>
   {#if geography}
     <Ground {geography} sheet={size} />
-    {#each travels.walks as walk (walk.id)}
-      <Walk {walk} route={routeOf(geography, walk.from, walk.to)} {side} onend={() => travels.ended(walk.id)} />
-    {/each}
     <ul class="places">
       {#each places as place (place.slug)}
         {@const site = sites.get(place.slug)}
         {#if site}
-          <li style:transform="translate({site.x}px, {site.y - mark * 0.7}px)">
+          <li style:left="{site.x - width / 2}px" style:top="{site.y - mark * 0.7}px">
             <PlaceMark {world} {place} here={(hasFaces && travels.at.get(place.slug)) || []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
           </li>
         {/if}
       {/each}
     </ul>
+    {#each travels.walks as walk (walk.id)}
+      {@const goal = places.find(({ slug }) => slug === walk.to)?.place ?? walk.to}
+      <Walk {walk} {goal} route={routeOf(geography, walk.from, walk.to)} {side} onend={() => travels.ended(walk.id)} />
+    {/each}
   {/if}
   {#if travels.places.length > places.length}<p class="soft more">and {travels.places.length - places.length} more places</p>{/if}
 </section>
@@ -62,16 +63,9 @@
     background: light-dark(#cfe0da, #0c2424);
     contain: strict;
   }
-  .places li {
+  /* No transform: it would make a layer of each place, and a neighbour's building could cover its faces. */
+  .places > li {
     position: absolute;
-    left: 0;
-    top: 0;
-    width: 0;
-    height: 0;
-  }
-  .places li > :global(.place) {
-    position: absolute;
-    translate: -50% 0;
   }
   .more {
     position: absolute;

@@ -4,10 +4,10 @@
   import { landmarkOf } from '../../lib/map/landmarks';
   import type { Place } from '../../lib/map/places';
   import type { Guest } from '../../lib/map/travels.svelte';
-  import Face from '../Face.svelte';
   import JoinIn from '../talks/JoinIn.svelte';
   import Speaks from '../world/Speaks.svelte';
   import Landmark from './Landmark.svelte';
+  import NamedFace from './NamedFace.svelte';
 
   interface Props {
     world: string;
@@ -31,9 +31,17 @@
   const shown = $derived(here.slice(0, here.length > facesMax ? facesMax - 1 : facesMax));
   const waiting = $derived(place.waiting ?? 0);
   const others = $derived(here.length - shown.length);
+
+  /** A place is one stop for the Tab key, since a map has dozens of faces; the arrow keys lead to the others. */
+  function step(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
+    const item = event.currentTarget.parentElement;
+    if (event.altKey || (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft')) return;
+    event.preventDefault();
+    (event.key === 'ArrowRight' ? item?.nextElementSibling : item?.previousElementSibling)?.querySelector('a')?.focus();
+  }
 </script>
 
-<div class="place" class:down={!place.up} style:--width="{width}px" style:--side="{side}px" style:--mark="{mark}px">
+<div class="place" class:down={!place.up} style:--width="{width}px" style:--mark="{mark}px">
   <span class="drawing"><Landmark kind={landmarkOf(place.place, place.about)} />{#if isTold}<Speaks />{/if}</span>
   <h2 class:told={isTold} title={place.about}>{place.place}</h2>
   {#if width >= JOINED_FROM_PX && place.up && here.some(({ outside }) => !outside)}
@@ -46,11 +54,10 @@
   {/if}
   {#if here.length > 0}
     <ul class="here" aria-label="At {place.place}">
-      {#each shown as { name, outside } (name)}
+      {#each shown as { name, outside }, index (name)}
         <li class:outside>
-          <!-- These links come and go, so keyboard users find them in the column and under People instead. -->
-          <a tabindex="-1" href={casts.page(world, name)} aria-label="{name}, {outside ? 'before' : 'at'} {place.place}" title={outside ? `${name}, not let in yet` : name}>
-            <Face {name} size="var(--side)" />
+          <a tabindex={index === 0 ? 0 : -1} href={casts.page(world, name)} aria-label="{name}, {outside ? 'before' : 'at'} {place.place}" onkeydown={step}>
+            <NamedFace {name} {side} note={outside ? 'not let in yet' : undefined} />
           </a>
         </li>
       {/each}
@@ -100,12 +107,18 @@
     left: min(50% + var(--mark) * 0.4, 100% - 3.5rem);
   }
   .here {
+    z-index: 1;
     display: flex;
     flex-wrap: wrap;
     justify-content: center;
     gap: 2px;
     margin-top: var(--s1);
     max-width: 100%;
+  }
+  /* The name that shows lies over travellers, too. */
+  .here:hover,
+  .here:focus-within {
+    z-index: 3;
   }
   .here a {
     display: block;
@@ -115,8 +128,10 @@
   .here a:hover {
     box-shadow: 0 0 0 2.5px var(--brass-bright);
   }
-  .outside a {
+  .outside :global(.face) {
     opacity: 0.5;
+  }
+  .outside a {
     box-shadow: 0 0 0 1.5px var(--map-ink);
   }
   .others {

@@ -7,6 +7,9 @@
   let { world, move }: { world: string; move: Move } = $props();
 
   const FACES_MAX = 6;
+
+  const tellsGoal = $derived(move.scene.toLowerCase().includes(move.to.toLowerCase()));
+  const onward = $derived(tellsGoal ? '' : ` ${move.characters.length === 1 ? 'goes' : 'go'} on to ${move.to}`);
 </script>
 
 <div class="scene">
@@ -22,7 +25,7 @@
           <a href={casts.page(world, name)} aria-label={name} title={name}><Face {name} size="1.75rem" /></a>
         {/each}
       </span>
-      <span>{names(move.characters)} {move.characters.length === 1 ? 'goes' : 'go'} on to {move.to}</span>
+      <span>{names(move.characters)}{onward}</span>
     </p>
   {/if}
 </div>
