@@ -55,13 +55,13 @@
     min-width: 0;
     font-size: var(--text-s);
     font-weight: 400;
-    line-height: 1.6;
+    line-height: 1.3;
+    text-wrap: wrap;
   }
   a {
     display: block;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
+    padding-block: 0.15em;
+    overflow-wrap: anywhere;
     text-decoration: none;
   }
   a:hover .who {

@@ -1,9 +1,8 @@
 <script lang="ts">
-  import Angry from '@lucide/svelte/icons/angry';
-  import Frown from '@lucide/svelte/icons/frown';
-  import Laugh from '@lucide/svelte/icons/laugh';
-  import Meh from '@lucide/svelte/icons/meh';
-  import Smile from '@lucide/svelte/icons/smile';
+  import CloudLightning from '@lucide/svelte/icons/cloud-lightning';
+  import CloudRain from '@lucide/svelte/icons/cloud-rain';
+  import CloudSun from '@lucide/svelte/icons/cloud-sun';
+  import Sun from '@lucide/svelte/icons/sun';
   import { moodWord } from '../../lib/format';
   import Face from '../Face.svelte';
   import Speaks from '../world/Speaks.svelte';
@@ -23,7 +22,8 @@
 
   const NAMED_FROM = 22;
   const MOODY_FROM = 20;
-  const signs = { cross: Angry, sour: Frown, even: Meh, warm: Smile, bright: Laugh };
+  /** Weather, since a second face would contradict a portrait that always grins. */
+  const signs = { cross: CloudLightning, sour: CloudRain, even: null, warm: CloudSun, bright: Sun };
   const word = $derived(moodWord(mood));
   const Sign = $derived(signs[word]);
 </script>
@@ -31,8 +31,8 @@
 <a class="person" class:speaks class:away {href} title={name} aria-label="{name}, mood {word}{speaks ? ', speaks' : ''}{away ? ', away' : ''}">
   <span class="portrait">
     <Face {name} size="calc(var(--r) * 2)" />
-    {#if radius >= MOODY_FROM}
-      <span class="mood {word}"><Sign size={Math.max(13, radius * 0.36)} strokeWidth={2.25} aria-hidden="true" /></span>
+    {#if Sign && radius >= MOODY_FROM}
+      <span class="mood {word}" title="{name} is in a {word} mood"><Sign size={Math.max(13, radius * 0.36)} strokeWidth={2.25} aria-hidden="true" /></span>
     {/if}
     {#if speaks}<Speaks />{/if}
   </span>
@@ -81,7 +81,6 @@
     padding: 2px;
     border-radius: 50%;
     background: var(--panel);
-    color: var(--ink-soft);
   }
   .mood.cross,
   .mood.sour {

@@ -7,6 +7,13 @@
   const ry = $derived(Math.max(0, table.ry - radius * 0.62));
   const { x, y } = $derived(table.centre);
   const scale = $derived(Math.max(0.7, radius / 46));
+  /** Soft patches, since on this table every line means that somebody talks. In parts of its radii, and degrees. */
+  const CLOUDS = [
+    { across: -0.45, down: -0.5, length: 0.6, breadth: 0.2, tilt: -18 },
+    { across: 0.5, down: -0.25, length: 0.45, breadth: 0.16, tilt: -32 },
+    { across: -0.35, down: 0.4, length: 0.4, breadth: 0.13, tilt: -26 },
+    { across: 0.3, down: 0.6, length: 0.6, breadth: 0.2, tilt: -14 },
+  ];
 </script>
 
 <!-- Marble with a brass rim, and a cup for everybody. -->
@@ -16,16 +23,19 @@
       <stop offset="0" class="near" />
       <stop offset="1" class="far" />
     </radialGradient>
+    <radialGradient id="cloud">
+      <stop offset="0" class="vein" stop-opacity="0.4" />
+      <stop offset="1" class="vein" stop-opacity="0" />
+    </radialGradient>
     <clipPath id="top"><ellipse cx={x} cy={y} {rx} {ry} /></clipPath>
   </defs>
   <ellipse class="shade" cx={x} cy={y + 12} rx={rx + 6} ry={ry + 4} />
   <ellipse class="rim" cx={x} cy={y} rx={rx + 5} ry={ry + 5} />
   <ellipse fill="url(#marble)" cx={x} cy={y} {rx} {ry} />
-  <g clip-path="url(#top)" class="veins">
-    <path d="M{x - rx} {y - ry * 0.2} Q{x - rx * 0.4} {y - ry * 0.55} {x + rx * 0.1} {y - ry * 0.62} T{x + rx} {y - ry * 0.35}" />
-    <path d="M{x - rx * 0.9} {y + ry * 0.55} Q{x - rx * 0.2} {y + ry * 0.3} {x + rx * 0.3} {y + ry * 0.62} T{x + rx} {y + ry * 0.3}" />
-    <path d="M{x - rx * 0.5} {y - ry} Q{x - rx * 0.66} {y - ry * 0.2} {x - rx * 0.5} {y + ry * 0.4}" />
-    <path d="M{x + rx * 0.55} {y - ry * 0.6} Q{x + rx * 0.7} {y + ry * 0.1} {x + rx * 0.45} {y + ry}" />
+  <g clip-path="url(#top)" fill="url(#cloud)">
+    {#each CLOUDS as { across, down, length, breadth, tilt } (tilt)}
+      <ellipse rx={rx * length} ry={ry * breadth} transform="translate({x + rx * across} {y + ry * down}) rotate({tilt})" />
+    {/each}
   </g>
   {#each cups as cup, i (i)}
     <g transform="translate({cup.x} {cup.y}) scale({scale})">
@@ -57,10 +67,8 @@
   .rim {
     fill: light-dark(#c79a46, #8a6a2c);
   }
-  .veins path {
-    fill: none;
-    stroke: var(--vein);
-    stroke-width: 1.25;
+  .vein {
+    stop-color: var(--vein);
   }
   .saucer {
     fill: light-dark(#ffffff, #dfe5db);
