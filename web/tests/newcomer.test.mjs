@@ -62,6 +62,28 @@ test('an invitation names its host and characters, and asks a guest for a name',
   await Promise.all([host, guest].map((page) => page.context().close()));
 });
 
+test('a guest is asked for a name, may talk without one, and has it at once in the open talk', async () => {
+  const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
+  await press(page, 'Talk with Ross');
+  const question = page.getByLabel('What shall they call you?');
+  await question.waitFor();
+  await page.locator('#words:focus').waitFor();
+  await say(page, 'Hello, Ross.');
+  await answered(page, 1);
+  assert.deepEqual(await faultsOf(page, 'guest-name'), []);
+  await box(page).fill('Not yet said');
+  await question.fill('Ines');
+  await question.press('Enter');
+  await page.getByRole('list', { name: 'At the table' }).getByText(/^Ines/).waitFor();
+  assert.equal(await question.count(), 0);
+  assert.equal(await box(page).inputValue(), 'Not yet said');
+  await say(page, 'How are you?');
+  await answered(page, 2);
+  assert.equal(await page.getByText(/Guest \d|Not heard by|didn’t hear/).count(), 0);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test('a guest who signs up has heard their own talk', async () => {
   const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
   await press(page, 'Talk with Ross');

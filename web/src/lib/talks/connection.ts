@@ -20,6 +20,8 @@ interface Listener {
 
 export class Connection {
   #socket: WebSocket | null = null;
+  /** The socket that is being replaced. */
+  #former: WebSocket | null = null;
   #retryMs = RETRY_MS_MIN;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** The id of the line whose echo is awaited. */
@@ -33,6 +35,13 @@ export class Connection {
   close(): void {
     removeEventListener('online', this.#retry);
     this.#drop();
+  }
+
+  /** Connects anew. The old socket stays until the new one is accepted, so that the person never leaves the table. */
+  renew(): void {
+    this.#former?.close();
+    this.#former = this.#socket;
+    this.#open();
   }
 
   send(frame: SentFrame): void {
@@ -59,11 +68,15 @@ export class Connection {
     const socket = this.#socket;
     this.#socket = null;
     socket?.close();
+    this.#former?.close();
   }
 
   #received(frame: Frame | null): void {
     if (frame === null) return;
-    if (frame.type === 'connection') this.#retryMs = RETRY_MS_MIN;
+    if (frame.type === 'connection') {
+      this.#retryMs = RETRY_MS_MIN;
+      this.#former?.close();
+    }
     const isAwaited = frame.type === 'connection' || frame.type === 'error' || ('id' in frame && frame.id === this.#awaited);
     if (isAwaited) clearTimeout(this.#timer);
     this.listener.onframe(frame);

@@ -95,6 +95,11 @@ export abstract class Talk {
     this.#connection?.close();
   }
 
+  /** Makes a new name known in this talk: the server reads a person's name when they connect. */
+  reintroduce(): void {
+    if (!this.#isClosed) this.#connection?.renew();
+  }
+
   /** Says or whispers it, now or when the connection is back. */
   say(content: string): void {
     this.failure = this.trouble = null;

@@ -11,6 +11,7 @@
   import ChatTools from './ChatTools.svelte';
   import CheckInNote from './CheckInNote.svelte';
   import Composer from './Composer.svelte';
+  import GuestName from './GuestName.svelte';
   import GuestNote from './GuestNote.svelte';
   import Lines from './Lines.svelte';
   import RoomHead from './RoomHead.svelte';
@@ -66,6 +67,7 @@
     {:else}
       <Composer {talk} {label} {isHeld} onsay={say}>
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
+        {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table}<TableTools talk={table} />{/if}
         {#if acquaintance}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
       </Composer>

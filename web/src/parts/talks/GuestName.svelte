@@ -1,0 +1,59 @@
+<script lang="ts">
+  import { plainly } from '../../lib/api/plain';
+  import { me } from '../../lib/me.svelte';
+  import type { Talk } from '../../lib/talks/talk.svelte';
+
+  /** Asks a guest for a name. It stands inside the form of the talk's box, so it can't be a form itself. */
+  let { talk }: { talk: Talk } = $props();
+
+  const QUESTION = 'What shall they call you?';
+
+  let name = $state('');
+  let isBusy = $state(false);
+
+  async function give(): Promise<void> {
+    if (isBusy || name.trim() === '') return;
+    const open = talk;
+    isBusy = true;
+    open.failure = null;
+    try {
+      await me.rename(name.trim());
+      open.reintroduce();
+      document.getElementById('words')?.focus();
+    } catch (error) {
+      open.failure = plainly(error);
+    } finally {
+      isBusy = false;
+    }
+  }
+
+  function pressed(event: KeyboardEvent): void {
+    if (event.key !== 'Enter' || event.isComposing) return;
+    event.preventDefault();
+    void give();
+  }
+</script>
+
+<div class="asks">
+  <input class="field" dir="auto" maxlength="100" autocomplete="nickname" aria-label={QUESTION} placeholder={QUESTION} bind:value={name} onkeydown={pressed} />
+  <button type="button" class="button small" disabled={isBusy || name.trim() === ''} onclick={give}>Use this name</button>
+</div>
+
+<style>
+  .asks {
+    display: grid;
+    grid-template-columns: minmax(0, 16rem) max-content;
+    gap: var(--s2);
+    margin-bottom: var(--s1);
+  }
+  input {
+    min-height: 2rem;
+    padding-block: 0;
+  }
+  /* Over an on-screen keyboard the words come first. */
+  @media (height <= 30rem) {
+    .asks:not(:focus-within) {
+      display: none;
+    }
+  }
+</style>
