@@ -37,6 +37,8 @@ export abstract class Talk {
   lines = $state.raw<readonly TalkLine[]>([]);
   hasEarlier = $state(false);
   unsent = $state.raw<readonly UnsentLine[]>([]);
+  /** The unsent lines wait for the end of an answer: the server numbers an answer only when it is whole. */
+  isWaiting = $state(false);
   draft = $state('');
   /** The seats that the draft is to be whispered to; null where it is said aloud. */
   whisper = $state.raw<readonly number[] | null>(null);
@@ -90,9 +92,17 @@ export abstract class Talk {
   }
 
   close(): void {
+    this.sendWaiting();
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#connection?.close();
+  }
+
+  /** Sends the lines that wait for an answer now, because the person is leaving. */
+  sendWaiting(): void {
+    if (!this.isWaiting) return;
+    this.isWaiting = false;
+    for (const line of this.unsent) this.#connection?.send(line);
   }
 
   /** Makes a new name known in this talk: the server reads a person's name when they connect. */
@@ -100,7 +110,7 @@ export abstract class Talk {
     if (!this.#isClosed) this.#connection?.renew();
   }
 
-  /** Says or whispers it, now or when the connection is back. */
+  /** Says or whispers it, now, after the answer that is being written, or when the connection is back. */
   say(content: string): void {
     this.failure = this.trouble = null;
     this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? {} : { whisper: this.whisper }) }];
@@ -216,6 +226,7 @@ export abstract class Talk {
       case 'error':
         this.#refused(frame);
     }
+    if (this.isWaiting) this.#sendFirst();
   }
 
   /** Whether a stop leaves a line without its answer, so that one should be offered another try. */
@@ -279,13 +290,15 @@ export abstract class Talk {
     if (this.state !== 'live') return;
     clearTimeout(this.#timer);
     const [line] = this.unsent;
-    if (line) this.#connection?.send(line);
+    // Nobody waits for an answer that is overdue and has not begun.
+    this.isWaiting = line !== undefined && this.typing !== null && !(this.#isSlow && this.typing.text === '');
+    if (line && !this.isWaiting) this.#connection?.send(line);
   }
 
   #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
     this.failure = REFUSALS[code] ?? plainly(new Refusal(code, 400, message));
     const [line, ...others] = this.unsent;
-    if (!line || OF_COMMANDS.includes(code)) return;
+    if (!line || this.isWaiting || OF_COMMANDS.includes(code)) return;
     if (typeof retry_after === 'number') {
       this.#timer = setTimeout(() => {
         this.failure = null;
@@ -302,6 +315,7 @@ export abstract class Talk {
 
   #lost(): void {
     this.state = 'lost';
+    this.isWaiting = false;
     this.typing = this.rewriting = null;
   }
 

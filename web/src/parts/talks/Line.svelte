@@ -115,7 +115,7 @@
     box-shadow: none;
   }
   .unsent .words {
-    opacity: 0.7;
+    opacity: 0.85;
   }
   .marked .words {
     outline: 3px solid var(--brass-bright);

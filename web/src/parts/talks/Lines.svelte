@@ -109,7 +109,7 @@
       </Line>
     {/if}
     {#each talk.unsent as { id, content, whisper } (id)}
-      <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
+      <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">{talk.isWaiting ? 'follows this answer' : 'on its way'}</Line>
     {/each}
     {#if talk.trouble}
       <li class="trouble">
