@@ -3,11 +3,13 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, doWithLast, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { answered, doWithLast, lines, newcomer, press, say, sitDown, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** The model's next replies. It stops after a comma, and null stands for a "payment required" error. */
 const replies = [];
+/** Ends the latest reply that stopped after a comma. */
+let finish;
 const model = createServer((request, response) => {
   if (request.method !== 'POST') return response.writeHead(404).end();
   const content = replies.shift();
@@ -15,9 +17,12 @@ const model = createServer((request, response) => {
   const event = (choice) => response.write(`data: ${JSON.stringify({ choices: [choice] })}\n\n`);
   response.writeHead(200, { 'content-type': 'text/event-stream' });
   for (const word of content.split(/(?<= )/)) event({ delta: { content: word } });
-  if (content.endsWith(', ')) return;
-  event({ delta: {}, finish_reason: 'stop' });
-  response.end('data: [DONE]\n\n');
+  const end = () => {
+    event({ delta: {}, finish_reason: 'stop' });
+    response.end('data: [DONE]\n\n');
+  };
+  if (content.endsWith(', ')) finish = end;
+  else end();
 });
 let server;
 let browser;
@@ -76,7 +81,44 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   await page.locator('li.line.ai[id]').getByRole('button', { name: 'More' }).click();
   await press(page, 'Branch off here');
   await until('another talk', async () => page.url() !== address && (await lines(page)).length === 2);
+  const begun = yourTalks(page).locator('.begun');
+  await until('both talks say when they were begun', async () => (await begun.count()) === 2);
+  assert.notEqual(await begun.first().getAttribute('datetime'), await begun.last().getAttribute('datetime'));
+  assert.deepEqual(await faultsOf(page, 'branch'), []);
   assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+const MILLER =
+  'Once there was a miller. He had three daughters and a mill by the river. Every spring the water rose over his doorstep and carried off some flour. Nobody in town would lend him a boat. So the youngest built one from barrels, ';
+const SMITH =
+  'Long ago a smith lived on a hill. She kept seven geese and an old grey horse. Each winter her forge was the only warm place for miles around. Travellers paid for their soup with riddles. Then came a knight without any, ';
+
+test('a line that is sent during an answer follows it, and is said even if its speaker leaves', async () => {
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  const interrupt = async (first, second, story, answer) => {
+    replies.push(story, answer);
+    await say(page, first);
+    await page.locator('.line.typing .words').waitFor();
+    await say(page, second);
+    await page.getByText('follows this answer').waitFor();
+  };
+  await interrupt('A story?', 'Where was that?', MILLER, 'In the north.');
+  assert.deepEqual(await faultsOf(page, 'line-waits'), []);
+  finish();
+  await answered(page, 2);
+  await page.reload();
+  await answered(page, 2);
+  assert.deepEqual((await lines(page)).map(([role]) => role), ['user', 'ai', 'user', 'ai']);
+
+  await interrupt('Another?', 'I must go.', SMITH, 'Good night.');
+  const stored = `${server.url}/me/sessions/${new URL(page.url()).pathname.split('/').at(-1)}/messages`;
+  await page.goto('about:blank');
+  const said = async () => (await (await page.request.get(stored)).json()).items.map(({ content }) => content);
+  await until('the line that waited', async () => (await said()).includes('I must go.'));
+  finish();
+  await until('its answer', async () => (await said()).length === 8);
   await page.context().close();
 });
 

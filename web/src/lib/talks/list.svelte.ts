@@ -18,6 +18,7 @@ export type ListedTalk = {
   name: string;
   title: string;
   at: string;
+  begunAt: string;
   /** The last line that this person heard. */
   last: Session['last'];
 } & ({ kind: 'chat'; character: string } | { kind: 'room'; others: readonly Member[] });
@@ -34,6 +35,7 @@ export const listedSession = (session: Session): ListedTalk => ({
   name: session.character ?? 'Somebody who is gone',
   title: session.title ?? '',
   at: session.updated_at,
+  begunAt: session.created_at,
   last: session.last,
 });
 
@@ -41,7 +43,7 @@ export function listedRoom(room: Room): ListedTalk {
   const others = room.members.filter(({ seat }) => seat !== room.you);
   const name = names(others.map((member) => member.name));
   const { id, world, title, last } = room;
-  return { kind: 'room', id, path: to.room(id), world, others, name, title, at: room.updated_at, last };
+  return { kind: 'room', id, path: to.room(id), world, others, name, title, at: room.updated_at, begunAt: room.created_at, last };
 }
 
 class TalkList {

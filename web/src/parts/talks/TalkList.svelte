@@ -1,6 +1,6 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import { ago, fullTime } from '../../lib/format';
+  import { ago, fullTime, moment } from '../../lib/format';
   import type { ListedTalk } from '../../lib/talks/list.svelte';
   import { plainOf } from '../../lib/talks/marks';
   import TalkFace from './TalkFace.svelte';
@@ -15,6 +15,11 @@
     if (title !== '' && !isNames) return plainOf(title);
     return last ? plainOf(last.content) : 'Nothing was said yet';
   }
+
+  const lookOf = (talk: ListedTalk): string => `${talk.name}\n${subjectOf(talk)}`;
+  const looks = $derived(talks.map(lookOf));
+  /** A branch has the name and the words of its origin; only when they were begun tells them apart. */
+  const hasTwin = (talk: ListedTalk): boolean => looks.indexOf(lookOf(talk)) !== looks.lastIndexOf(lookOf(talk));
 </script>
 
 <ul class="rows">
@@ -28,6 +33,7 @@
             <time class="soft figure" datetime={talk.at} title={fullTime(talk.at)}>{ago(talk.at, Math.max(clock.now, Date.parse(talk.at)))}</time>
           </span>
           <span class="soft title" dir="auto">{subjectOf(talk)}</span>
+          {#if hasTwin(talk)}<time class="soft begun" datetime={talk.begunAt}>Begun {moment(talk.begunAt, clock.now)}</time>{/if}
         </span>
       </a>
     </li>
