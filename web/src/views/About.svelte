@@ -6,6 +6,7 @@
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
   import { entitle } from '../lib/title.svelte';
+  import Help from '../parts/Help.svelte';
   import ConnectButton from '../parts/model/ConnectButton.svelte';
   import Pace from '../parts/world/Pace.svelte';
   import PauseButton from '../parts/world/PauseButton.svelte';
@@ -57,6 +58,9 @@
     {/if}
   </p>
   <div class="model"><ConnectButton hasModel={world.model !== null} /></div>
+
+  <h2>Help</h2>
+  <Help />
 
   {#if world.mayOperate}
     <section aria-labelledby="running">

@@ -10,6 +10,7 @@
   import { entitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
+  import Help from '../parts/Help.svelte';
   import GossipSwitch from '../parts/you/GossipSwitch.svelte';
   import NameForm from '../parts/you/NameForm.svelte';
   import OwnCharacters from '../parts/you/OwnCharacters.svelte';
@@ -42,7 +43,9 @@
     <div class="body">{@render body()}</div>
   </section>
 {/snippet}
+{#snippet name()}{#if me.account}<NameForm account={me.account} />{/if}{/snippet}
 {#snippet look()}<ThemeChoice />{/snippet}
+{#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
 {#snippet operations()}<p><a href={to.ops()}>Operations</a> shows how the server is doing.</p>{/snippet}
 {#snippet characters()}<OwnCharacters />{/snippet}
@@ -66,14 +69,15 @@
           : 'With an account your talks are kept, characters call you by your name, and you can make some of your own.'}
       />
       <div class="page you">
+        {#if me.isGuest}{@render part('name-title', 'Your name', name)}{/if}
         {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
+        {@render part('help-title', 'Help', help)}
         {#if me.isGuest}{@render part('delete-title', 'Leave', leave)}{/if}
       </div>
     {:else}
       {@const { account } = me}
-      {#snippet name()}<NameForm {account} />{/snippet}
       {#snippet password()}<PasswordForm username={account.username} ondone={() => (changes += 1)} />{/snippet}
       <div class="page you">
         <div class="head">
@@ -91,6 +95,7 @@
         {@render part('password-title', 'Password', password)}
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}
         {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
+        {@render part('help-title', 'Help', help)}
         {@render part('export-title', 'What is kept of you', kept)}
         {@render part('delete-title', 'Leave', leave)}
       </div>
