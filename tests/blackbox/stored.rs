@@ -5,6 +5,7 @@
 //! From format 3 on the answer to her line has two versions, and she has written what is to be remembered.
 //! From format 4 on she has whispered to one of two characters in a room.
 //! From format 5 on a guest has said a line. All began before there were guests, and no upgrade lets them in.
+//! From format 6 on she has a branch of her room, and refuses gossip.
 
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended};
@@ -16,7 +17,8 @@ use std::path::Path;
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("stored");
-    for format in ["format-1", "format-2", "format-3", "format-4", "format-5"] {
+    for number in 1..=6 {
+        let format = &format!("format-{number}");
         let dir = tempfile::tempdir().unwrap();
         let packed = File::open(stored.join(format!("{format}.db.gz"))).unwrap();
         let mut database = File::create(dir.path().join("parlor.db")).unwrap();
@@ -63,7 +65,10 @@ pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
         rooms["items"][0]["title"] == "Lamp room",
         format >= "format-4"
     );
-    if let Some(room) = rooms["items"][0]["id"].as_str() {
+    let rooms = rooms["items"].as_array().unwrap();
+    assert_eq!(rooms.len() == 2, format >= "format-6");
+    assert_eq!(get("/me").await["gossip"], format < "format-6");
+    for room in rooms.iter().map(|room| text(&room["id"])) {
         let mut socket = Socket::connect(
             &api.base,
             &format!("rooms/{room}?after=0&token={}", marla.token),
