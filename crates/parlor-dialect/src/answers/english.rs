@@ -22,6 +22,7 @@ pub(super) struct English {
     #[serde(deserialize_with = "one_pattern")]
     pub(super) asks: Regex,
     pub(super) spellings: HashMap<String, String>,
+    pub(super) same: HashMap<String, String>,
     pub(super) forms: Vec<ClauseForm>,
 }
 

@@ -1,7 +1,7 @@
 //! What a person has plainly said about themselves, read anew from the lines of each prompt.
 
 use super::clauses::{TypedClause, TypedWord};
-use super::english::{ClauseForm, ClauseKind};
+use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use super::meaning::meaning;
 use crate::grammar::is_stop_word;
 use std::ops::RangeInclusive;
@@ -11,7 +11,9 @@ const STATEMENT_WORDS: RangeInclusive<usize> = 3..=14;
 /// How many statements answer "What do you know about me?".
 const SAID_BACK_MAX: usize = 3;
 /// Words of a question that are about the asking, not about what is asked for.
-const ASKING_WORDS: [&str; 6] = ["remember", "recall", "name", "named", "earlier", "far"];
+const ASKING_WORDS: [&str; 7] = [
+    "remember", "recall", "name", "named", "called", "earlier", "far",
+];
 
 struct PersonStatement {
     subject: Option<&'static str>,
@@ -71,12 +73,13 @@ impl ToldSoFar {
     }
 }
 
-/// The words that say what a clause is about, without a plural or possessive ending.
+/// The words that say what a clause is about, without a plural or possessive ending, and the same for synonyms.
 pub(super) fn stems(words: &[TypedWord]) -> impl Iterator<Item = &str> {
     let plain = words.iter().map(|word| word.plain.as_str());
     plain
         .filter(|word| !is_stop_word(word) && !ASKING_WORDS.contains(word))
         .map(|word| word.strip_suffix('s').unwrap_or(word))
+        .map(|word| ENGLISH.same.get(word).map_or(word, String::as_str))
 }
 
 /// A statement about the person, as their listener would put it. `None` for any other clause.

@@ -104,6 +104,10 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
             "I'm a nurse|Do you remember what I do?",
             "<remembered you are a nurse>",
         ),
+        (
+            "My mum is called Ada.|What is my mother called?",
+            "<remembered your mum is called Ada>",
+        ),
         ("I don't live in Lisbon.|Where do I live?", "<not-told>"),
         ("My sister lives in Rome.|Where do I live?", "<not-told>"),
         (
