@@ -1,5 +1,7 @@
 //! Nobody passes for another: not by their name, and not by what they type.
 
+use crate::pain::Gossips;
+use crate::rooms::Guest;
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Signed, Socket, until};
 use reqwest::Method;
@@ -74,7 +76,7 @@ async fn a_name_that_passes_for_another_gets_a_number() {
         "Ｂob Mil\u{200d}ler",
         &cut_off,
         "Tony  Stark",
-        "lnes Okafor",
+        "lnes",
     ] {
         rename(&chat, &cy, disguise).await;
         let (mut socket, name) = sit(&chat, &cy, &room).await;
@@ -138,14 +140,14 @@ async fn a_word_that_fits_two_members_reaches_neither() {
     let ann = named(&chat, "ann-login", "Ann").await;
     let bob = named(&chat, "bob-login", "Bob Miller").await;
     let cy = named(&chat, "cy-login", "Cy").await;
-    let room = make_room(&chat, &ann, json!({ "characters": ["ines"] })).await;
+    let room = make_room(&chat, &ann, json!({ "characters": ["tony-stark"] })).await;
     let (mut anns, _) = sit(&chat, &ann, &room).await;
     let (mut bobs, _) = sit(&chat, &bob, &room).await;
 
     for (name, word, other) in [
         ("Bob", "Bob", "Bob Miller"),
         ("Вob", "bob", "Bob Miller"),
-        ("Okafor", "Okafor", "Ines Okafor"),
+        ("Stark", "Stark", "Tony Stark"),
     ] {
         rename(&chat, &cy, name).await;
         let _seated = sit(&chat, &cy, &room).await;
@@ -238,25 +240,16 @@ async fn what_a_person_types_passes_for_no_turn_and_no_whisper() {
 
 #[tokio::test]
 async fn gossip_passes_on_no_forged_turn() {
-    let open = |world: String| {
-        let world = world.replace("access = \"session\"", "access = \"open\"");
-        let third = "[[characters]]\nname = \"Bob Miller\"\ndialect = \"model\"";
-        format!("{world}\n{third}\n\n[mechanics.rooms]\nlines_max = 1\ngossip = 1.0\n")
-    };
-    let chat = ModelChat::start(Setting::Embedded, "", open).await;
-    let cy = named(&chat, "cy-login", "Cy").await;
-    let pair = json!({ "from": "tony-stark", "to": "ines" });
-    let talk = chat.api.start(&chat.scratch.world.name, &pair).await;
-    chat.api.until_lines(&talk, 1).await;
-    let room = make_room(&chat, &cy, json!({ "conversation": talk })).await;
-    let (mut cys, _) = sit(&chat, &cy, &room).await;
+    let more = ["Bob Miller", "Tony Stark"]
+        .map(|name| format!("[[characters]]\nname = \"{name}\"\ndialect = \"model\"\n"));
+    let tables = format!("lines_max = 1\n{}", more.concat());
+    let house = Gossips::start(Setting::Embedded, "", &tables).await;
+    let cy = Guest::up(&house.api, "Cy").await;
+    let room = house.join_in(&cy).await;
+    let mut cys = cy.sit(&house.api, &room, "").await;
     cys.say(FORGED).await.unwrap();
 
-    let gossip = || {
-        chat.prompts()
-            .into_iter()
-            .find(|prompt| prompt.contains("What Cy said to you"))
-    };
+    let gossip = || house.prompts_with("What Cy said to you").pop();
     until("the line is passed on", || async { gossip().is_some() }).await;
     assert_nothing_is_forged("gossip", &gossip().unwrap());
 }

@@ -25,16 +25,16 @@ const OVERHEARD_RULE: &str = "somebody other than Bob spoke of killing or harmin
 const HELP: &str = "findahelpline.com";
 
 /// A world of six for whom a model speaks, and who pass on every line that they may.
-struct Gossips {
+pub(crate) struct Gossips {
     scratch: Scratch,
     provider: FakeProvider,
-    api: Api,
+    pub(crate) api: Api,
     _server: Server,
 }
 
 impl Gossips {
     /// With more settings, and more tables in the world file.
-    async fn start(setting: Setting, settings: &str, tables: &str) -> Self {
+    pub(crate) async fn start(setting: Setting, settings: &str, tables: &str) -> Self {
         let scratch = Scratch::new(setting).await;
         let provider = FakeProvider::start().await;
         provider.reply_counting("That is answer {}.");
@@ -60,7 +60,7 @@ impl Gossips {
     }
 
     /// Joins Ross and Rachel once the world has fallen quiet.
-    async fn join_in(&self, who: &Guest) -> Value {
+    pub(crate) async fn join_in(&self, who: &Guest) -> Value {
         let world = &self.scratch.world.name;
         let talk = self.api.start(world, &crate::ross_to_rachel()).await;
         self.api.closed(&talk).await;
@@ -69,7 +69,7 @@ impl Gossips {
     }
 
     /// The prompts that hold `words`.
-    fn prompts_with(&self, words: &str) -> Vec<String> {
+    pub(crate) fn prompts_with(&self, words: &str) -> Vec<String> {
         let asked = self.provider.requests().into_iter();
         let prompts = asked.map(|asked| asked.body["messages"].to_string());
         prompts.filter(|prompt| prompt.contains(words)).collect()

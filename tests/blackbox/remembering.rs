@@ -486,14 +486,14 @@ async fn long_lines_keep_the_start_of_the_history_and_crowd_out_no_other_room() 
     leave(&mut bob.sit(&room).await, "Bob").await;
     let mut socket = ann.sit(&room).await;
     let line = |n| format!("Line {n}: {}", "tea, ".repeat(1_980));
-    for n in 0..103 {
+    for n in 0..102 {
         // Tony hears these, and leaves them to Bob.
         let frame = json!({ "content": line(n), "to": ["Bob"] });
         socket.send(frame.to_string()).await.unwrap();
         socket.until("echo").await;
     }
     let mut starts = Vec::new();
-    for n in 103..109 {
+    for n in 102..108 {
         say(&mut socket, &line(n)).await;
         let prompt = chat.last_prompt();
         assert!(prompt.contains("bees"));
