@@ -97,7 +97,7 @@ impl From<bots::BotProfile> for Profile {
     }
 }
 
-/// A word that is being talked about.
+/// A word or a topic that is being talked about.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[schema(example = json!({ "word": "outage", "posts": 12, "score": 4.9 }))]
 pub(crate) struct Trend {
