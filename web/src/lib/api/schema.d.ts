@@ -6269,7 +6269,7 @@ export interface components {
             token_type: string;
         };
         /**
-         * @description A word that is being talked about.
+         * @description A word or a topic that is being talked about.
          * @example {
          *       "word": "outage",
          *       "posts": 12,

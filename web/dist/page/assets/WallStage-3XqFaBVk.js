@@ -1,1 +1,0 @@
-import{Nn as e,On as t,Pn as n,sn as r}from"./index-Cy4Qso9Q.js";import{t as i}from"./Wall-3hpMjiul.js";function a(a,o){n(o,!0);{let e=t(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(e)}})}e()}export{a as default};
