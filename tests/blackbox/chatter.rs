@@ -172,8 +172,12 @@ async fn bots_that_were_silent_for_too_long_come_again_rc21() {
     let mut host = scratch.role("bot", &["--count", "20"]).await;
     let there = until_count(&api, 20).await;
     for _ in 0..2 {
+        let sweeps = || server.log().matches("bots disappeared").count();
+        let before = sweeps();
         host.freeze();
         until_count(&api, 0).await;
+        // A server that has just started lists them no more, but waits before it removes them.
+        until("they are swept out", || async { sweeps() > before }).await;
         host.thaw();
         until_count(&api, 20).await;
     }
