@@ -34,7 +34,9 @@ fn every_table_refuses_unknown_keys_and_every_key_is_described() {
         .iter()
         .filter(|(_, table)| table["properties"].is_object())
     {
-        assert_eq!(table["additionalProperties"], Value::Bool(false), "{name}");
+        // Its further keys are a world's own questions and characters, which only `parlor check` can know.
+        let is_open = name == "AnswersTable";
+        assert_eq!(table["additionalProperties"] != false, is_open, "{name}");
         for (key, value) in table["properties"].as_object().unwrap() {
             assert!(value["description"].is_string(), "{name}.{key}");
         }
