@@ -167,7 +167,7 @@ async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
 async fn bots_that_were_silent_for_too_long_come_again_rc21() {
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 2").await;
-    let server = scratch.up(&["--bots", "0"]).await;
+    let server = scratch.up(&["--bots", "0", "--log=info"]).await;
     let api = server.api().await;
     let mut host = scratch.role("bot", &["--count", "20"]).await;
     let there = until_count(&api, 20).await;
