@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with what it answers.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 46] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 60] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -25,9 +25,16 @@ pub const SHARED_QUESTIONS: [(&str, &str); 46] = [
     ("liked", "A question about one of the character's likes, which is #like#."),
     ("dislikes", "What can't you stand?"),
     ("food", "What do you like to eat or drink?"),
+    ("drink", "What do you drink? Do you like coffee? Default: the answers to food."),
     ("music", "What music do you like?"),
     ("books", "What do you read or watch?"),
+    ("films", "What do you watch? Default: the answers to books."),
+    ("sport", "Do you do any sport?"),
+    ("travel", "Have you travelled? Where would you go?"),
+    ("sleep", "Did you sleep well? Are you a morning person?"),
     ("colour", "What is your favourite colour?"),
+    ("favourite", "What is your favourite #topic#? For anything that has no key."),
+    ("taste", "Do you like #topic#? For anything that the character's answers don't mention."),
     ("fear", "What are you afraid of?"),
     ("dream", "What do you dream of?"),
     ("joke", "Tell me a joke."),
@@ -36,6 +43,11 @@ pub const SHARED_QUESTIONS: [(&str, &str); 46] = [
     ("real", "Are you real, or a program?"),
     ("place", "Where are we? What is this place?"),
     ("weather", "What is the weather like?"),
+    ("subjects", "What can you do? What shall we talk about?"),
+    ("offer", "Would you like some? Shall we go?"),
+    ("why", "Why? What do you mean? About what the character has just said."),
+    ("really", "Really? Are you sure?"),
+    ("more", "Tell me more, or another question about what the character has just said."),
     ("opinion", "What do you think of #other#? The key about-SLUG answers this for one character."),
     ("about-me", "What do you think of me? Can we be friends?"),
     ("thanks", "Thank you."),
@@ -44,6 +56,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 46] = [
     ("insult", "An insult."),
     ("laugh", "Laughter."),
     ("okay", "Yes, no, I see."),
+    ("same", "Me too. Default: the answers to okay."),
     ("good-day", "The person is well, or has good news."),
     ("bad-day", "The person is tired, bored or worried."),
     ("good-night", "Good night. Default: the answers to goodbye."),
@@ -54,6 +67,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 46] = [
     ("not-told", "The person asks something about themselves that they have not said."),
     ("no-name", "The same for their name. After an answer that ends in \"your name?\", a single word is taken for it."),
     ("again", "A question whose answers have all been given twice."),
+    ("unwritten", "Any other question about the character. Default: the answers to unknown."),
     ("unknown", "Any other question: the character admits that it has no answer."),
     ("listening", "Any other line, unless the grammar has a cue for it."),
 ];
