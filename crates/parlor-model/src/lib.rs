@@ -34,10 +34,12 @@ pub mod prompt;
 pub mod recall;
 pub mod recallable;
 pub mod room;
+mod sampling;
 pub mod session;
 pub mod spelling;
 pub mod talk;
 pub mod text;
+mod token_count;
 pub mod trace;
 pub mod travel;
 mod utterance;
@@ -60,10 +62,12 @@ pub use id::{AccountId, ConversationId, EventId, MessageId, RunId};
 pub use latency::LatencyBreakdown;
 pub use name::{InvalidSlug, Name, Slug};
 pub use prompt::{ChatPrompt, ChatTask, Prompt, PromptLine, Purpose, Quote, Recollection};
+pub use sampling::Sampling;
 pub use session::{
     AnswerState, AnswerTask, LineChanges, LineEdit, Session, SessionEvent, SessionLine,
 };
 pub use talk::{Cue, SpeechAct};
+pub use token_count::TokenCount;
 pub use travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
 pub use utterance::Utterance;
 pub use world::{Character, Origin, Place, Setting, World};

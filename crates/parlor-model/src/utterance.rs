@@ -1,6 +1,7 @@
 //! The words that a dialect finds for a line.
 
 use crate::session::AnswerState;
+use crate::token_count::TokenCount;
 
 /// What a dialect said.
 #[derive(Debug, Clone, PartialEq)]
@@ -13,6 +14,10 @@ pub struct Utterance {
     pub sentiment: Option<f64>,
     /// What went wrong with the model, if this is a fallback line or an incomplete one.
     pub trouble: Option<AnswerState>,
+    /// A limit of length ended it.
+    pub is_cut: bool,
+    /// What a language model read and wrote for it.
+    pub tokens: Option<TokenCount>,
 }
 
 impl Utterance {
@@ -23,6 +28,8 @@ impl Utterance {
             fallback: false,
             sentiment: None,
             trouble: None,
+            is_cut: false,
+            tokens: None,
         }
     }
 }

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use metrics::{Label, counter, histogram};
-use parlor_model::{Clock, Dice, Roll};
+use parlor_model::{Clock, Dice, Roll, TokenCount};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use parlor_ports::{exemplar, metric};
 
@@ -109,7 +109,7 @@ impl Client {
         counter!(metric::MODEL_CALLS, self.labels(&[("outcome", outcome)])).increment(1);
         exemplar::here(|| histogram!(metric::MODEL_SECONDS, self.labels(&[])).record(elapsed));
         if let Ok(reply) = result {
-            for (direction, tokens) in [("in", reply.tokens_in), ("out", reply.tokens_out)] {
+            for (direction, tokens) in [("in", reply.spent.read), ("out", reply.spent.written)] {
                 let labels = self.labels(&[("direction", direction)]);
                 counter!(metric::MODEL_TOKENS, labels).increment(tokens);
             }
@@ -193,8 +193,8 @@ impl CallSpan {
             .with("gen_ai.request.model", model);
         let span = match result {
             Ok(reply) => span
-                .with("gen_ai.usage.input_tokens", reply.tokens_in)
-                .with("gen_ai.usage.output_tokens", reply.tokens_out),
+                .with("gen_ai.usage.input_tokens", reply.spent.read)
+                .with("gen_ai.usage.output_tokens", reply.spent.written),
             Err(error) => span.failed(error.kind.as_str(), error.kind.as_str()),
         };
         self.tracer.record(span);
@@ -308,9 +308,13 @@ impl ModelCall<'_> {
     fn completion(&self, reply: Reply) -> Completion {
         let asked = || self.request.tokens() as u64;
         let written = || estimate(&reply.text) as u64;
+        let tokens = TokenCount::new(
+            reply.tokens_in.unwrap_or_else(asked),
+            reply.tokens_out.unwrap_or_else(written),
+        );
         Completion {
-            tokens_in: reply.tokens_in.unwrap_or_else(asked),
-            tokens_out: reply.tokens_out.unwrap_or_else(written),
+            tokens,
+            spent: tokens,
             text: reply.text,
             is_cut: reply.is_cut,
             attempts: self.requests,

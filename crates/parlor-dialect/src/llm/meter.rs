@@ -329,8 +329,8 @@ impl MeteredCall<'_> {
 
     fn answered(&mut self, ticket: &Ticket, completion: &Completion) -> (u64, u64) {
         let calls = u64::from(completion.attempts).max(1);
-        let tokens_in = completion.tokens_in.min(TOKENS_MAX);
-        let tokens_out = completion.tokens_out.min(TOKENS_MAX);
+        let tokens_in = completion.spent.read.min(TOKENS_MAX);
+        let tokens_out = completion.spent.written.min(TOKENS_MAX);
         self.spend(ticket, calls, tokens_in, tokens_out);
         self.metered
             .count(ticket.day, |usage| usage.latency.record(completion.elapsed));

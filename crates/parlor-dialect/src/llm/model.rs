@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use parlor_model::{Sampling, TokenCount};
 use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -83,6 +84,8 @@ pub struct ModelHabits {
     /// model needs it.
     pub has_untried_settings: bool,
     pub thinks_aloud: ThinksAloud,
+    /// The longest prompt that it is known to accept after it refused one, as [`estimate`] counts.
+    pub prompt_tokens_max: Option<u32>,
 }
 
 /// Whether a model writes its reasoning into its replies. If the chat template opens the reasoning, only the end
@@ -106,8 +109,12 @@ pub struct ModelRequest {
     pub turns: Vec<PromptTurn>,
     /// Maximum number of tokens in the reply.
     pub tokens_out_max: u32,
-    /// How freely the model chooses its words, 0 to 2; the provider's default if left out.
-    pub temperature: Option<f64>,
+    /// What is left out is not sent. The length of the reply is `tokens_out_max`.
+    #[serde(default)]
+    pub sampling: Sampling,
+    /// Where the beginning ends that later requests will repeat, if they will.
+    #[serde(skip)]
+    pub cache_mark: Option<CacheMark>,
     /// Stop sequences: the reply ends before any of them. Providers accept at most four.
     pub stop: Vec<String>,
     /// The shape the reply must have; a server may ignore it.
@@ -121,6 +128,14 @@ pub struct ModelRequest {
     /// The reply may be long: while it keeps streaming, the call's deadline applies, not the attempt's.
     #[serde(skip)]
     pub is_long: bool,
+}
+
+/// The end of the part of a request that is worth caching: the system text, the turns before `turn`, and the first
+/// `bytes` of that one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CacheMark {
+    pub turn: usize,
+    pub bytes: usize,
 }
 
 impl ModelRequest {
@@ -193,10 +208,10 @@ pub struct Completion {
     pub text: String,
     /// The reply was truncated by the token limit.
     pub is_cut: bool,
-    /// Tokens read, as the provider counts them; estimated from the text where it doesn't say.
-    pub tokens_in: u64,
-    /// Tokens written, as above.
-    pub tokens_out: u64,
+    /// The tokens of the request that gave this reply, as the provider counts them; estimated where it doesn't say.
+    pub tokens: TokenCount,
+    /// The tokens of all attempts, failed ones too.
+    pub spent: TokenCount,
     /// Requests this took, 1 or more.
     pub attempts: u32,
     /// From the call to the reply, waits included.
@@ -300,6 +315,10 @@ pub struct ModelError {
     pub retry_after: Option<Duration>,
     /// How many requests were made before giving up.
     pub requests: u32,
+    /// The tokens of all attempts.
+    pub spent: TokenCount,
+    /// The provider's own words, without keys or people's text. For the operator only.
+    pub provider_said: Option<String>,
 }
 
 impl ModelError {
@@ -310,6 +329,8 @@ impl ModelError {
             message: one_line(&message.to_string()),
             retry_after: None,
             requests: 0,
+            spent: TokenCount::default(),
+            provider_said: None,
         }
     }
 

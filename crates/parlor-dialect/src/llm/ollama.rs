@@ -6,7 +6,8 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::model::ModelRequest;
-use super::settings::{RequestSetting, reply_tokens};
+use super::settings::{RequestSetting, reply_tokens, sampling_settings};
+use super::spec::Provider;
 
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
 /// change of size reloads the model.
@@ -32,8 +33,10 @@ pub(super) fn body(
     if has(RequestSetting::MaxTokens) {
         options["num_predict"] = json!(reply_tokens(request, settings));
     }
-    if has(RequestSetting::Temperature) {
-        options["temperature"] = json!(request.temperature);
+    for (setting, value) in sampling_settings(&request.sampling) {
+        if has(setting) {
+            options[setting.name(Provider::Ollama)] = json!(value);
+        }
     }
     if has(RequestSetting::Stop) {
         options["stop"] = json!(request.stop);

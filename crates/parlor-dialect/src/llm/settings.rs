@@ -3,6 +3,7 @@
 //! from then on, and what replies reveal about the model is remembered.
 
 use super::model::{ModelHabits, ModelRequest, ThinksAloud};
+use parlor_model::Sampling;
 use std::collections::BTreeSet;
 
 use super::clean::Thoughts;
@@ -26,7 +27,12 @@ pub(super) enum RequestSetting {
     Effort,
     /// The schema of the reply, which is in the prompt as well.
     Schema,
+    /// Marks for the provider's cache of prompts.
+    CacheMarks,
     Temperature,
+    TopP,
+    FrequencyPenalty,
+    PresencePenalty,
     Stop,
     /// Token usage at the end of a stream.
     StreamUsage,
@@ -48,7 +54,15 @@ impl RequestSetting {
             (Self::Schema, Provider::Gemini) => "responseJsonSchema",
             (Self::Schema, Provider::Anthropic) => "output_config",
             (Self::Schema, Provider::Ollama) => "format",
+            (Self::CacheMarks, Provider::OpenAi) => "prompt_cache_breakpoint",
+            (Self::CacheMarks, _) => "cache_control",
             (Self::Temperature, _) => "temperature",
+            (Self::TopP, Provider::Gemini) => "topP",
+            (Self::TopP, _) => "top_p",
+            (Self::FrequencyPenalty, Provider::Gemini) => "frequencyPenalty",
+            (Self::FrequencyPenalty, _) => "frequency_penalty",
+            (Self::PresencePenalty, Provider::Gemini) => "presencePenalty",
+            (Self::PresencePenalty, _) => "presence_penalty",
             (Self::Stop, Provider::OpenAi | Provider::Ollama) => "stop",
             (Self::Stop, Provider::Gemini) => "stopSequences",
             (Self::Stop, Provider::Anthropic) => "stop_sequences",
@@ -77,7 +91,11 @@ impl RequestSetting {
                 "outputformat",
                 "format",
             ],
+            Self::CacheMarks => &["cachecontrol", "promptcache"],
             Self::Temperature => &["temperature"],
+            Self::TopP => &["topp"],
+            Self::FrequencyPenalty => &["frequencypenalty", "penalty", "penalties"],
+            Self::PresencePenalty => &["presencepenalty", "penalty", "penalties"],
             Self::Stop => &["stop"],
             Self::StreamUsage => &["streamoptions", "includeusage"],
             Self::Room | Self::MaxTokens | Self::MaxCompletionTokens => &[
@@ -103,6 +121,20 @@ pub(super) fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) 
     let has_room = settings.contains(&RequestSetting::Room);
     let room = if has_room { ROOM_TOKENS } else { 0 };
     request.tokens_out_max.saturating_add(room)
+}
+
+/// The settings that `sampling` asks for, each with its value.
+pub(super) fn sampling_settings(
+    sampling: &Sampling,
+) -> impl Iterator<Item = (RequestSetting, f64)> + use<> {
+    let all = [
+        (RequestSetting::Temperature, sampling.temperature),
+        (RequestSetting::TopP, sampling.top_p),
+        (RequestSetting::FrequencyPenalty, sampling.frequency_penalty),
+        (RequestSetting::PresencePenalty, sampling.presence_penalty),
+    ];
+    all.into_iter()
+        .filter_map(|(setting, value)| Some((setting, value?)))
 }
 
 /// What has been learned about one model. An unknown model gets the fewest settings.
@@ -147,13 +179,15 @@ impl AcceptedSettings {
             // Ollama's models think for minutes unless told not to, and all of them accept the setting.
             (S::Effort, self.thinks || provider == Provider::Ollama),
             (S::Schema, request.schema.is_some()),
-            (S::Temperature, request.temperature.is_some()),
+            (S::CacheMarks, request.cache_mark.is_some()),
             (S::Stop, !request.stop.is_empty()),
             (S::StreamUsage, streamed && provider == Provider::OpenAi),
             (S::Stream, streamed),
         ];
         let wanted = wanted.into_iter().filter(|(_, wanted)| *wanted);
-        let mut chosen: Vec<_> = wanted.map(|(s, _)| s).filter(is_free).collect();
+        let sampling = sampling_settings(&request.sampling).map(|(s, _)| s);
+        let wanted = wanted.map(|(s, _)| s).chain(sampling);
+        let mut chosen: Vec<_> = wanted.filter(is_free).collect();
         chosen.extend(limits.into_iter().find(is_free));
         chosen.sort_unstable();
         chosen
@@ -245,6 +279,7 @@ impl AcceptedSettings {
             refused_settings: self.refused.iter().map(name).collect(),
             has_untried_settings: !self.unproven.is_subset(&self.refused),
             thinks_aloud: self.thinks_aloud(model.is_official()),
+            prompt_tokens_max: None,
         }
     }
 }

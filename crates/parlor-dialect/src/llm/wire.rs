@@ -35,7 +35,10 @@ pub(super) fn chat_options(
         options = options.with_reasoning_effort(ReasoningEffort::Low);
     }
     if has(RequestSetting::Temperature) {
-        options.temperature = request.temperature;
+        options.temperature = request.sampling.temperature;
+    }
+    if has(RequestSetting::TopP) {
+        options.top_p = request.sampling.top_p;
     }
     if has(RequestSetting::Stop) {
         options = options.with_stop_sequences(request.stop.clone());

@@ -11,6 +11,7 @@ use crate::dice::Dice;
 use crate::id::ConversationId;
 use crate::name::Name;
 use crate::recallable::is_recallable;
+use crate::sampling::Sampling;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
 use std::collections::BTreeMap;
@@ -97,6 +98,8 @@ pub struct ChatPrompt {
     pub disclosures: Vec<Recollection>,
     /// Tells which earlier lines a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
+    /// What the request itself asks for; it wins over the character's settings.
+    pub sampling: Sampling,
 }
 
 /// Everything that a dialect may know: only what the speaker said, heard or was told.

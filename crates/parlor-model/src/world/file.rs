@@ -10,6 +10,7 @@ use super::{
 };
 use crate::card::Style;
 use crate::name::NAME_CHARS_MAX;
+use crate::sampling::Sampling;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::Value;
@@ -284,6 +285,8 @@ pub struct CharacterTable {
     /// paragraphs and *actions*). Default: "roleplay" with a card, otherwise "line".
     #[schemars(with = "Style")]
     pub style: Option<Style>,
+    /// How a language model writes for this character, instead of what [llm] says: `{ temperature = 1.2 }`.
+    pub llm: Sampling,
     /// Their home, where they also start: the slug or name of a place. Required in a world with [mechanics.travel].
     #[schemars(with = "String")]
     pub place: Option<String>,

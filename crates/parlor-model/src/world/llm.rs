@@ -1,13 +1,12 @@
 //! A world's settings for the language model behind its dialects of kind `llm`.
 
 use super::World;
+use crate::sampling::Sampling;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 
 const CONTEXT_TOKENS_DEFAULT: u32 = 4_096;
-/// Default maximum number of tokens in a reply. A reasoning model's thinking counts towards it.
-const REPLY_TOKENS_DEFAULT: u32 = 1_024;
 const LINE_CHARS_DEFAULT: u32 = 400;
 
 /// What to do when the language model fails.
@@ -22,7 +21,7 @@ pub enum OnFailure {
 }
 
 /// [llm]: the language model behind dialects of kind "llm".
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "LlmTable")]
 pub struct Llm {
@@ -43,10 +42,23 @@ pub struct Llm {
     /// with people the context size that the provider reports.
     #[schemars(with = "u32", range(min = 1_024, max = 1_000_000))]
     pub context_tokens_max: Option<u32>,
-    /// The maximum number of tokens in a reply, including a model's reasoning.
-    #[schemars(range(min = 16, max = 65_536))]
-    pub reply_tokens_max: u32,
-    /// The maximum number of characters in a line; a longer reply is cut at the end of a sentence.
+    /// The maximum number of tokens in a reply, including a model's reasoning. Default: the server's setting, or 1024.
+    #[schemars(with = "u32", range(min = 16, max = 65_536))]
+    pub reply_tokens_max: Option<u32>,
+    /// How freely the model chooses its words: 0 takes the likeliest one. Default, also of the next three: the
+    /// server's setting, or the provider's own.
+    #[schemars(with = "f64", range(min = 0.0, max = 2.0))]
+    pub temperature: Option<f64>,
+    /// The model chooses among the likeliest words that make up this share of the probability.
+    #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
+    pub top_p: Option<f64>,
+    /// Above 0, a word gets less likely each time it is used.
+    #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
+    pub frequency_penalty: Option<f64>,
+    /// Above 0, a word gets less likely once it has been used.
+    #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
+    pub presence_penalty: Option<f64>,
+    /// The maximum number of characters in a line between characters; a longer reply is cut at the end of a sentence.
     #[schemars(range(min = 20, max = 2_000))]
     pub line_chars_max: u32,
 }
@@ -59,13 +71,27 @@ impl Default for Llm {
             calls_per_day_max: None,
             tokens_per_day_max: None,
             context_tokens_max: None,
-            reply_tokens_max: REPLY_TOKENS_DEFAULT,
+            reply_tokens_max: None,
+            temperature: None,
+            top_p: None,
+            frequency_penalty: None,
+            presence_penalty: None,
             line_chars_max: LINE_CHARS_DEFAULT,
         }
     }
 }
 
 impl Llm {
+    pub fn sampling(&self) -> Sampling {
+        Sampling {
+            temperature: self.temperature,
+            top_p: self.top_p,
+            frequency_penalty: self.frequency_penalty,
+            presence_penalty: self.presence_penalty,
+            reply_tokens_max: self.reply_tokens_max,
+        }
+    }
+
     /// The token limit of a prompt, not counting the reply, unless the provider reports another.
     pub fn context_tokens(&self) -> u32 {
         self.context_tokens_max.unwrap_or(CONTEXT_TOKENS_DEFAULT)

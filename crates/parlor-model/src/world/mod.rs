@@ -31,6 +31,7 @@ use crate::card::{Card, Visibility};
 use crate::crisis::{CrisisHelp, Pain, Tact};
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
+use crate::sampling::Sampling;
 use chrono::{DateTime, Utc};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -108,6 +109,8 @@ pub struct Character {
     /// How a language model writes for the character in talks with people.
     #[serde(skip)]
     pub style: Style,
+    #[serde(skip)]
+    pub sampling: Sampling,
     pub origin: Origin,
     /// When the character joined the catalogue. Anything older belongs to an earlier holder of the name.
     #[serde(skip)]
@@ -150,6 +153,7 @@ impl Character {
             dialect: String::new(),
             model: None,
             style: Style::Line,
+            sampling: Sampling::default(),
             origin: Origin::World,
             since: None,
             card: None,

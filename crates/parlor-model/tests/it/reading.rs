@@ -138,7 +138,7 @@ fn what_a_world_says_of_its_model_is_read() {
     assert_eq!(
         (
             llm.context_tokens(),
-            llm.reply_tokens_max,
+            llm.sampling().reply_tokens(),
             llm.line_chars_max
         ),
         (2_048, 200, 140)

@@ -9,7 +9,7 @@ use parlor_dialect::llm::model::{
     Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink,
 };
 use parlor_model::world::Llm;
-use parlor_model::{Clock, ManualClock, World};
+use parlor_model::{Clock, ManualClock, TokenCount, World};
 use parlor_ports::store::{Store, Upkeep};
 use parlor_ports::usage::{BudgetDay, Usage, UsageAmount};
 use parlor_sandbox::Scenario;
@@ -67,8 +67,8 @@ impl Model for Provider {
         Ok(Completion {
             text: "So.".to_owned(),
             is_cut: false,
-            tokens_in: 20,
-            tokens_out: 5,
+            tokens: TokenCount::new(20, 5),
+            spent: TokenCount::new(20, 5),
             attempts: 1,
             elapsed: Duration::from_millis(120),
         })

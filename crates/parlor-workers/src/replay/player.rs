@@ -73,10 +73,9 @@ impl Dialect for RecordedWords {
             }
         }
         Ok(Utterance {
-            text: said.message.text.clone(),
             fallback: said.message.fallback,
             sentiment: said.meant,
-            trouble: None,
+            ..Utterance::new(said.message.text.clone())
         })
     }
 }

@@ -63,6 +63,11 @@ pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     said.trim().is_empty() || is_unclosed()
 }
 
+/// The reply without its reasoning. Nothing else is changed.
+pub fn without_reasoning(reply: &str) -> String {
+    thoughts::without(reply).into_owned()
+}
+
 /// The reply without its reasoning, as one line.
 pub(super) fn plain(reply: &str) -> String {
     shape::visible(&thoughts::without(reply))

@@ -58,7 +58,7 @@ impl From<&Llm> for PromptLimits {
     fn from(llm: &Llm) -> Self {
         Self {
             context_tokens_max: llm.context_tokens(),
-            reply_tokens_max: llm.reply_tokens_max,
+            reply_tokens_max: llm.sampling().reply_tokens(),
             line_chars_max: llm.line_chars_max,
         }
     }

@@ -275,11 +275,11 @@ async fn a_reply_ends_where_its_reader_has_enough() {
             done.text
         );
         assert!(
-            (5..50).contains(&done.tokens_out),
+            (5..50).contains(&done.tokens.written),
             "{of}: {}",
-            done.tokens_out
+            done.tokens.written
         );
-        assert!(done.tokens_in > 0, "{of}");
+        assert!(done.tokens.read > 0, "{of}");
         until("the provider is left alone", || provider.running() == 0).await;
     }
 }

@@ -11,6 +11,7 @@ use parlor_dialect::llm::{
     BreakerOptions, ClientOptions, Clients, ModelSpec, Provider, ProviderKeys,
 };
 use parlor_dialect::testkit::FakeProvider;
+use parlor_model::Sampling;
 use parlor_model::{Clock, Dice, SystemClock};
 use uuid::Uuid;
 
@@ -65,7 +66,10 @@ pub(crate) fn request(text: &str) -> ModelRequest {
         system: "You are Chandler.".to_owned(),
         turns: vec![turn(TurnRole::User, text)],
         tokens_out_max: 60,
-        temperature: Some(0.5),
+        sampling: Sampling {
+            temperature: Some(0.5),
+            ..Sampling::default()
+        },
         ..ModelRequest::default()
     }
 }

@@ -235,6 +235,7 @@ impl CastEntry<'_> {
             catchphrases: table.catchphrases.clone(),
             dialect,
             model: table.model.clone(),
+            sampling: table.llm,
             style: table.style.or(by_card).unwrap_or(Style::Line),
             picture: card.as_ref().is_some_and(|card| card.picture().is_some()),
             card,

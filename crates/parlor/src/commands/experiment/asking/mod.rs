@@ -219,7 +219,10 @@ impl AnswerService {
         while !self.is_stopped() {
             match client.complete(&request, None).await {
                 Ok(done) => {
-                    return Some((done.text, model.spending(done.tokens_in, done.tokens_out)));
+                    return Some((
+                        done.text,
+                        model.spending(done.spent.read, done.spent.written),
+                    ));
                 }
                 Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
                     return Some((String::new(), model.spending(prompt.tokens_in(), 0)));

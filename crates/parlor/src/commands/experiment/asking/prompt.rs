@@ -7,6 +7,7 @@ use parlor_dialect::llm::tokens::{estimate, head};
 use parlor_experiments::questions::{
     AccountPortrait, AnswerForm, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
 };
+use parlor_model::Sampling;
 use serde_json::{Value, json};
 
 /// Most tokens in a prompt and its schema, by an estimate that errs on the high side.
@@ -73,7 +74,10 @@ impl CrowdPrompt {
                 text: self.user.clone(),
             }],
             tokens_out_max: self.tokens_out_max,
-            temperature,
+            sampling: Sampling {
+                temperature,
+                ..Sampling::default()
+            },
             schema: schema.map(|schema| Schema {
                 name: "decision".to_owned(),
                 schema,

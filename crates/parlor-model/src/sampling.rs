@@ -1,0 +1,52 @@
+//! How a language model chooses its words. A request, a character, a world and the server may each say so.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// How a language model writes. What is left out is taken from [llm], then from the server's settings; what is set
+/// nowhere is left to the provider.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Sampling {
+    /// How freely the model chooses its words: 0 takes the likeliest one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "f64", range(min = 0.0, max = 2.0))]
+    pub temperature: Option<f64>,
+    /// The model chooses among the likeliest words that make up this share of the probability.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
+    pub top_p: Option<f64>,
+    /// Above 0, a word gets less likely each time it is used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
+    pub frequency_penalty: Option<f64>,
+    /// Above 0, a word gets less likely once it has been used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
+    pub presence_penalty: Option<f64>,
+    /// The maximum number of tokens in a reply, including a model's reasoning.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "u32", range(min = 16, max = 65_536))]
+    pub reply_tokens_max: Option<u32>,
+}
+
+impl Sampling {
+    /// The length of a reply where none is set.
+    pub const REPLY_TOKENS_DEFAULT: u32 = 1_024;
+
+    /// These settings, and those of `wider` for what they leave out.
+    #[must_use]
+    pub fn or(self, wider: Self) -> Self {
+        Self {
+            temperature: self.temperature.or(wider.temperature),
+            top_p: self.top_p.or(wider.top_p),
+            frequency_penalty: self.frequency_penalty.or(wider.frequency_penalty),
+            presence_penalty: self.presence_penalty.or(wider.presence_penalty),
+            reply_tokens_max: self.reply_tokens_max.or(wider.reply_tokens_max),
+        }
+    }
+
+    pub fn reply_tokens(&self) -> u32 {
+        self.reply_tokens_max.unwrap_or(Self::REPLY_TOKENS_DEFAULT)
+    }
+}

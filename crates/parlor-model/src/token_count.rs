@@ -1,0 +1,42 @@
+//! How many tokens a language model read and wrote.
+
+use std::ops::AddAssign;
+
+/// The tokens of one or more requests to a language model.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct TokenCount {
+    /// The whole input, with `cached` and `cache_written`.
+    pub read: u64,
+    /// Input that came from the provider's cache.
+    pub cached: u64,
+    /// Input that the provider put into its cache, where it reports that.
+    pub cache_written: u64,
+    /// The whole output, with `reasoning`.
+    pub written: u64,
+    pub reasoning: u64,
+}
+
+impl TokenCount {
+    /// Without cache and reasoning.
+    pub fn new(read: u64, written: u64) -> Self {
+        Self {
+            read,
+            written,
+            ..Self::default()
+        }
+    }
+
+    pub fn total(&self) -> u64 {
+        self.read.saturating_add(self.written)
+    }
+}
+
+impl AddAssign for TokenCount {
+    fn add_assign(&mut self, more: Self) {
+        self.read = self.read.saturating_add(more.read);
+        self.cached = self.cached.saturating_add(more.cached);
+        self.cache_written = self.cache_written.saturating_add(more.cache_written);
+        self.written = self.written.saturating_add(more.written);
+        self.reasoning = self.reasoning.saturating_add(more.reasoning);
+    }
+}
