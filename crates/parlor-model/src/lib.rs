@@ -12,6 +12,7 @@ pub mod account;
 pub mod branch;
 pub mod card;
 pub mod check_in;
+pub mod client;
 pub mod clock;
 pub mod companion;
 pub mod conversation;

@@ -1,5 +1,6 @@
 //! The words that a dialect finds for a line.
 
+use crate::client::ToolCall;
 use crate::session::AnswerState;
 use crate::token_count::TokenCount;
 
@@ -18,6 +19,10 @@ pub struct Utterance {
     pub is_cut: bool,
     /// What a language model read and wrote for it.
     pub tokens: Option<TokenCount>,
+    /// A content filter withheld the model's reply.
+    pub is_filtered: bool,
+    /// The tools that the model calls. With any, `text` may be empty.
+    pub calls: Vec<ToolCall>,
 }
 
 impl Utterance {
@@ -30,6 +35,8 @@ impl Utterance {
             trouble: None,
             is_cut: false,
             tokens: None,
+            is_filtered: false,
+            calls: Vec::new(),
         }
     }
 }

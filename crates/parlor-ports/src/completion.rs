@@ -4,9 +4,10 @@
 use crate::dialect::PersonaOverflow;
 use crate::error::PortError;
 use async_trait::async_trait;
-use parlor_model::{Character, Slug};
+use parlor_model::client::{ClientParts, ToolCall};
+use parlor_model::{Character, Sampling, Slug, TokenCount};
 use std::sync::Arc;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
 use uuid::Uuid;
 
 /// Who said a line of the supplied history.
@@ -27,7 +28,7 @@ pub struct HistoryLine {
 }
 
 /// A request for a character's next line.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct CompletionRequest {
     /// Identifies this request; its dice are derived from it.
     pub id: Uuid,
@@ -44,16 +45,33 @@ pub struct CompletionRequest {
     pub seed: Option<u64>,
     /// The account whose budget pays for it.
     pub payer: Option<Uuid>,
+    /// What the request itself asks of a model. A scripted line keeps to its length too.
+    pub sampling: Sampling,
+    /// Set if a program asks, and brings the talk with it.
+    pub client: Option<Arc<ClientParts>>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CharacterAnswer {
-    /// One line.
     pub text: String,
+    /// The tools that the caller is asked to run.
+    pub calls: Vec<ToolCall>,
+    pub ending: AnswerEnding,
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
-    /// Approximate number of input tokens: persona, lore, recalled lines and history.
-    pub tokens_in: usize,
+    /// As the provider reports them; an estimate if none does.
+    pub tokens: TokenCount,
+}
+
+/// Why an answer ends where it does.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum AnswerEnding {
+    #[default]
+    Complete,
+    /// It reached a limit of length.
+    Cut,
+    /// A content filter withheld the model's reply.
+    Filtered,
 }
 
 /// Why there is no answer.
@@ -64,6 +82,9 @@ pub enum CompletionError {
     /// Too many concurrent requests; worth retrying soon.
     #[error("too many requests at the same time: try again in a moment")]
     Busy,
+    /// Tools or a format are required of a character that no model speaks for.
+    #[error("'{0}' speaks from a script, without a language model")]
+    NoModel(Slug),
     /// The dialect could not produce a line.
     #[error("'{character}' finds no words: {cause}")]
     NoWords { character: Slug, cause: PortError },
@@ -76,8 +97,6 @@ pub enum CompletionError {
 pub struct CompletionListener {
     /// Receives the line as it is generated, as [`crate::dialect::Dialect::speak_in_pieces`] streams it.
     pub pieces: Option<mpsc::Sender<String>>,
-    /// Gets [`CharacterAnswer::tokens_in`] before the first piece.
-    pub tokens_in: Option<oneshot::Sender<usize>>,
 }
 
 /// Characters that answer any caller.

@@ -13,7 +13,21 @@ pub struct PortError {
     retryable: bool,
     retry_after: Option<Duration>,
     state: Option<AnswerState>,
+    objection: Option<ModelObjection>,
     message: String,
+}
+
+/// Why a language model gave no answer, where the reason lies in what a client asked of it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ModelObjection {
+    /// What may not be left out does not fit into the context.
+    TooLong,
+    /// The provider refuses the tools or the format, or the model did not keep to them.
+    Form,
+    /// A content filter withheld the reply.
+    Filtered,
+    /// The client's limit was reached before anything was said.
+    OutOfTokens,
 }
 
 impl PortError {
@@ -24,6 +38,7 @@ impl PortError {
             retryable: true,
             retry_after: None,
             state: None,
+            objection: None,
             message: format!("{context}: {cause}"),
         }
     }
@@ -60,6 +75,15 @@ impl PortError {
     /// The status shown to a person who is waiting for an answer.
     pub fn state(&self) -> AnswerState {
         self.state.unwrap_or(AnswerState::Unavailable)
+    }
+
+    #[must_use]
+    pub fn with_objection(self, objection: Option<ModelObjection>) -> Self {
+        Self { objection, ..self }
+    }
+
+    pub fn objection(&self) -> Option<ModelObjection> {
+        self.objection
     }
 
     pub fn is_retryable(&self) -> bool {

@@ -36,9 +36,6 @@ impl CharacterCompletion for House {
         listener: CompletionListener,
     ) -> Result<Said, CompletionError> {
         self.ask()?;
-        if let Some(tokens_in) = listener.tokens_in {
-            tokens_in.send(10).unwrap();
-        }
         let Some(last) = asked.lines.last() else {
             return Ok(said("Hello!"));
         };
@@ -93,8 +90,8 @@ impl CharacterCompletion for House {
 fn said(text: &str) -> Said {
     Said {
         text: text.to_owned(),
-        fallback: false,
-        tokens_in: 10,
+        tokens: parlor_model::TokenCount::new(10, 5),
+        ..Said::default()
     }
 }
 

@@ -5,6 +5,7 @@ mod card;
 pub use card::lore_for;
 
 use crate::card::lore::Lore;
+use crate::client::{ClientParts, ReplyForm};
 use crate::conversation::MessageKind;
 use crate::crisis::{Crisis, CrisisHelp, Tact};
 use crate::dice::Dice;
@@ -100,6 +101,8 @@ pub struct ChatPrompt {
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
     /// What the request itself asks for; it wins over the character's settings.
     pub sampling: Sampling,
+    /// Set if a program asks, and brings the talk with it.
+    pub client: Option<Arc<ClientParts>>,
 }
 
 /// Everything that a dialect may know: only what the speaker said, heard or was told.
@@ -181,6 +184,17 @@ impl Prompt {
     /// True if the line keeps its paragraphs and actions, which never happens between characters.
     pub fn is_roleplay(&self) -> bool {
         self.chat.is_some() && self.speaker.style == Style::Roleplay
+    }
+
+    /// What a program has sent along with the lines, if one asks.
+    pub fn client(&self) -> Option<&ClientParts> {
+        self.chat.as_ref()?.client.as_deref()
+    }
+
+    /// The tools and the format that a program asks for; `None` if it asks for speech alone.
+    pub fn form(&self) -> Option<&ReplyForm> {
+        let form = &self.client()?.form;
+        (!form.is_plain()).then_some(form)
     }
 
     /// True if the line must be gentle: somebody is in crisis, or has just told of something painful.

@@ -22,7 +22,7 @@ use parlor_model::trace::SpanContext;
 use parlor_model::{
     Character, ChatPrompt, Conversation, ConversationId, ConversationKind, ConversationStatus,
     Crisis, Dice, Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening,
-    Prompt, Purpose, Slug, SpeakerRole, World,
+    Prompt, Purpose, Slug, SpeakerRole, TokenCount, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::completion::{
@@ -151,18 +151,15 @@ impl CharacterCompletion for CompletionService {
         let _slot = slot.map_err(|_| CompletionError::Busy)?;
         let prepared = self.prepare(&request).await?;
         let tokens_in = tokens(&prepared.prompt);
-        if let Some(listener) = listener.tokens_in {
-            // An error only means that the receiver is gone.
-            let _ = listener.send(tokens_in);
-        }
         let said = match greeting(&prepared.prompt) {
             Some(text) => Utterance::new(text),
             None => prepared.speak(listener.pieces).await?,
         };
         Ok(CharacterAnswer {
+            tokens: TokenCount::new(tokens_in as u64, lore::tokens(&said.text) as u64),
             text: said.text,
             fallback: said.fallback,
-            tokens_in,
+            ..CharacterAnswer::default()
         })
     }
 

@@ -130,6 +130,8 @@ impl TurnContext<'_> {
             note: place.map(|place| format!("The place: {place}.")),
             seed: None,
             payer: room.member(self.turn.asker).and_then(|asker| asker.account),
+            sampling: parlor_model::Sampling::default(),
+            client: None,
         }
     }
 

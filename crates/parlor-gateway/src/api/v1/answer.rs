@@ -60,6 +60,8 @@ pub(super) async fn answer<F: AnswerFormat>(
         note: talk.note,
         seed: talk.seed,
         payer: viewer.account(),
+        sampling: parlor_model::Sampling::default(),
+        client: None,
     };
     let format = format(header);
     if !talk.stream {
@@ -87,7 +89,7 @@ fn whole(
     let end = FinalAnswer {
         text: &shown,
         finish: filter.ended().unwrap_or(FinishReason::Stop),
-        tokens_in: answer.tokens_in,
+        tokens_in: answer.tokens.read,
         fallback: answer.fallback,
     };
     Json(format.whole(&end)).into_response()

@@ -16,6 +16,7 @@ pub(super) fn failed(error: CompletionError) -> Problem {
             Problem::new(StatusCode::TOO_MANY_REQUESTS, "rate_limit_exceeded", detail)
                 .with_header(header::RETRY_AFTER, HeaderValue::from(1))
         }
+        CompletionError::NoModel(_) => Problem::malformed("invalid_value", detail),
         CompletionError::NoWords { character, cause } => no_words(character.as_str(), &cause),
         CompletionError::Port(cause) => cause.into(),
     }

@@ -28,15 +28,15 @@ pub(super) struct FinalAnswer<'a> {
     pub(super) text: &'a str,
     pub(super) finish: FinishReason,
     /// The approximate number of input tokens.
-    pub(super) tokens_in: usize,
+    pub(super) tokens_in: u64,
     /// A fallback dialect spoke instead of the character's own.
     pub(super) fallback: bool,
 }
 
 impl FinalAnswer<'_> {
     /// The approximate number of output tokens.
-    pub(super) fn tokens_out(&self) -> usize {
-        tokens(self.text)
+    pub(super) fn tokens_out(&self) -> u64 {
+        tokens(self.text) as u64
     }
 }
 

@@ -50,7 +50,7 @@ impl Help {
         Some(CharacterAnswer {
             text: text.to_owned(),
             fallback: true,
-            tokens_in: 0,
+            ..CharacterAnswer::default()
         })
     }
 }

@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 
 /// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
@@ -35,8 +35,6 @@ pub(super) struct AnswerStream<F> {
     /// The pieces as received, before any cutting.
     raw: String,
     pieces: mpsc::Receiver<String>,
-    /// The number of input tokens, which is known before the first piece.
-    tokens_in: oneshot::Receiver<usize>,
     pending: Option<PendingAnswer>,
     /// Text appended after the line, even if the line fails; may be empty.
     after: String,
@@ -55,10 +53,8 @@ impl<F: AnswerFormat> AnswerStream<F> {
         deadline: Instant,
     ) -> Result<Self, Problem> {
         let (sender, pieces) = mpsc::channel(PIECES_MAX);
-        let (tokens, tokens_in) = oneshot::channel();
         let listener = CompletionListener {
             pieces: Some(sender),
-            tokens_in: Some(tokens),
         };
         let (id, after) = (request.id, help.paragraph.clone().unwrap_or_default());
         let pending = async move {
@@ -71,7 +67,6 @@ impl<F: AnswerFormat> AnswerStream<F> {
             filter,
             raw: String::new(),
             pieces,
-            tokens_in,
             pending: Some(pending.boxed()),
             after,
             deadline,
@@ -100,18 +95,13 @@ impl<F: AnswerFormat> AnswerStream<F> {
             AnswerEvent::Piece(piece) => {
                 self.raw.push_str(&piece);
                 self.show(&piece);
-                // The rest of the line is not needed, so cancel the call.
-                if self.filter.ended().is_some() {
-                    let tokens_in = self.tokens_in.try_recv().unwrap_or_default();
-                    self.end(tokens_in, false);
-                }
             }
             AnswerEvent::Answer(answer) => {
                 let rest = rest(&self.raw, &answer.text);
                 self.show(&rest);
                 let held = self.filter.finish();
                 self.push(&held);
-                self.end(answer.tokens_in, answer.fallback);
+                self.end(answer.tokens.read, answer.fallback);
             }
         }
         Ok(())
@@ -153,7 +143,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
         format!("{}{after}", self.filter.shown())
     }
 
-    fn end(&mut self, tokens_in: usize, fallback: bool) {
+    fn end(&mut self, tokens_in: u64, fallback: bool) {
         self.pending = None;
         let shown = self.push_after();
         let end = FinalAnswer {

@@ -150,6 +150,8 @@ impl Responder {
             note: None,
             seed: None,
             payer: history.session.as_ref().map(|session| session.owner),
+            sampling: parlor_model::Sampling::default(),
+            client: None,
         };
         let mut prepared = self.completion.prepare(&asked).await?;
         let prompt = &mut prepared.prompt;
@@ -232,7 +234,7 @@ impl Responder {
         error: &CompletionError,
     ) -> Option<PreparedStep> {
         let cause = match error {
-            CompletionError::UnknownCharacter(..) => return None,
+            CompletionError::UnknownCharacter(..) | CompletionError::NoModel(_) => return None,
             CompletionError::NoWords { cause, .. } if !cause.is_retryable() => return None,
             CompletionError::NoWords { cause, .. } | CompletionError::Port(cause) => cause.clone(),
             CompletionError::Busy => PortError::retryable("no answer yet", error),
