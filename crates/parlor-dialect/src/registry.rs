@@ -3,7 +3,6 @@
 use crate::answers::{AnswerBook, AnsweringDialect};
 use crate::gibberish::Gibberish;
 use crate::grammar::{Grammar, InvalidGrammar};
-use crate::llm::decide::Decider;
 use crate::llm::dialect::LlmDialect;
 use crate::llm::{ModelSpec, Models};
 use crate::scripted;
@@ -130,8 +129,7 @@ pub fn mind(
         user: "a mind".to_owned(),
         name: name.to_owned(),
     })?;
-    let model = llm(world, name, spec, models)?.model();
-    let decider = model.map(|model| Decider::new(model, DECISION_TOKENS_MAX));
+    let decider = llm(world, name, spec, models)?.decider(DECISION_TOKENS_MAX);
     Ok(decider.map(|decider| Arc::new(decider) as Arc<dyn DecisionModel>))
 }
 
@@ -147,9 +145,9 @@ pub fn authors(
     let mut authors: BTreeMap<String, Arc<dyn DecisionModel>> = BTreeMap::new();
     for (name, spec) in &world.dialects {
         if spec.kind == DialectKind::Llm
-            && let Some(model) = llm(world, name, spec, models)?.model()
+            && let Some(author) = llm(world, name, spec, models)?.decider(PAGE_TOKENS_MAX)
         {
-            authors.insert(name.clone(), Arc::new(Decider::new(model, PAGE_TOKENS_MAX)));
+            authors.insert(name.clone(), Arc::new(author));
         }
     }
     Ok(authors)

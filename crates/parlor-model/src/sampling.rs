@@ -46,6 +46,11 @@ impl Sampling {
         }
     }
 
+    /// The JSON Schema that holds the ranges.
+    pub fn schema() -> serde_json::Value {
+        schemars::schema_for!(Self).into()
+    }
+
     pub fn reply_tokens(&self) -> u32 {
         self.reply_tokens_max.unwrap_or(Self::REPLY_TOKENS_DEFAULT)
     }

@@ -3,23 +3,21 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use parlor_model::Sampling;
 use parlor_model::json_schema::Validator;
 use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::Value;
 
+use super::call::Call;
 use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole};
-
-/// Maximum number of times a question is asked.
-const ASKED_MAX: u32 = 2;
-
-/// How many characters of an invalid reply are shown back to the model.
-const SHOWN_CHARS_MAX: usize = 2_000;
+use super::prompt::PromptLimits;
 
 /// A [`DecisionModel`] that asks a model. The schema is sent twice: as the provider's structured output, and in the
 /// prompt for servers that ignore that. The reply is validated either way.
 pub struct Decider {
     model: Arc<dyn Model>,
     tokens_out_max: u32,
+    sampling: Sampling,
 }
 
 impl Decider {
@@ -27,7 +25,15 @@ impl Decider {
         Self {
             model,
             tokens_out_max,
+            sampling: Sampling::default(),
         }
+    }
+
+    /// The length of replies stays the decider's own: half a decision is none.
+    #[must_use]
+    pub fn with_sampling(mut self, sampling: Sampling) -> Self {
+        self.sampling = sampling;
+        self
     }
 
     fn request(&self, question: &DecisionRequest) -> ModelRequest {
@@ -44,7 +50,6 @@ impl Decider {
                 name: question.name.clone(),
                 schema: question.schema.clone(),
             }),
-            payer: question.payer,
             ..ModelRequest::default()
         }
     }
@@ -57,28 +62,10 @@ impl DecisionModel for Decider {
             reason: format!("the schema of '{}' can't be used: {error}", question.name),
             retryable: false,
         })?;
-        let mut request = self.request(question);
-        let mut wrong = String::new();
-        for _ in 0..ASKED_MAX {
-            let reply = self.model.complete(&request, None).await;
-            let reply = reply.map_err(call_failed)?.text;
-            wrong = match read(&reply, &schema, question) {
-                Ok(decision) => return Ok(decision),
-                Err(wrong) => wrong,
-            };
-            let shown: String = reply.chars().take(SHOWN_CHARS_MAX).collect();
-            let again = format!("That can't be used: {wrong}. Answer again, with the JSON object.");
-            let turns = &mut request.turns;
-            turns.push(PromptTurn::new(TurnRole::Assistant, shown));
-            turns.push(PromptTurn::new(TurnRole::User, again));
-        }
-        Err(DecisionError {
-            reason: format!(
-                "{} gave an unusable answer twice: {wrong}",
-                self.model.name()
-            ),
-            retryable: false,
-        })
+        let call = Call::new(&*self.model, question.payer).with_sampling(self.sampling);
+        let request = |_: &PromptLimits| self.request(question);
+        let answer = call.text(request, |text| read(text, &schema, question));
+        Ok(answer.await.map_err(call_failed)?.value)
     }
 }
 
@@ -114,13 +101,8 @@ fn is_plain(place: &str) -> bool {
     place.len() <= 100 && place.chars().all(usual)
 }
 
-/// Extracts a reply's JSON, dropping a code fence around it and reasoning before it.
-fn unfenced(reply: &str) -> &str {
-    let mut text = reply.trim();
-    if let Some(rest) = text.strip_prefix("<think>") {
-        text = rest.split_once("</think>").map_or(text, |(_, rest)| rest);
-        text = text.trim();
-    }
+/// A reply's JSON, without a code fence around it.
+fn unfenced(text: &str) -> &str {
     let Some((_, fenced)) = text.split_once("```") else {
         return text;
     };

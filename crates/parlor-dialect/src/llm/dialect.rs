@@ -1,18 +1,19 @@
 //! The dialect that asks a language model.
 
-use super::clean::{self, CastNames, Speakers, Stream};
-use super::draft::LineDraft;
-use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
+use super::call::{Call, LineWanted};
+use super::clean::{self, CastNames, Speakers};
+use super::decide::Decider;
+use super::model::{Model, ModelError, ModelFault, ModelRequest};
 use super::models::{ModelRefusal, Models};
 use super::prompt::chat::ChatLayout;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request};
-use super::repeats::SaidBefore;
 use super::tokens::head;
+pub use super::trial::try_out;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::Name;
 use parlor_model::world::{DialectSpec, OnFailure};
-use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, World};
+use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
 use parlor_ports::dialect::{ChatModel, Dialect, PersonaOverflow, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
@@ -21,13 +22,9 @@ use tokio::sync::mpsc;
 
 /// How many characters with a truncated persona are remembered, so that each is warned about once.
 const WARNED_MAX: usize = 1_000;
-/// How often a model is asked for a line before its answers count as garbage.
-const ASKED_MAX: u32 = 2;
 
 /// Maximum length of a role-play reply, in characters. `reply_tokens_max` usually ends it sooner.
 const ROLEPLAY_CHARS_MAX: usize = 12_000;
-/// Minimum context size in tokens, whatever the provider reports.
-const CONTEXT_TOKENS_MIN: u32 = 1_024;
 
 /// Which model speaks for a character.
 #[derive(Clone)]
@@ -47,6 +44,8 @@ pub struct LlmDialect {
     limits: PromptLimits,
     /// True if the world sets no context limit: chats then use the one that the provider reports, if any.
     context_by_provider: bool,
+    /// The world's settings, and the server's for what it leaves out.
+    sampling: Sampling,
     on_failure: OnFailure,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
@@ -83,6 +82,7 @@ impl LlmDialect {
             cast: Arc::new(CastNames::new(names)),
             limits: PromptLimits::from(&world.llm),
             context_by_provider: world.llm.context_tokens_max.is_none(),
+            sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
             on_failure: world.llm.on_failure,
             warned: Mutex::default(),
         })
@@ -94,10 +94,12 @@ impl LlmDialect {
         !matches!(self.choice_for(character), ModelChoice::Nobody)
     }
 
-    /// The model for characters that don't name their own.
-    pub(crate) fn model(&self) -> Option<Arc<dyn Model>> {
+    /// Asks the model of characters that don't name their own for decisions of at most `tokens_out_max` tokens.
+    pub(crate) fn decider(&self, tokens_out_max: u32) -> Option<Decider> {
         match &self.choice {
-            ModelChoice::Model(model) => Some(model.clone()),
+            ModelChoice::Model(model) => {
+                Some(Decider::new(model.clone(), tokens_out_max).with_sampling(self.sampling))
+            }
             ModelChoice::Nobody | ModelChoice::Missing(_) => None,
         }
     }
@@ -127,83 +129,61 @@ impl LlmDialect {
         said
     }
 
-    /// Asks for a line, and asks again if the reply has none or repeats an earlier one. A second repeat is accepted
-    /// in a chat with a person, but not between characters, who would keep looping.
     async fn ask(
         &self,
         model: &dyn Model,
         prompt: &Prompt,
-        pieces: Option<&mpsc::Sender<String>>,
+        watcher: Option<&mpsc::Sender<String>>,
     ) -> Result<Utterance, ModelError> {
-        let mut request = self.request(prompt).await;
-        let speakers = self.speakers(prompt);
-        let before = SaidBefore::of(prompt, &speakers);
-        let name = prompt::data::name(&prompt.speaker.name);
-        let chars_max = self.line_chars_max(prompt);
-        let mut again = None;
-        for asked in 1..=ASKED_MAX {
-            // The second attempt is not streamed, because the first may already have shown text.
-            let watcher = pieces.filter(|_| asked == 1);
-            let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
-            let mut draft = LineDraft::new(stream, &before, watcher);
-            let reply = match (model.complete(&request, Some(&mut draft)).await, again) {
-                (Ok(reply), _) => reply,
-                (Err(_), Some(line)) => return Ok(Utterance::new(line)),
-                (Err(error), None) => return seen_of(&draft, prompt).ok_or(error),
-            };
-            again = None;
-            let hint = match draft.finish(&reply) {
-                Some(line) if before.has(&line) => {
-                    again = Some(line).filter(|_| !before.is_among_characters());
-                    format!(
-                        "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
-                    )
-                }
-                Some(line) => return Ok(Utterance::new(line)),
-                None => format!(
-                    "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
-                ),
-            };
-            // In a chat, append to the last turn so that the prefix the provider has cached is unchanged.
-            match request.turns.last_mut().filter(|_| prompt.chat.is_some()) {
-                Some(last) => last.text.push_str(&hint),
-                None => request.system.push_str(&hint),
-            }
-        }
-        let what = format!(
-            "{} gave no new line of {} in {ASKED_MAX} replies",
-            model.name(),
-            prompt.speaker.slug
-        );
-        again
-            .map(Utterance::new)
-            .ok_or_else(|| ModelError::new(ModelFault::Garbage, what))
+        let wanted = LineWanted {
+            prompt,
+            speakers: &self.speakers(prompt),
+            chars_max: self.line_chars_max(prompt),
+            watcher,
+        };
+        let request = |limits: &PromptLimits| self.request(prompt, limits);
+        self.call(model, prompt).line(request, wanted).await
     }
 
-    /// The limits of a prompt. In a chat, the context is the size the provider reports minus the reply.
+    /// The call for a line. A talk with people gets the whole context, unless the world sets a size.
+    fn call<'a>(&self, model: &'a dyn Model, prompt: &Prompt) -> Call<'a> {
+        let call = Call::new(model, prompt.payer)
+            .within(self.limits)
+            .with_sampling(self.sampling_for(prompt));
+        if self.context_by_provider && prompt.chat.is_some() {
+            call.with_reported_context()
+        } else {
+            call
+        }
+    }
+
+    /// The request's own wishes, then the character's settings, the world's and the server's. A request can't have a
+    /// longer reply than one of them allows.
+    fn sampling_for(&self, prompt: &Prompt) -> Sampling {
+        let set = prompt.speaker.sampling.or(self.sampling);
+        let asked = prompt.chat.as_ref().map(|chat| chat.sampling);
+        let asked = asked.unwrap_or_default();
+        let lengths = [asked.reply_tokens_max, set.reply_tokens_max];
+        Sampling {
+            reply_tokens_max: lengths.into_iter().flatten().min(),
+            ..asked.or(set)
+        }
+    }
+
+    /// The limits that the prompt of a line is fitted to.
     async fn limits(&self, prompt: &Prompt) -> PromptLimits {
-        let mut limits = self.limits;
-        if let ModelChoice::Model(model) = self.choice_for(&prompt.speaker)
-            && self.context_by_provider
-            && prompt.chat.is_some()
-            && let Some(reported) = model.context_tokens().await
-        {
-            limits.reply_tokens_max = limits.reply_tokens_max.min(reported / 4).max(1);
-            limits.context_tokens_max =
-                (reported - limits.reply_tokens_max).max(CONTEXT_TOKENS_MIN);
+        match self.choice_for(&prompt.speaker) {
+            ModelChoice::Model(model) => self.call(&**model, prompt).limits().await,
+            ModelChoice::Nobody | ModelChoice::Missing(_) => self.limits,
         }
-        limits
     }
 
-    async fn request(&self, prompt: &Prompt) -> ModelRequest {
-        let built = prompt::build(prompt, &self.limits(prompt).await);
+    fn request(&self, prompt: &Prompt, limits: &PromptLimits) -> ModelRequest {
+        let built = prompt::build(prompt, limits);
         if built.report.persona_cut {
             self.warn_once(prompt, built.report.tokens);
         }
-        ModelRequest {
-            payer: prompt.payer,
-            ..built.request
-        }
+        built.request
     }
 
     fn warn_once(&self, prompt: &Prompt, tokens: usize) {
@@ -261,15 +241,6 @@ impl LlmDialect {
     }
 }
 
-/// The part of a failed reply that a person has already seen. In a session it is kept and can be continued.
-fn seen_of(draft: &LineDraft<'_>, prompt: &Prompt) -> Option<Utterance> {
-    prompt.chat.as_ref().filter(|chat| chat.in_session)?;
-    Some(Utterance {
-        trouble: Some(AnswerState::BrokenOff),
-        ..Utterance::new(draft.seen()?)
-    })
-}
-
 #[async_trait]
 impl ChatModel for LlmDialect {
     async fn lines_out_of_sight(&self, prompt: &Prompt) -> usize {
@@ -291,10 +262,15 @@ impl ChatModel for LlmDialect {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
             return Err(PortError::terminal("language model", "none is available"));
         };
-        let request = summary_request(prompt, &self.limits(prompt).await, before, lines);
-        let reply = model.complete(&request, None).await;
-        let summary = clean::plain(&reply.map_err(|error| self.failed(error, prompt))?.text);
-        Ok(head(&summary, SUMMARY_TOKENS_MAX).to_owned())
+        // A summary is not in the character's voice.
+        let call = self.call(&**model, prompt).with_sampling(self.sampling);
+        let request = |limits: &PromptLimits| summary_request(prompt, limits, before, lines);
+        let read = |text: &str| match clean::plain(text) {
+            summary if summary.is_empty() => Err("it holds no summary".to_owned()),
+            summary => Ok(head(&summary, SUMMARY_TOKENS_MAX).to_owned()),
+        };
+        let answer = call.text(request, read).await;
+        Ok(answer.map_err(|error| self.failed(error, prompt))?.value)
     }
 }
 
@@ -320,34 +296,6 @@ impl Dialect for LlmDialect {
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
         self.line(prompt, Some(pieces)).await
-    }
-}
-
-/// Tests a model by asking for one word, with the code path and settings used for the lines of `world`. Asks again
-/// if the reply shows that later requests will use different settings. Returns the word, if the reply has one.
-///
-/// # Errors
-/// Fails if requests for lines would fail too.
-pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>, ModelError> {
-    let limits = PromptLimits::from(&world.llm);
-    let request = ModelRequest {
-        system: "Reply with one word.".to_owned(),
-        turns: vec![PromptTurn::new(TurnRole::User, "Hello!")],
-        tokens_out_max: limits.reply_tokens_max,
-        ..ModelRequest::default()
-    };
-    let speakers = Speakers::new("Parlor", &Arc::default(), []);
-    let before = SaidBefore::default();
-    let mut asked = 0;
-    loop {
-        let chars_max = limits.line_chars_max as usize;
-        let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
-        let mut draft = LineDraft::new(stream, &before, None);
-        let reply = model.complete(&request, Some(&mut draft)).await?;
-        asked += 1;
-        if asked == ASKED_MAX || !model.habits().has_untried_settings {
-            return Ok(draft.finish(&reply));
-        }
     }
 }
 

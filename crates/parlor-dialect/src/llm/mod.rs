@@ -1,5 +1,6 @@
 //! Language models: how Parlor talks to them.
 //!
+//! - [`call`]: the one way to ask a model, for lines, summaries, decisions and experiments;
 //! - [`model`]: the interface of a model: request, completion, error;
 //! - [`ModelSpec`]: a model as people name it; [`ProviderKeys`]: the API keys;
 //! - [`Clients`]: one client for each model of a process, with deadline, retries, breaker, slots and what it has
@@ -12,11 +13,13 @@
 //! # What to notice
 //! - A key is never printed. Errors and logs contain neither keys nor text.
 //! - Only `transport`, `wire`, `ollama` and `fault` know the client library.
-//! - No behavior depends on a model's name, because names change every month.
+//! - No behavior depends on a model's name, because names change every month. Only `caches` has to read it.
 //! - A model's reply is data. It decides nothing.
 
 mod breaker;
 mod budget;
+mod caches;
+pub mod call;
 pub mod clean;
 mod client;
 mod context;
@@ -44,6 +47,7 @@ mod spec;
 mod successor;
 pub mod tokens;
 mod transport;
+mod trial;
 mod wire;
 
 pub use breaker::BreakerOptions;

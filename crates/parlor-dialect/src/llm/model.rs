@@ -138,6 +138,15 @@ pub struct CacheMark {
     pub bytes: usize,
 }
 
+impl CacheMark {
+    pub(super) fn after(turns: &[PromptTurn]) -> Self {
+        Self {
+            turn: turns.len().saturating_sub(1),
+            bytes: turns.last().map_or(0, |turn| turn.text.len()),
+        }
+    }
+}
+
 impl ModelRequest {
     /// An estimated upper bound on the tokens of the system text and the turns.
     pub(super) fn tokens(&self) -> usize {

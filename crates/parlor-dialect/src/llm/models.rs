@@ -9,7 +9,7 @@ use super::http::ClientBuildError;
 use super::model::Model;
 use super::pool::Clients;
 use super::spec::{ModelSpec, SpecError};
-use parlor_model::World;
+use parlor_model::{Sampling, World};
 use std::sync::Arc;
 
 /// Wraps a model for one world, for example with a budget or a recorder.
@@ -19,6 +19,7 @@ pub struct Models {
     clients: Clients,
     default: ModelSpec,
     endpoints: Vec<String>,
+    sampling: Sampling,
     wrap: Option<Wrap>,
 }
 
@@ -43,6 +44,7 @@ impl Models {
             clients,
             default: ModelSpec::None,
             endpoints: Vec::new(),
+            sampling: Sampling::default(),
             wrap: None,
         }
     }
@@ -65,6 +67,18 @@ impl Models {
             }
         }
         Ok(self)
+    }
+
+    /// Sets how models write where a world does not say.
+    #[must_use]
+    pub fn with_sampling(mut self, sampling: Sampling) -> Self {
+        self.sampling = sampling;
+        self
+    }
+
+    /// How models write in `world`, where a character does not say.
+    pub fn sampling(&self, world: &World) -> Sampling {
+        world.llm.sampling().or(self.sampling)
     }
 
     /// Sets the wrapper that is applied to each model of a world.

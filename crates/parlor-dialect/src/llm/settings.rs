@@ -6,6 +6,7 @@ use super::model::{ModelHabits, ModelRequest, ThinksAloud};
 use parlor_model::Sampling;
 use std::collections::BTreeSet;
 
+use super::caches::MarkStyle;
 use super::clean::Thoughts;
 use super::spec::{NamedModel, Provider};
 
@@ -179,7 +180,7 @@ impl AcceptedSettings {
             // Ollama's models think for minutes unless told not to, and all of them accept the setting.
             (S::Effort, self.thinks || provider == Provider::Ollama),
             (S::Schema, request.schema.is_some()),
-            (S::CacheMarks, request.cache_mark.is_some()),
+            (S::CacheMarks, MarkStyle::of(model).is_some()),
             (S::Stop, !request.stop.is_empty()),
             (S::StreamUsage, streamed && provider == Provider::OpenAi),
             (S::Stream, streamed),

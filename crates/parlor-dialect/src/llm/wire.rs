@@ -1,13 +1,16 @@
 //! Converts a request to the `genai` crate's types and builds its URL. (For Ollama, see `ollama`.)
 
 use genai::adapter::AdapterKind;
-use genai::chat::{ChatMessage, ChatOptions, ChatRequest, JsonSpec, ReasoningEffort};
+use genai::chat::{
+    ChatMessage, ChatOptions, ChatRequest, ChatResponseFormat, JsonSpec, ReasoningEffort,
+};
 use genai::resolver::{AuthData, Endpoint};
 use genai::{Headers, ModelIden, ServiceTarget};
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::caches;
 use super::model::{ModelRequest, TurnRole};
-use super::settings::{RequestSetting, reply_tokens};
+use super::settings::{RequestSetting, reply_tokens, sampling_settings};
 use super::spec::{NamedModel, Provider};
 
 /// The options of a request: exactly the given `settings`.
@@ -35,7 +38,7 @@ pub(super) fn chat_options(
         options = options.with_reasoning_effort(ReasoningEffort::Low);
     }
     if has(RequestSetting::Temperature) {
-        options.temperature = request.sampling.temperature;
+        options.temperature = temperature(request, provider);
     }
     if has(RequestSetting::TopP) {
         options.top_p = request.sampling.top_p;
@@ -48,7 +51,66 @@ pub(super) fn chat_options(
         let format = JsonSpec::new(schema.name.clone(), schema.schema.clone());
         options = options.with_response_format(format);
     }
+    if has(RequestSetting::CacheMarks) {
+        caches::add_marks(&mut body, request, model);
+    }
+    add_penalties(&mut body, request, provider, settings, &options);
     options.with_extra_body(body)
+}
+
+/// Anthropic's scale ends at 1.
+fn temperature(request: &ModelRequest, provider: Provider) -> Option<f64> {
+    let wanted = request.sampling.temperature?;
+    Some(match provider {
+        Provider::Anthropic => wanted.min(1.0),
+        _ => wanted,
+    })
+}
+
+/// The library knows no penalties, and Anthropic has none.
+fn add_penalties(
+    body: &mut Value,
+    request: &ModelRequest,
+    provider: Provider,
+    settings: &[RequestSetting],
+    options: &ChatOptions,
+) {
+    use RequestSetting::{FrequencyPenalty, PresencePenalty};
+    for (setting, value) in sampling_settings(&request.sampling) {
+        if !matches!(setting, FrequencyPenalty | PresencePenalty) || !settings.contains(&setting) {
+            continue;
+        }
+        let place = match provider {
+            Provider::Anthropic => continue,
+            Provider::OpenAi | Provider::Ollama => &mut *body,
+            Provider::Gemini => &mut body["generationConfig"],
+        };
+        if place.is_null() {
+            *place = generation_config(options);
+        }
+        place[setting.name(provider)] = json!(value);
+    }
+}
+
+/// Gemini's settings as the library writes them. It replaces the whole object with ours, so ours must hold them.
+fn generation_config(options: &ChatOptions) -> Value {
+    let schema = match &options.response_format {
+        Some(ChatResponseFormat::JsonSpec(spec)) => Some(&spec.schema),
+        _ => None,
+    };
+    let mut config = json!({
+        "temperature": options.temperature,
+        "topP": options.top_p,
+        "maxOutputTokens": options.max_tokens,
+        "stopSequences": Some(&options.stop_sequences).filter(|stop| !stop.is_empty()),
+        "thinkingConfig": options.reasoning_effort.as_ref().map(|_| json!({ "thinkingLevel": "LOW" })),
+        "responseMimeType": options.response_format.as_ref().map(|_| "application/json"),
+        "responseJsonSchema": schema,
+    });
+    if let Some(config) = config.as_object_mut() {
+        config.retain(|_, value| !value.is_null());
+    }
+    config
 }
 
 /// The turns in the library's format.

@@ -7,6 +7,7 @@ pub(crate) mod connected_model;
 mod known;
 mod people;
 mod redact;
+mod sampling;
 mod urls;
 
 use self::connected_model::ConnectedModel;
@@ -96,6 +97,12 @@ pub(crate) struct Settings {
     pub(crate) llm_attempts_max: u32,
     /// Most concurrent calls to one provider.
     pub(crate) llm_concurrency_max: usize,
+    /// How models write, where neither a character nor its world says.
+    pub(crate) llm_temperature: Option<f64>,
+    pub(crate) llm_top_p: Option<f64>,
+    pub(crate) llm_frequency_penalty: Option<f64>,
+    pub(crate) llm_presence_penalty: Option<f64>,
+    pub(crate) llm_reply_tokens_max: Option<u32>,
     /// Addresses of models that world files may name.
     pub(crate) llm_endpoints: Vec<String>,
     pub(crate) llm_local: LocalAddresses,
@@ -269,6 +276,7 @@ impl Config {
             }
         }
         let mut settings: Settings = figment.extract().map_err(explain)?;
+        settings.check_sampling()?;
         settings.store = without_driver(&settings.store);
         for (key, variable) in PASSWORDS {
             let address = match key {
@@ -441,6 +449,11 @@ impl Settings {
             llm_timeout: Pace::new(llm.timeout),
             llm_attempts_max: llm.attempts_max,
             llm_concurrency_max: llm.concurrency_max,
+            llm_temperature: None,
+            llm_top_p: None,
+            llm_frequency_penalty: None,
+            llm_presence_penalty: None,
+            llm_reply_tokens_max: None,
             llm_endpoints: Vec::new(),
             llm_local: LocalAddresses {
                 ollama: "http://127.0.0.1:11434".into(),
@@ -562,8 +575,13 @@ impl Layer {
             | "tuning.chain"
             | "tuning.store_connections"
             | "llm_attempts_max"
+            | "llm_reply_tokens_max"
             | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
-            "limits.cost_per_person_day" => value.parse::<f64>().ok().map(Value::from),
+            "limits.cost_per_person_day"
+            | "llm_temperature"
+            | "llm_top_p"
+            | "llm_frequency_penalty"
+            | "llm_presence_penalty" => value.parse::<f64>().ok().map(Value::from),
             "web" | "guests" | "spare_disk" => value.parse::<bool>().ok().map(Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints" => {
                 let items = value.split(',').map(str::trim);

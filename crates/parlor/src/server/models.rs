@@ -82,6 +82,7 @@ pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resul
     }
     Models::new(clients)
         .with_default(default)
+        .with_sampling(settings.sampling())
         .with_endpoints(&settings.llm_endpoints)
         .context("setting 'llm_endpoints'")
 }

@@ -16,7 +16,7 @@ use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS,
     add_lore, append, crisis, deep, fitting, labelled, system, words,
 };
-use crate::llm::model::{PromptTurn, TurnRole};
+use crate::llm::model::{CacheMark, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
@@ -349,13 +349,16 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The lines from `first` on, as turns that start with a user turn.
-    fn history(&mut self, first: usize) -> Vec<PromptTurn> {
+    /// The lines from `first` on, as turns that start with a user turn, and how far the next prompt will repeat them:
+    /// up to the first lore between them, which moves on with each line.
+    fn history(&mut self, first: usize) -> (Vec<PromptTurn>, CacheMark) {
         let all = self.prompt.memory.iter().enumerate().skip(first);
         let spoken = all.filter(|(place, _)| !self.chat.stand_ins.contains(place));
         let lines: Vec<_> = spoken.collect();
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
+        let deepest = deep.iter().map(|(depth, _)| *depth).max().unwrap_or(0);
         let mut turns = Vec::new();
+        let mut mark = CacheMark::after(&turns);
         for (place, (index, line)) in lines.iter().enumerate() {
             let depth = lines.len() - place;
             add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
@@ -369,6 +372,9 @@ impl<'a> ChatLayout<'a> {
                 false => (TurnRole::User, words),
             };
             append(&mut turns, role, Some(data::name(&line.from)), &words);
+            if depth > deepest {
+                mark = CacheMark::after(&turns);
+            }
         }
         add_lore(&mut turns, &deep, 0, lines.len(), &self.names);
         if turns.first().map(|turn| turn.role) == Some(TurnRole::Assistant) {
@@ -378,20 +384,22 @@ impl<'a> ChatLayout<'a> {
                 "(Earlier lines are left out.)"
             };
             turns.insert(0, PromptTurn::new(TurnRole::User, beginning));
+            mark.turn += 1;
         }
-        turns
+        (turns, mark)
     }
 
     pub(super) fn build(mut self) -> FittedRequest {
         self.report.memory_dropped = self.lines_out_of_sight();
         let memories = self.memories();
-        let mut turns = self.history(self.report.memory_dropped);
+        let (mut turns, mark) = self.history(self.report.memory_dropped);
         let note = self.note(&memories, self.cue());
         let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);
         let system = self.standing_text() + &memories;
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
+        built.request.cache_mark = Some(mark);
         built.request.is_long = self.chat.in_session;
         built
     }

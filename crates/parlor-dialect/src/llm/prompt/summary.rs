@@ -52,7 +52,6 @@ pub(in crate::llm) fn summary_request(
         ),
         turns: vec![PromptTurn::new(TurnRole::User, asked)],
         tokens_out_max: limits.reply_tokens_max,
-        payer: prompt.payer,
         ..ModelRequest::default()
     }
 }

@@ -63,6 +63,10 @@ impl StopSignal {
         self.reason.get()
     }
 
+    pub(super) fn token(&self) -> &CancellationToken {
+        &self.given
+    }
+
     pub(super) async fn given(&self) {
         self.given.cancelled().await;
     }

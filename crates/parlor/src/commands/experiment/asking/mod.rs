@@ -22,22 +22,17 @@ use futures::{StreamExt, stream};
 use journal::PERSON;
 use page::ParticipantPage;
 use parking_lot::Mutex;
+use parlor_dialect::llm::call::Call;
 use parlor_dialect::llm::model::ModelFault;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
+use parlor_model::Sampling;
 use parlor_model::text::grouped;
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
-
-/// How many times a call waits out a provider's rate limit, beyond the client's own retries.
-const RATE_LIMIT_WAITS_MAX: u32 = 10;
-/// The wait when the provider doesn't specify one, and the longest wait.
-const PAUSE: Duration = Duration::from_secs(15);
-const PAUSE_MAX: Duration = Duration::from_secs(120);
 
 /// The bookkeeping of calls, under one lock so that nothing is asked twice and no cap is exceeded.
 #[derive(Default)]
@@ -214,30 +209,29 @@ impl AnswerService {
         let fail = |why: String| self.stop.give(StopReason::Failure(why));
         let client = model.client.clone().map_err(fail).ok()?;
         let _slot = self.slots.acquire().await.ok()?;
-        let request = prompt.request(model.temperature);
-        let mut waits = 0;
-        while !self.is_stopped() {
-            match client.complete(&request, None).await {
-                Ok(done) => {
-                    return Some((
-                        done.text,
-                        model.spending(done.spent.read, done.spent.written),
-                    ));
-                }
-                Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
-                    return Some((String::new(), model.spending(prompt.tokens_in(), 0)));
-                }
-                Err(error)
-                    if error.kind == ModelFault::RateLimited && waits < RATE_LIMIT_WAITS_MAX =>
-                {
-                    waits += 1;
-                    let pause = error.retry_after.unwrap_or(PAUSE).min(PAUSE_MAX);
-                    let _ = tokio::time::timeout(pause, self.stop.given()).await;
-                }
-                Err(error) => fail(error.message),
-            }
+        if self.is_stopped() {
+            return None;
         }
-        None
+        let sampling = Sampling {
+            temperature: model.temperature,
+            ..Sampling::default()
+        };
+        let call = Call::new(&*client, None)
+            .with_sampling(sampling)
+            .patient_until(self.stop.token());
+        // The prompt is never shortened: that would change the experiment.
+        let answer = call.text(|_| prompt.request(), |text| Ok(text.to_owned()));
+        let (text, spent) = match answer.await {
+            Ok(answer) => (answer.value, answer.spent),
+            Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
+                (String::new(), error.spent)
+            }
+            Err(error) => {
+                fail(error.message);
+                return None;
+            }
+        };
+        Some((text, model.spending(spent.read, spent.written)))
     }
 
     /// Tells the participants that the experiment is over, and sorts the replies.

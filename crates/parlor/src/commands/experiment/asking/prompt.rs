@@ -7,7 +7,6 @@ use parlor_dialect::llm::tokens::{estimate, head};
 use parlor_experiments::questions::{
     AccountPortrait, AnswerForm, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
 };
-use parlor_model::Sampling;
 use serde_json::{Value, json};
 
 /// Most tokens in a prompt and its schema, by an estimate that errs on the high side.
@@ -64,7 +63,7 @@ impl CrowdPrompt {
         (estimate(&self.system) + estimate(&self.user) + estimate(&self.schema)) as u64
     }
 
-    pub(super) fn request(&self, temperature: Option<f64>) -> ModelRequest {
+    pub(super) fn request(&self) -> ModelRequest {
         let schema = serde_json::from_str(&self.schema).ok();
         ModelRequest {
             system: self.system.clone(),
@@ -74,10 +73,6 @@ impl CrowdPrompt {
                 text: self.user.clone(),
             }],
             tokens_out_max: self.tokens_out_max,
-            sampling: Sampling {
-                temperature,
-                ..Sampling::default()
-            },
             schema: schema.map(|schema| Schema {
                 name: "decision".to_owned(),
                 schema,

@@ -1,6 +1,7 @@
 //! Parses the answer out of a reply. Models wrap and vary the requested format; anything unambiguous is accepted,
 //! and nothing is guessed.
 
+use parlor_dialect::llm::clean::without_reasoning;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
 };
@@ -36,10 +37,9 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
     if reply.is_empty() && question.participant.is_some() {
         return CrowdAnswer::Absent;
     }
-    let reply = reply
-        .rsplit_once("</think>")
-        .map_or(reply, |(_, rest)| rest)
-        .trim();
+    // Replies that earlier versions stored still hold the model's reasoning.
+    let reply = without_reasoning(reply);
+    let reply = reply.trim();
     let answer = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..

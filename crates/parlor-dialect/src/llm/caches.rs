@@ -1,0 +1,142 @@
+//! Marks for the providers' caches of prompts. Cached input costs about a tenth.
+//!
+//! Anthropic caches nothing without marks. OpenAI's current models match only at marks, and without one of ours they
+//! charge for caching the last turn with its note, which never comes again. Gemini, Ollama and the rest need none.
+
+use super::model::{CacheMark, ModelRequest, PromptTurn, TurnRole};
+use super::spec::{NamedModel, Provider};
+use serde_json::{Value, json};
+
+/// Both providers write at four marks. One ends the system text. The others end the latest turns of people, because
+/// OpenAI finds what the last request wrote only if this one has the same mark.
+const MARKED_TURNS_MAX: usize = 3;
+/// The first of OpenAI's models that takes marks.
+const FIRST_MARKED_GPT: (u32, u32) = (5, 6);
+
+/// Whose marks a model takes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum MarkStyle {
+    Anthropic,
+    OpenAi,
+}
+
+impl MarkStyle {
+    /// Here the name has to decide: a gateway in OpenAI's format tells in no other way whose model it serves, and
+    /// many servers refuse messages in parts without saying why.
+    pub(super) fn of(model: &NamedModel) -> Option<Self> {
+        let name = model.model().to_lowercase();
+        match model.provider() {
+            Provider::Anthropic => Some(Self::Anthropic),
+            Provider::OpenAi if name.contains("claude") => Some(Self::Anthropic),
+            Provider::OpenAi => match gpt_version(&name) {
+                Some(version) => (version >= FIRST_MARKED_GPT).then_some(Self::OpenAi),
+                None => model.is_official().then_some(Self::OpenAi),
+            },
+            Provider::Gemini | Provider::Ollama => None,
+        }
+    }
+
+    fn marked(self, text: &str) -> Value {
+        let mut part = plain(text);
+        match self {
+            Self::Anthropic => part["cache_control"] = json!({ "type": "ephemeral" }),
+            Self::OpenAi => part["prompt_cache_breakpoint"] = json!({ "mode": "explicit" }),
+        }
+        part
+    }
+}
+
+/// `(5, 6)` for `openai/gpt-5.6-luna`.
+fn gpt_version(name: &str) -> Option<(u32, u32)> {
+    let (_, rest) = name.split_once("gpt-")?;
+    let version = rest
+        .split(|c: char| !c.is_ascii_digit() && c != '.')
+        .next()?;
+    let (major, minor) = version.split_once('.').unwrap_or((version, "0"));
+    // Azure writes 3.5 as "35".
+    let major = major.parse().ok().filter(|major| *major != 35)?;
+    Some((major, minor.parse().ok()?))
+}
+
+/// Adds to a request's `body` what its provider needs in order to cache the marked beginning, and no more than that.
+pub(super) fn add_marks(body: &mut Value, request: &ModelRequest, model: &NamedModel) {
+    let Some(style) = MarkStyle::of(model) else {
+        return;
+    };
+    if style == MarkStyle::OpenAi {
+        body["prompt_cache_options"] = json!({ "mode": "explicit" });
+    }
+    let Some(mark) = request.cache_mark else {
+        return;
+    };
+    let mut messages = marked_turns(&request.turns, mark, style);
+    if !request.system.is_empty() {
+        let system = json!([style.marked(&request.system)]);
+        match model.provider() {
+            Provider::Anthropic => body["system"] = system,
+            _ => messages.insert(0, json!({ "role": "system", "content": system })),
+        }
+    }
+    body["messages"] = messages.into();
+}
+
+fn marked_turns(turns: &[PromptTurn], mark: CacheMark, style: MarkStyle) -> Vec<Value> {
+    let mut marks_left = MARKED_TURNS_MAX;
+    let latest_first = turns.iter().enumerate().rev().map(|(index, turn)| {
+        let lasting_bytes = match index.cmp(&mark.turn) {
+            std::cmp::Ordering::Less => turn.text.len(),
+            std::cmp::Ordering::Equal => mark.bytes,
+            std::cmp::Ordering::Greater => 0,
+        };
+        let halves = turn.text.split_at_checked(lasting_bytes);
+        let (lasting, passing) = halves.unwrap_or(("", &turn.text));
+        let mut parts = vec![plain(&turn.text)];
+        if turn.role == TurnRole::User && marks_left > 0 && !lasting.trim().is_empty() {
+            marks_left -= 1;
+            parts = vec![style.marked(lasting)];
+            parts.extend((!passing.trim().is_empty()).then(|| plain(passing)));
+        }
+        json!({ "role": turn.role, "content": parts })
+    });
+    let mut messages: Vec<_> = latest_first.collect();
+    messages.reverse();
+    messages
+}
+
+fn plain(text: &str) -> Value {
+    json!({ "type": "text", "text": text })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::llm::ModelSpec;
+
+    #[test]
+    fn only_models_that_take_marks_get_them() {
+        let (anthropic, openai) = (Some(MarkStyle::Anthropic), Some(MarkStyle::OpenAi));
+        for (spec, style) in [
+            ("anthropic:any", anthropic),
+            (
+                "openai:anthropic/claude-haiku-4.5@https://example.com/api/v1",
+                anthropic,
+            ),
+            (
+                "openai:openai/gpt-5.6-luna@https://example.com/api/v1",
+                openai,
+            ),
+            ("openai:gpt-5.10", openai),
+            ("openai:gpt-6", openai),
+            ("openai:not-yet-invented", openai),
+            ("openai:gpt-5.5", None),
+            ("openai:gpt-4o", None),
+            ("openai:gpt-35-turbo@https://example.com/v1", None),
+            ("openai:openai/gpt-oss-120b@https://example.com/v1", None),
+            ("ollama:gpt-6", None),
+            ("gemini:any", None),
+        ] {
+            let parsed: ModelSpec = spec.parse().unwrap();
+            assert_eq!(MarkStyle::of(parsed.named().unwrap()), style, "{spec}");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! Asking for what a character says: cleaned and streamed as it is written, and never a repeat.
+
+use super::{Call, REPLIES_MAX, ReplyReader};
+use crate::llm::clean::{Speakers, Stream};
+use crate::llm::draft::LineDraft;
+use crate::llm::model::{Completion, Model, ModelError, ModelRequest, ReplySink};
+use crate::llm::prompt::{PromptLimits, data};
+use crate::llm::repeats::SaidBefore;
+use parlor_model::{AnswerState, Prompt, Utterance};
+use tokio::sync::mpsc;
+
+/// The line that a caller wants.
+pub(in crate::llm) struct LineWanted<'a> {
+    pub(in crate::llm) prompt: &'a Prompt,
+    pub(in crate::llm) speakers: &'a Speakers,
+    pub(in crate::llm) chars_max: usize,
+    /// Gets the line in pieces.
+    pub(in crate::llm) watcher: Option<&'a mpsc::Sender<String>>,
+}
+
+impl Call<'_> {
+    /// Asks for a line, and again if the reply has none or repeats an earlier one. A second repeat is accepted in a
+    /// talk with a person, but not between characters, who would keep looping.
+    pub(in crate::llm) async fn line(
+        &self,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        let before = SaidBefore::of(wanted.prompt, wanted.speakers);
+        let reader = LineReader {
+            wanted,
+            before: &before,
+            draft: None,
+            hint: None,
+            repeat: None,
+        };
+        Ok(self.ask(prompt, reader).await?.value)
+    }
+}
+
+struct LineReader<'a> {
+    wanted: LineWanted<'a>,
+    before: &'a SaidBefore,
+    draft: Option<LineDraft<'a>>,
+    /// What was wrong with the last reply.
+    hint: Option<String>,
+    /// The last reply, if it was a repeat that a person may be told all the same.
+    repeat: Option<Utterance>,
+}
+
+impl ReplyReader for LineReader<'_> {
+    type Value = Utterance;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        let Some(hint) = &self.hint else { return };
+        // With a person it goes at the end, so that the beginning that the provider has cached is unchanged.
+        let is_chat = self.wanted.prompt.chat.is_some();
+        match request.turns.last_mut().filter(|_| is_chat) {
+            Some(last) => last.text.push_str(hint),
+            None => request.system.push_str(hint),
+        }
+    }
+
+    fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
+        let wanted = &self.wanted;
+        // A second reply is not streamed, because the first may already have shown text.
+        let watcher = wanted.watcher.filter(|_| self.hint.is_none());
+        let stream = Stream::new(
+            wanted.speakers,
+            wanted.chars_max,
+            model.habits().thinks_aloud,
+        );
+        Some(
+            self.draft
+                .insert(LineDraft::new(stream, self.before, watcher)),
+        )
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let speaker = &self.wanted.prompt.speaker;
+        let name = data::name(&speaker.name);
+        let line = self.draft.take().and_then(|draft| draft.finish(reply));
+        let said = line.map(|line| Utterance {
+            is_cut: reply.is_cut,
+            tokens: Some(reply.tokens),
+            ..Utterance::new(line)
+        });
+        self.repeat = None;
+        self.hint = Some(match said {
+            Some(said) if self.before.has(&said.text) => {
+                self.repeat = Some(said).filter(|_| !self.before.is_among_characters());
+                format!(
+                    "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
+                )
+            }
+            Some(said) => return Ok(said),
+            None => format!(
+                "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
+            ),
+        });
+        Err(format!(
+            "gave no new line of {} in {REPLIES_MAX} replies",
+            speaker.slug
+        ))
+    }
+
+    /// A repeat, or the part of a failed reply that a person has seen: a session keeps it, and it can be continued.
+    fn salvage(&mut self) -> Option<Utterance> {
+        if let Some(repeat) = self.repeat.take() {
+            return Some(repeat);
+        }
+        let chat = self.wanted.prompt.chat.as_ref();
+        chat.filter(|chat| chat.in_session)?;
+        Some(Utterance {
+            trouble: Some(AnswerState::BrokenOff),
+            ..Utterance::new(self.draft.as_ref()?.seen()?)
+        })
+    }
+}

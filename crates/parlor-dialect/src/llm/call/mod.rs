@@ -1,0 +1,222 @@
+//! The one way to ask a model. A caller brings its prompt and its payer, and gets an answer that it can use.
+//!
+//! ```text
+//! prompt ──▶ fit ──▶ model ──▶ read ──▶ answer
+//!             ▲        │         │
+//!             ├────────┘         │      too long: at once, with less; rate limit: later, for a patient caller
+//!             └──────────────────┘      unusable: once more, with what was wrong
+//! ```
+//!
+//! The [`Model`] that it asks adds the rules that need no prompt: budgets, retries, cache marks, reading errors.
+
+mod line;
+mod text;
+
+pub(super) use line::LineWanted;
+
+use super::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
+use super::prompt::PromptLimits;
+use parlor_model::{Sampling, TokenCount};
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// How many replies are read before the model counts as talking nonsense.
+const REPLIES_MAX: u32 = 2;
+/// How often a prompt is shortened. A provider that doesn't say how much it takes needs several steps.
+const SHORTENINGS_MAX: u32 = 8;
+/// How often a patient caller waits out a rate limit, how long where the provider names no time, and at most.
+const WAITS_MAX: u32 = 10;
+const WAIT: Duration = Duration::from_secs(15);
+const WAIT_MAX: Duration = Duration::from_secs(120);
+/// Minimum context size in tokens, whatever the provider reports.
+const CONTEXT_TOKENS_MIN: u32 = 1_024;
+/// A reply gets at most 1/n of the context that a provider reports.
+const REPLY_SHARE: u32 = 4;
+
+/// Who is asked, by which settings, and who pays.
+#[derive(Clone)]
+pub struct Call<'a> {
+    model: &'a dyn Model,
+    payer: Option<Uuid>,
+    limits: PromptLimits,
+    takes_reported_context: bool,
+    sampling: Sampling,
+    patient_until: Option<&'a CancellationToken>,
+}
+
+/// What a call gave.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ModelAnswer<T> {
+    pub value: T,
+    /// The tokens of all its requests.
+    pub spent: TokenCount,
+}
+
+/// Makes a value of a reply.
+trait ReplyReader: Send {
+    type Value;
+
+    /// Adds to the request what was wrong with the last reply, if there was one.
+    fn correct(&self, request: &mut ModelRequest);
+
+    /// Where the next reply goes as it is written, if it is wanted in pieces.
+    fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink>;
+
+    /// The error says what the model did, as in "gave no line".
+    fn read(&mut self, reply: &Completion) -> Result<Self::Value, String>;
+
+    /// What can be used although the call failed.
+    fn salvage(&mut self) -> Option<Self::Value> {
+        None
+    }
+}
+
+/// How often each reason to ask again has come up.
+#[derive(Default)]
+struct Repetitions {
+    replies: u32,
+    shortenings: u32,
+    waits: u32,
+}
+
+impl<'a> Call<'a> {
+    /// A call that the account `payer` pays for, beside the world.
+    pub fn new(model: &'a dyn Model, payer: Option<Uuid>) -> Self {
+        Self {
+            model,
+            payer,
+            limits: PromptLimits::default(),
+            takes_reported_context: false,
+            sampling: Sampling::default(),
+            patient_until: None,
+        }
+    }
+
+    #[must_use]
+    pub fn within(mut self, limits: PromptLimits) -> Self {
+        self.limits = limits;
+        self
+    }
+
+    /// The prompt gets the context that the provider reports, where it does, instead of that of the limits.
+    #[must_use]
+    pub fn with_reported_context(mut self) -> Self {
+        self.takes_reported_context = true;
+        self
+    }
+
+    #[must_use]
+    pub fn with_sampling(mut self, sampling: Sampling) -> Self {
+        self.sampling = sampling;
+        self
+    }
+
+    /// For a caller whom nobody waits for: long rate limits are waited out, unless `stop` comes first.
+    #[must_use]
+    pub fn patient_until(mut self, stop: &'a CancellationToken) -> Self {
+        self.patient_until = Some(stop);
+        self
+    }
+
+    /// The limits that a prompt is fitted to: the caller's, the provider's, and what its refusals have taught.
+    pub async fn limits(&self) -> PromptLimits {
+        let mut limits = self.limits;
+        if let Some(tokens) = self.sampling.reply_tokens_max {
+            limits.reply_tokens_max = tokens;
+        }
+        if self.takes_reported_context
+            && let Some(reported) = self.model.context_tokens().await
+        {
+            limits.reply_tokens_max = limits.reply_tokens_max.min(reported / REPLY_SHARE).max(1);
+            limits.context_tokens_max =
+                (reported - limits.reply_tokens_max).max(CONTEXT_TOKENS_MIN);
+        }
+        if let Some(learned) = self.model.habits().prompt_tokens_max {
+            limits.context_tokens_max = limits.context_tokens_max.min(learned);
+        }
+        limits
+    }
+
+    async fn request(
+        &self,
+        prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
+    ) -> ModelRequest {
+        let limits = self.limits().await;
+        ModelRequest {
+            payer: self.payer,
+            sampling: self.sampling,
+            ..prompt(&limits)
+        }
+    }
+
+    async fn ask<R: ReplyReader>(
+        &self,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        mut reader: R,
+    ) -> Result<ModelAnswer<R::Value>, ModelError> {
+        let mut request = self.request(&prompt).await;
+        let mut spent = TokenCount::default();
+        let mut repetitions = Repetitions::default();
+        let mut error = loop {
+            let mut corrected = request.clone();
+            reader.correct(&mut corrected);
+            let sink = reader.begin(self.model);
+            let error = match self.model.complete(&corrected, sink).await {
+                Ok(reply) => {
+                    spent += reply.spent;
+                    repetitions.replies += 1;
+                    match reader.read(&reply) {
+                        Ok(value) => return Ok(ModelAnswer { value, spent }),
+                        Err(_) if repetitions.replies < REPLIES_MAX => continue,
+                        Err(what) => break self.nonsense(&what),
+                    }
+                }
+                Err(error) => error,
+            };
+            spent += error.spent;
+            match self
+                .after(&error, &request, &prompt, &mut repetitions)
+                .await
+            {
+                Some(next) => request = next,
+                None => break error,
+            }
+        };
+        error.spent = spent;
+        let salvaged = reader.salvage();
+        salvaged
+            .map(|value| ModelAnswer { value, spent })
+            .ok_or(error)
+    }
+
+    /// The request that follows one that failed, if another has a chance.
+    async fn after(
+        &self,
+        error: &ModelError,
+        failed: &ModelRequest,
+        prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
+        repetitions: &mut Repetitions,
+    ) -> Option<ModelRequest> {
+        match error.kind {
+            ModelFault::TooLong if repetitions.shortenings < SHORTENINGS_MAX => {
+                repetitions.shortenings += 1;
+                let size =
+                    |request: &ModelRequest| request.tokens() + request.tokens_out_max as usize;
+                let next = self.request(prompt).await;
+                (size(&next) < size(failed)).then_some(next)
+            }
+            ModelFault::RateLimited if repetitions.waits < WAITS_MAX => {
+                repetitions.waits += 1;
+                let wait = error.retry_after.unwrap_or(WAIT).min(WAIT_MAX);
+                let stopped = tokio::time::timeout(wait, self.patient_until?.cancelled()).await;
+                stopped.is_err().then(|| failed.clone())
+            }
+            _ => None,
+        }
+    }
+
+    fn nonsense(&self, what: &str) -> ModelError {
+        ModelError::new(ModelFault::Garbage, format!("{} {what}", self.model.name()))
+    }
+}

@@ -1,0 +1,66 @@
+//! Asking for a whole text: a summary, a decision, an answer in an experiment.
+
+use super::{Call, ModelAnswer, ReplyReader};
+use crate::llm::clean::without_reasoning;
+use crate::llm::model::{
+    Completion, Model, ModelError, ModelRequest, PromptTurn, ReplySink, TurnRole,
+};
+use crate::llm::prompt::PromptLimits;
+
+/// How many characters of an unusable reply are shown back to the model.
+const SHOWN_CHARS_MAX: usize = 2_000;
+
+impl Call<'_> {
+    /// Asks for a text, and gives it to `read` without the model's reasoning. If `read` says what is wrong with it,
+    /// the model is told so and asked once more.
+    ///
+    /// # Errors
+    /// The model failed, or neither of its replies could be used.
+    pub async fn text<T>(
+        &self,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        read: impl Fn(&str) -> Result<T, String> + Send,
+    ) -> Result<ModelAnswer<T>, ModelError> {
+        let reader = TextReader {
+            read,
+            correction: Vec::new(),
+        };
+        self.ask(prompt, reader).await
+    }
+}
+
+struct TextReader<F> {
+    read: F,
+    /// The last reply, and what was wrong with it.
+    correction: Vec<PromptTurn>,
+}
+
+impl<T, F: Fn(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F> {
+    type Value = T;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        request.turns.extend_from_slice(&self.correction);
+    }
+
+    fn begin(&mut self, _: &dyn Model) -> Option<&mut dyn ReplySink> {
+        None
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<T, String> {
+        let text = without_reasoning(&reply.text);
+        let text = text.trim();
+        (self.read)(text).map_err(|wrong| {
+            // Providers refuse an empty turn.
+            let shown = if text.is_empty() { "…" } else { text };
+            let shown: String = shown.chars().take(SHOWN_CHARS_MAX).collect();
+            let again = format!(
+                "That can't be used: {wrong}. Answer again, in the form that was asked for."
+            );
+            self.correction = vec![
+                PromptTurn::new(TurnRole::Assistant, shown),
+                PromptTurn::new(TurnRole::User, again),
+            ];
+            format!("gave an unusable answer twice: {wrong}")
+        })
+    }
+}

@@ -1,0 +1,41 @@
+//! Tests a model, for the operator.
+
+use super::clean::{Speakers, Stream};
+use super::draft::LineDraft;
+use super::model::{Model, ModelError, ModelRequest, PromptTurn, TurnRole};
+use super::prompt::PromptLimits;
+use super::repeats::SaidBefore;
+use parlor_model::World;
+use std::sync::Arc;
+
+const ASKED_MAX: u32 = 2;
+
+/// Asks for one word, streamed and with the settings used for the lines of `world`. Asks again if the reply shows
+/// that later requests will use different settings. Returns the word, if the reply has one. Unlike a
+/// [`Call`](super::call::Call), it does not ask again for a better reply, which would hide what the model does.
+///
+/// # Errors
+/// Fails if requests for lines would fail too.
+pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>, ModelError> {
+    let limits = PromptLimits::from(&world.llm);
+    let request = ModelRequest {
+        system: "Reply with one word.".to_owned(),
+        turns: vec![PromptTurn::new(TurnRole::User, "Hello!")],
+        tokens_out_max: limits.reply_tokens_max,
+        sampling: world.llm.sampling(),
+        ..ModelRequest::default()
+    };
+    let speakers = Speakers::new("Parlor", &Arc::default(), []);
+    let before = SaidBefore::default();
+    let mut asked = 0;
+    loop {
+        let chars_max = limits.line_chars_max as usize;
+        let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
+        let mut draft = LineDraft::new(stream, &before, None);
+        let reply = model.complete(&request, Some(&mut draft)).await?;
+        asked += 1;
+        if asked == ASKED_MAX || !model.habits().has_untried_settings {
+            return Ok(draft.finish(&reply));
+        }
+    }
+}
