@@ -324,7 +324,7 @@ mod tests {
                 prompt.user
             );
             assert!(prompt.user.contains("\n10. "));
-            assert!(prompt.request(None).schema.is_some());
+            assert!(prompt.request().schema.is_some());
         }
     }
 
