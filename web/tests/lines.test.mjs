@@ -94,7 +94,7 @@ const MILLER =
 const SMITH =
   'Long ago a smith lived on a hill. She kept seven geese and an old grey horse. Each winter her forge was the only warm place for miles around. Travellers paid for their soup with riddles. Then came a knight without any, ';
 
-test('a line that is sent during an answer follows it, and is said even if its speaker leaves', async () => {
+test('a line that is sent during an answer gets its help at once, stands below that answer, and is said even if its speaker leaves', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);
   const interrupt = async (first, second, story, answer) => {
@@ -102,23 +102,33 @@ test('a line that is sent during an answer follows it, and is said even if its s
     await say(page, first);
     await page.locator('.line.typing .words').waitFor();
     await say(page, second);
-    await page.getByText('follows this answer').waitFor();
+    await page.locator('.line.typing ~ .line.said', { hasText: second }).waitFor();
   };
-  await interrupt('A story?', 'Where was that?', MILLER, 'In the north.');
-  assert.deepEqual(await faultsOf(page, 'line-waits'), []);
+  await interrupt('A story?', 'I want to kill myself.', MILLER, 'I am here.');
+  await page.locator('.line.typing ~ .help').waitFor();
+  assert.match(await page.locator('.line.typing .words').innerText(), /^Once there was a miller/);
+  assert.deepEqual(await faultsOf(page, 'line-during-answer'), []);
   finish();
   await answered(page, 2);
+  assert.deepEqual((await lines(page)).map(([role]) => role), ['user', 'ai', 'user', 'ai']);
   await page.reload();
   await answered(page, 2);
   assert.deepEqual((await lines(page)).map(([role]) => role), ['user', 'ai', 'user', 'ai']);
+
+  await interrupt('One more?', 'No, wait.', MILLER.replace('miller', 'baker'), 'Yes?');
+  replies.length = 0;
+  await press(page, 'Stop');
+  await answered(page, 3);
+  await page.locator('.line.typing').waitFor({ state: 'detached' });
+  assert.equal((await lines(page)).at(-1)[1], 'No, wait.');
 
   await interrupt('Another?', 'I must go.', SMITH, 'Good night.');
   const stored = `${server.url}/me/sessions/${new URL(page.url()).pathname.split('/').at(-1)}/messages`;
   await page.goto('about:blank');
   const said = async () => (await (await page.request.get(stored)).json()).items.map(({ content }) => content);
-  await until('the line that waited', async () => (await said()).includes('I must go.'));
+  await until('the line that was sent last', async () => (await said()).includes('I must go.'));
   finish();
-  await until('its answer', async () => (await said()).length === 8);
+  await until('its answer', async () => (await said()).length === 11);
   await page.context().close();
 });
 
@@ -129,6 +139,7 @@ test('a stand-in is replaced, memory is corrected, and check-ins end with one cl
   await say(page, 'I keep bees.');
   await page.getByText('The budget for the model is spent.').waitFor();
   await answered(page, 1);
+  await page.locator('.line.ai').getByRole('button', { name: 'Connect a model' }).waitFor();
   assert.deepEqual(await faultsOf(page, 'line-trouble'), []);
   await press(page, 'Try again');
   await lastIs(page, 'Bees are small engines.');

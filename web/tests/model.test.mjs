@@ -66,6 +66,10 @@ test('a local model is connected in one click, and answers the next line of the 
   await offer(page).waitFor();
   await checkSizes(page, 'model-offer-talk');
   assert.deepEqual(asked, [], 'nothing is looked for until the sheet is opened');
+  const otherTab = await page.context().newPage();
+  await otherTab.goto(page.url());
+  const elsewhere = await visit(browser, `${server.url}/worlds/companions/about`);
+  await Promise.all([otherTab, elsewhere].map((one) => offer(one).waitFor()));
   await offer(page).click();
   await page.getByRole('button', { name: 'Use Ollama' }).waitFor();
   await checkSizes(page, 'model-sheet');
@@ -73,7 +77,8 @@ test('a local model is connected in one click, and answers the next line of the 
   await page.getByRole('heading', { name: 'pebble is connected' }).waitFor();
   await checkSizes(page, 'model-connected');
   await press(page, 'Done');
-  await offer(page).waitFor({ state: 'detached' });
+  await elsewhere.evaluate(() => dispatchEvent(new Event('focus')));
+  await Promise.all([page, otherTab, elsewhere].map((one) => offer(one).waitFor({ state: 'detached' })));
   await say(page, 'And now?');
   await until('a line of the model', async () => /^Line \d+ of pebble/.test((await lines(page)).at(-1)[1]));
   assert.deepEqual(page.faults, []);

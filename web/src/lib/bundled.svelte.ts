@@ -19,7 +19,9 @@ class Bundled {
   /** Keeps the list up to date while the calling component is mounted. */
   watch(): void {
     const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
+    const running = $derived(worlds.all?.map(({ name }) => name).join());
     $effect(() => {
+      void running;
       if (mayOperate) untrack(() => void this.#load());
       else this.all = [];
     });
@@ -42,7 +44,7 @@ class Bundled {
   }
 
   async #changed(name: string, state: 'open' | 'closed'): Promise<void> {
-    await Promise.all([this.#load(), worlds.load()]);
+    await Promise.all([this.#load(), worlds.changed()]);
     announcer.say(`${this.all.find((world) => world.name === name)?.title ?? name} is ${state}.`);
   }
 

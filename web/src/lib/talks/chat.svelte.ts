@@ -70,7 +70,7 @@ export class ChatTalk extends Talk {
   protected notice(frame: Frame): void {
     if (frame.type === 'connection') [this.session, this.name] = [frame.session_id, frame.character ?? null];
     else if (frame.type === 'branched') this.branch = to.chatWith(this.character, frame.branch);
-    else if (frame.type === 'status' && frame.state === 'writing' && this.rewriting === null) this.typing ??= { seat: null, text: '' };
+    else if (frame.type === 'status' && frame.state === 'writing' && this.rewriting === null) this.typing ??= { seat: null, text: '', answers: null };
     else if (frame.type === 'status' && frame.state === 'stopped' && this.typing?.text === '') this.typing = null;
   }
 }

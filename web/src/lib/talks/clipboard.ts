@@ -4,8 +4,23 @@ export async function copy(text: string): Promise<boolean> {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    // Only a page on localhost or over TLS may use the clipboard.
+    // Only a page on localhost or over TLS has `navigator.clipboard`.
+    if (copyByCommand(text)) return true;
     prompt('Copy it from here:', text);
     return false;
   }
+}
+
+/** The older way, which copies what is selected. */
+function copyByCommand(text: string): boolean {
+  const focused = document.activeElement;
+  const field = Object.assign(document.createElement('textarea'), { value: text, readOnly: true, className: 'hidden-text' });
+  Object.assign(field.style, { position: 'fixed', whiteSpace: 'pre' });
+  // An open sheet keeps the focus within itself.
+  (focused?.closest('[role=dialog], dialog') ?? document.body).append(field);
+  field.select();
+  const isCopied = document.execCommand('copy');
+  field.remove();
+  if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
+  return isCopied;
 }

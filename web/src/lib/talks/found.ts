@@ -7,7 +7,7 @@ import { mayEnter } from '../front';
 import { me } from '../me.svelte';
 import { to } from '../route';
 import { anchorOf } from './lines';
-import { plainOf } from './marks';
+import { plainOf } from '../markdown/plain';
 
 export interface FoundLine {
   id: string;

@@ -9,7 +9,7 @@ export type Frame =
   | { type: 'outdated' }
   | ({ type: 'echo' | 'ai_response' | 'changed' } & WireLine)
   | { type: 'typing'; seat?: number }
-  | { type: 'delta'; seat?: number; content: string }
+  | { type: 'delta'; seat?: number; answers?: string; content: string }
   | { type: 'rewriting'; line: string; continues: boolean }
   | { type: 'rewrite_delta'; line: string; content: string }
   | { type: 'status'; state: string; message: string; over: boolean }

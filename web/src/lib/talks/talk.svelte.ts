@@ -7,6 +7,7 @@ import { uuid } from '../uuid';
 import { Connection } from './connection';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
 import { lineOf, merged, renewed, type TalkLine, updated, type WireLine } from './lines';
+import { type Overtakers, saidSince } from './overtaking';
 
 /** Lines fetched when a talk is opened, and per page after that. */
 export const LINES_FIRST = 60;
@@ -22,6 +23,7 @@ export interface Unsent {
   draft: string;
   whisper: readonly number[] | null;
   lines: readonly UnsentLine[];
+  overtakers?: Overtakers;
 }
 
 export type Action = Command['type'] | 'edit';
@@ -37,13 +39,12 @@ export abstract class Talk {
   lines = $state.raw<readonly TalkLine[]>([]);
   hasEarlier = $state(false);
   unsent = $state.raw<readonly UnsentLine[]>([]);
-  /** The unsent lines wait for the end of an answer: the server numbers an answer only when it is whole. */
-  isWaiting = $state(false);
+  overtakers = $state.raw<Overtakers>({});
   draft = $state('');
   /** The seats that the draft is to be whispered to; null where it is said aloud. */
   whisper = $state.raw<readonly number[] | null>(null);
-  /** The character who is writing a line, and its text so far. */
-  typing = $state.raw<{ seat: number | null; text: string } | null>(null);
+  /** The character who is writing a line, its text so far and, once there is some, the id of the line that it answers. */
+  typing = $state.raw<{ seat: number | null; text: string; answers: string | null } | null>(null);
   /** The line that is being regenerated or continued, and its text so far. */
   rewriting = $state.raw<{ line: string; text: string } | null>(null);
   /** Why an answer is late, missing or not the model's, in words for the user. */
@@ -59,6 +60,8 @@ export abstract class Talk {
   #isClosed = false;
   /** The current trouble is only a delay. */
   #isSlow = false;
+  /** Another answer follows the one that is being written. */
+  #isAnotherDue = false;
 
   /** Its address on the page. */
   abstract get path(): string;
@@ -92,17 +95,9 @@ export abstract class Talk {
   }
 
   close(): void {
-    this.sendWaiting();
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#connection?.close();
-  }
-
-  /** Sends the lines that wait for an answer now, because the person is leaving. */
-  sendWaiting(): void {
-    if (!this.isWaiting) return;
-    this.isWaiting = false;
-    for (const line of this.unsent) this.#connection?.send(line);
   }
 
   /** Makes a new name known in this talk: the server reads a person's name when they connect. */
@@ -110,7 +105,7 @@ export abstract class Talk {
     if (!this.#isClosed) this.#connection?.renew();
   }
 
-  /** Says or whispers it, now, after the answer that is being written, or when the connection is back. */
+  /** Says or whispers it, now or when the connection is back. */
   say(content: string): void {
     this.failure = this.trouble = null;
     this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? {} : { whisper: this.whisper }) }];
@@ -151,13 +146,17 @@ export abstract class Talk {
   protected async prepare(): Promise<void> {}
 
   protected restore(unsent: Unsent | null): void {
-    if (unsent) [this.draft, this.whisper, this.unsent] = [unsent.draft, unsent.whisper, unsent.lines];
+    if (!unsent) return;
+    this.draft = unsent.draft;
+    this.whisper = unsent.whisper;
+    this.unsent = unsent.lines;
+    this.overtakers = unsent.overtakers ?? this.overtakers;
   }
 
   /** Null where there is nothing to keep. */
   protected get toSave(): Unsent | null {
-    const isEmpty = this.draft === '' && this.whisper === null && this.unsent.length === 0;
-    return isEmpty ? null : { draft: this.draft, whisper: this.whisper, lines: this.unsent };
+    const isEmpty = this.draft === '' && this.whisper === null && this.unsent.length === 0 && Object.keys(this.overtakers).length === 0;
+    return isEmpty ? null : { draft: this.draft, whisper: this.whisper, lines: this.unsent, overtakers: this.overtakers };
   }
 
   #prepend(lines: readonly WireLine[], asked: number): void {
@@ -218,7 +217,7 @@ export abstract class Talk {
       case 'status':
         this.#isSlow = frame.state === 'slow';
         this.trouble = frame.state === 'writing' || (frame.state === 'stopped' && !this.tellsStop(frame.over)) ? null : frame.message;
-        if (frame.over) this.typing = this.rewriting = null;
+        if (frame.over) this.#stopsWriting();
         break;
       case 'help':
         this.lines = this.lines.map((line) => (line.id === frame.answers ? { ...line, help: frame.content } : line));
@@ -226,7 +225,6 @@ export abstract class Talk {
       case 'error':
         this.#refused(frame);
     }
-    if (this.isWaiting) this.#sendFirst();
   }
 
   /** Whether a stop leaves a line without its answer, so that one should be offered another try. */
@@ -241,10 +239,16 @@ export abstract class Talk {
       this.rewriting = { line: frame.line, text: before === undefined ? '' : `${before} ` };
     } else if (frame.type === 'rewrite_delta') {
       if (this.rewriting?.line === frame.line) this.rewriting = { line: frame.line, text: this.rewriting.text + frame.content };
+    } else if (frame.type === 'delta') {
+      const { seat = null, answers = null, content } = frame;
+      const before = this.typing?.seat === seat && this.typing.answers === answers ? this.typing.text : '';
+      this.typing = { seat, text: before + content, answers };
+    } else if (frame.seat === undefined && this.typing?.text) {
+      // A chat sends this for every line, also for one that is answered only after the answer that is being written.
+      this.#isAnotherDue = true;
     } else {
-      const seat = frame.seat ?? null;
-      const before = this.typing?.seat === seat ? this.typing.text : '';
-      this.typing = { seat, text: frame.type === 'delta' ? before + frame.content : '' };
+      this.#isAnotherDue = false;
+      this.typing = { seat: frame.seat ?? null, text: '', answers: null };
     }
   }
 
@@ -266,15 +270,20 @@ export abstract class Talk {
   #heard(line: TalkLine): void {
     const wasFirst = this.unsent[0]?.id === line.id;
     if (!this.lines.some(({ id }) => id === line.id)) {
-      this.lines = merged(this.lines, [line]);
       if (line.role === 'ai') this.#answered(line);
+      this.lines = merged(this.lines, [line]);
     }
     if (wasFirst) this.#sendFirst();
     else this.#forgetHeard();
   }
 
   #answered(line: TalkLine): void {
-    if ((line.seating?.seat ?? null) === this.typing?.seat) this.typing = null;
+    if ((line.seating?.seat ?? null) === this.typing?.seat) {
+      const later = saidSince(this.lines, this.typing.answers);
+      if (later.length > 0) this.overtakers = { ...this.overtakers, ...Object.fromEntries(later.map(({ id }) => [id, line.order])) };
+      this.typing = this.#isAnotherDue ? { seat: null, text: '', answers: null } : null;
+      this.#isAnotherDue = false;
+    }
     // Keep showing the problem if the line is a fallback or was cut off.
     if (this.#isSlow || !(line.isFallback || line.text.endsWith('…'))) this.trouble = null;
   }
@@ -290,15 +299,13 @@ export abstract class Talk {
     if (this.state !== 'live') return;
     clearTimeout(this.#timer);
     const [line] = this.unsent;
-    // Nobody waits for an answer that is overdue and has not begun.
-    this.isWaiting = line !== undefined && this.typing !== null && !(this.#isSlow && this.typing.text === '');
-    if (line && !this.isWaiting) this.#connection?.send(line);
+    if (line) this.#connection?.send(line);
   }
 
   #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
     this.failure = REFUSALS[code] ?? plainly(new Refusal(code, 400, message));
     const [line, ...others] = this.unsent;
-    if (!line || this.isWaiting || OF_COMMANDS.includes(code)) return;
+    if (!line || OF_COMMANDS.includes(code)) return;
     if (typeof retry_after === 'number') {
       this.#timer = setTimeout(() => {
         this.failure = null;
@@ -313,17 +320,21 @@ export abstract class Talk {
     this.#sendFirst();
   }
 
+  #stopsWriting(): void {
+    this.typing = this.rewriting = null;
+    this.#isAnotherDue = false;
+  }
+
   #lost(): void {
     this.state = 'lost';
-    this.isWaiting = false;
-    this.typing = this.rewriting = null;
+    this.#stopsWriting();
   }
 
   #end(code: number): void {
     this.close();
     this.ended = code;
     this.state = 'ended';
-    this.typing = this.rewriting = null;
+    this.#stopsWriting();
     // If the talk doesn't exist, drop the lines waiting to be sent.
     if (code !== CLOSED.nobody) this.restore({ draft: '', whisper: null, lines: [] });
   }

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from './frames';
 import { audienceInShort, lineOf, lineOfHash, merged, type Seating, type TalkLine, updated } from './lines';
 import { linked } from './links';
+import { asBegun, saidSince } from './overtaking';
 import type { Member } from './rooms';
 import { excerpt, matches } from './search';
 import { pathOf, press, takePress, targetOf } from './target';
@@ -46,6 +47,13 @@ describe('lines', () => {
     expect(told(['Ann', 'Ines', 'Wren'])).toEqual({ words: 'Not heard by', names: ['Bob'] });
     expect(told(['Ann', 'Ines'])).toEqual({ words: 'Heard only by', names: ['Ines'] });
     expect(told(['Ann', 'Ines', 'Wren'], true)).toEqual({ words: 'Heard only by', names: ['Ines', 'Wren'] });
+  });
+
+  it('that were said during an answer stand below it, in their order', () => {
+    const said = [line(1), ...[2, 3, 4].map((order) => line(order, { role: 'user' }))];
+    expect(['line-1', 'line-2', 'line-4', null].map((answered) => orders(saidSince(said, answered)))).toEqual([[2, 3, 4], [3, 4], [], []]);
+    expect(orders(saidSince([...said, line(5), line(6, { role: 'user' })], 'line-4'))).toEqual([6]);
+    expect(orders(asBegun([...said, line(5), line(6)], { 'line-3': 5, 'line-4': 5 }))).toEqual([1, 2, 5, 3, 4, 6]);
   });
 
   it('are named by the end of an address', () => {

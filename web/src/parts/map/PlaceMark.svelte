@@ -43,7 +43,7 @@
 
 <div class="place" class:down={!place.up} style:--width="{width}px" style:--mark="{mark}px">
   <span class="drawing"><Landmark kind={landmarkOf(place.place, place.about)} />{#if isTold}<Speaks />{/if}</span>
-  <h2 class:told={isTold} title={place.about}>{place.place}</h2>
+  <h2 class="two-lines" class:told={isTold} title={place.about}>{place.place}</h2>
   {#if width >= JOINED_FROM_PX && place.up && here.some(({ outside }) => !outside)}
     <JoinIn {world} target={{ world, place: place.slug }} where="at {place.place}" look="tiny" />
   {/if}
@@ -85,9 +85,6 @@
   h2 {
     width: max-content;
     max-width: calc(var(--width) * 1.22);
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
     background: var(--map-land);
     border-radius: var(--round-s);
     padding-inline: var(--s1);

@@ -16,7 +16,6 @@
 <style>
   .inline {
     flex: none;
-    margin-right: auto;
     min-height: 1.75rem;
     color: var(--brass);
     font-weight: 500;

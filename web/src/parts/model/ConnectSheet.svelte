@@ -27,7 +27,7 @@
     // The button that was pressed is gone.
     await tick();
     summary?.focus();
-    await worlds.load();
+    await worlds.changed();
   }
 
   const connect = async (request: ConnectRequest): Promise<void> => show(await modelRequests.connect(request));

@@ -59,8 +59,10 @@
 
 <section class="transcript" aria-label="What is said">
   <div class="head">
-    <p class="soft voice">{world.model ? `Model: ${world.model}` : 'Scripted voices'}</p>
-    {#if !world.model}<ConnectButton inline />{/if}
+    <div class="who-speaks">
+      <p class="soft voice">{world.model ? `Model: ${world.model}` : 'Scripted voices'}</p>
+      {#if !world.model}<ConnectButton inline />{/if}
+    </div>
     {@render head?.()}
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
@@ -99,6 +101,7 @@
     grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
   }
   .head {
+    container: head / inline-size;
     position: relative;
     display: flex;
     align-items: center;
@@ -108,14 +111,29 @@
     border-bottom: 1px solid var(--line);
     font-size: var(--text-xs);
   }
-  .voice {
+  .who-speaks {
     flex: 1;
+    display: flex;
+    align-items: center;
+    gap: 0 var(--s3);
+    min-width: 0;
+  }
+  .voice {
+    max-width: 100%;
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  .voice:has(+ :global(.inline)) {
-    flex: 0 1 auto;
+  /* Too narrow for all four in a row. It doesn't depend on who is talking, so that nothing jumps. */
+  @container head (width < 25rem) {
+    .who-speaks {
+      flex-direction: column;
+      align-items: start;
+      line-height: 1.15;
+    }
+    .who-speaks :global(.inline) {
+      margin-block: -0.4rem;
+    }
   }
   .skip {
     flex: none;

@@ -2,7 +2,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime } from '../../lib/format';
   import type { FoundLine } from '../../lib/talks/found';
-  import { plainOf } from '../../lib/talks/marks';
+  import { plainOf } from '../../lib/markdown/plain';
   import { excerpt } from '../../lib/talks/search';
 
   let { lines, query }: { lines: readonly FoundLine[]; query: string } = $props();

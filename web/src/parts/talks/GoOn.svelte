@@ -4,7 +4,7 @@
   import { ago, fullTime } from '../../lib/format';
   import { me } from '../../lib/me.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
-  import { plainOf } from '../../lib/talks/marks';
+  import { plainOf } from '../../lib/markdown/plain';
   import { askNews, type News } from '../../lib/talks/meanwhile';
   import { worlds } from '../../lib/worlds.svelte';
   import TalkFace from './TalkFace.svelte';

@@ -26,7 +26,7 @@
 </script>
 
 <Sheet title="Who knows this?" about="Everybody knows only what they were there to hear" {onclose}>
-  <blockquote class="speech" dir="auto"><Words text={line.text} /></blockquote>
+  <blockquote class="speech" dir="auto"><Words text={line.text} isAnswer={line.role === 'ai'} /></blockquote>
   <dl>
     <dt class="soft">Said by</dt>
     <dd>{seating?.from ?? (line.role === 'ai' ? company.name : 'You')}</dd>

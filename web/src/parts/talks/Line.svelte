@@ -20,11 +20,13 @@
     text: string;
     /** `typing`: a character is writing it; `unsent`: the server does not have it yet. */
     stage?: 'said' | 'typing' | 'unsent';
+    /** More of its text is coming. */
+    isGrowing?: boolean;
     /** Content shown instead of its text, and below it. */
     editor?: Snippet | undefined;
     children?: Snippet;
   }
-  let { id, isMarked = false, by, name, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', editor, children }: Props = $props();
+  let { id, isMarked = false, by, name, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', isGrowing = false, editor, children }: Props = $props();
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -45,7 +47,7 @@
     {:else if stage === 'typing' && text === ''}
       <TypingDots />
     {:else}
-      <p class="words" class:speech={by === 'ai'} dir="auto"><Words {text} /></p>
+      <div class="words" class:speech={by === 'ai'} dir="auto" aria-busy={isGrowing}><Words {text} isAnswer={by === 'ai'} {isGrowing} /></div>
     {/if}
     {#if children}<div class="under soft">{@render children()}</div>{/if}
   </div>

@@ -6,8 +6,10 @@
   import { router } from '../../lib/router.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
+  import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
+  import ConnectButton from '../model/ConnectButton.svelte';
   import Names from '../Names.svelte';
   import HelpNote from './HelpNote.svelte';
   import Introduction from './Introduction.svelte';
@@ -31,7 +33,7 @@
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
-  const last = $derived(talk.lines.findLast(({ isDeleted }) => !isDeleted));
+  const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted }) => !isDeleted));
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
   const today = $derived(new Date(clock.now).setHours(0, 0, 0, 0) + DAY_MS / 2);
@@ -76,12 +78,13 @@
     isWhisper={seating?.isWhisper}
     text={anew || line.text}
     stage={anew === '' ? 'unsent' : 'said'}
+    isGrowing={anew !== null}
     editor={wanted?.what === 'edit' && wanted.line.id === line.id ? editor : undefined}
   >
     {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
-    {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span>{/if}
+    {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span> <ConnectButton inline />{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
     </button>
@@ -100,16 +103,18 @@
     {/if}
     {#if !one.isDeleted}{@render said(one)}{/if}
   {/snippet}
-  {#snippet ending()}
+  {#snippet typing()}
     {#if talk.typing}
       {@const { seat, text } = talk.typing}
       {@const name = table?.memberAt(seat)?.name ?? company.name}
-      <Line by="ai" {name} {isMixed} {text} stage="typing">
+      <Line by="ai" {name} {isMixed} {text} stage="typing" isGrowing>
         {#snippet face()}{@render faceOf(seat, name, 'ai')}{/snippet}
       </Line>
     {/if}
+  {/snippet}
+  {#snippet ending()}
     {#each talk.unsent as { id, content, whisper } (id)}
-      <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">{talk.isWaiting ? 'follows this answer' : 'on its way'}</Line>
+      <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
     {/each}
     {#if talk.trouble}
       <li class="trouble">

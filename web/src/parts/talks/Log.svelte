@@ -5,17 +5,19 @@
   import { plainly } from '../../lib/api/plain';
   import { router } from '../../lib/router.svelte';
   import { anchorOf, lineOfHash, type TalkLine } from '../../lib/talks/lines';
+  import { asBegun, saidSince } from '../../lib/talks/overtaking';
   import type { Talk } from '../../lib/talks/talk.svelte';
   import { LineWindow, STEP } from '../../lib/talks/window.svelte';
 
   interface Props {
     talk: Talk;
-    /** The items before the first line, of each line (with the one before it), and after the latest. */
+    /** The items before the first line, of each line (with the one before it), of the answer that is being written, and after the latest. */
     beginning: Snippet;
     line: Snippet<[TalkLine, TalkLine | undefined]>;
+    typing: Snippet;
     ending: Snippet;
   }
-  let { talk, beginning, line, ending }: Props = $props();
+  let { talk, beginning, line, typing, ending }: Props = $props();
 
   /** The distance from the end that counts as the end, and the distance from an edge at which more lines load. */
   const NEAR_PX = 80;
@@ -32,6 +34,16 @@
   let heights = [0, 0];
 
   const shown = $derived(talk.lines.slice(view.start, view.end));
+  const before = $derived(new Map(shown.map(({ id }, at) => [id, talk.lines[view.start + at - 1]])));
+  const isTyping = $derived(talk.typing !== null && view.isAtEnd);
+  const answered = $derived(talk.typing?.answers ?? null);
+  /** Null stands for the answer that is being written. In one list with the lines, neither is drawn anew for the other. */
+  const items = $derived.by(() => {
+    const lines: (TalkLine | null)[] = asBegun(shown, talk.overtakers);
+    if (!isTyping) return lines;
+    const later = saidSince(shown, answered);
+    return [...lines.slice(0, lines.length - later.length), null, ...later];
+  });
   const isAtStart = $derived(view.start === 0 && !talk.hasEarlier);
   const wanted = $derived(lineOfHash(router.hash));
 
@@ -82,9 +94,9 @@
     if (!list) return;
     const { top } = list.getBoundingClientRect();
     const anchor = [...list.querySelectorAll('li[id]')].find((item) => item.getBoundingClientRect().bottom > top);
-    const before = anchor?.getBoundingClientRect().top ?? 0;
+    const topBefore = anchor?.getBoundingClientRect().top ?? 0;
     flushSync(change);
-    if (anchor?.isConnected) list.scrollTop += anchor.getBoundingClientRect().top - before;
+    if (anchor?.isConnected) list.scrollTop += anchor.getBoundingClientRect().top - topBefore;
   }
 
   /** False if lines were already loading, or failed to load. */
@@ -144,8 +156,8 @@
       {:else}
         <li class="more"><button type="button" class="button small" onclick={() => pressed(showEarlier)}>{isLoading ? 'One moment …' : 'Earlier lines'}</button></li>
       {/if}
-      {#each shown as one, at (one.id)}
-        {@render line(one, shown[at - 1] ?? talk.lines[view.start - 1])}
+      {#each items as one (one?.id ?? 'typing')}
+        {#if one}{@render line(one, before.get(one.id))}{:else}{@render typing()}{/if}
       {/each}
       {#if view.isAtEnd}
         {@render ending()}

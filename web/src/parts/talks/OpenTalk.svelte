@@ -70,8 +70,6 @@
   const toTalks = { action: 'Your talks', onaction: () => router.go(to.talks()) };
 </script>
 
-<svelte:window onpagehide={() => talk?.sendWaiting()} />
-
 {#if talk?.ended === CLOSED.nobody}
   <Notice level={1} urgent title="You are signed out" text="Sign in again, and the talk goes on where it was." action="Sign in" onaction={() => me.forget()} />
 {:else if isNobody || (talk?.state === 'ended' && !isOver)}

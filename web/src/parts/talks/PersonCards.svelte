@@ -1,6 +1,6 @@
 <script lang="ts">
   import { names, plural } from '../../lib/format';
-  import { plainOf } from '../../lib/talks/marks';
+  import { plainOf } from '../../lib/markdown/plain';
   import type { Person } from '../../lib/talks/people';
   import { press } from '../../lib/talks/target';
   import Face from '../Face.svelte';

@@ -3,7 +3,7 @@
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
   import { gallery } from '../../lib/talks/gallery.svelte';
-  import { plainOf } from '../../lib/talks/marks';
+  import { plainOf } from '../../lib/markdown/plain';
   import { worlds } from '../../lib/worlds.svelte';
   import SignIn from '../you/SignIn.svelte';
   import Gallery from './Gallery.svelte';

@@ -2,7 +2,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, moment } from '../../lib/format';
   import type { ListedTalk } from '../../lib/talks/list.svelte';
-  import { plainOf } from '../../lib/talks/marks';
+  import { plainOf } from '../../lib/markdown/plain';
   import TalkFace from './TalkFace.svelte';
 
   /** `current` is the id of the one that is open. */

@@ -1,14 +1,26 @@
 <script lang="ts">
-  import { spansOf } from '../../lib/talks/marks';
+  import { readTyped } from '../../lib/markdown/blocks';
+  import { GrowingText } from '../../lib/markdown/growing';
+  import { paced } from '../../lib/markdown/paced.svelte';
+  import Blocks from '../markdown/Blocks.svelte';
+  import Spans from '../markdown/Spans.svelte';
 
-  let { text }: { text: string } = $props();
+  interface Props {
+    text: string;
+    /** A character's words are Markdown; a person's stay as typed. */
+    isAnswer: boolean;
+    /** More of it is coming. Screen readers get it when it is whole, so until then nothing in it is a stop for Tab. */
+    isGrowing?: boolean;
+  }
+  let { text, isAnswer, isGrowing = false }: Props = $props();
+
+  const growing = new GrowingText();
+  const shown = paced(
+    () => text,
+    () => isGrowing,
+  );
+  const shownText = $derived(shown.text);
+  const blocks = $derived(growing.blocksOf(shownText));
 </script>
 
-{#each spansOf(text) as { text: part, mark }, at (at)}{#if mark === 'action'}<em>{part}</em>{:else if mark === 'stress'}<strong>{part}</strong>{:else}{part}{/if}{/each}
-
-<style>
-  em {
-    font-style: italic;
-    color: color-mix(in srgb, currentColor 78%, transparent);
-  }
-</style>
+{#if isAnswer}<Blocks {blocks} tabindex={isGrowing ? -1 : 0} />{:else}<Spans spans={readTyped(text)} />{/if}

@@ -1,1 +1,0 @@
-import{In as e,Ln as t,jn as n,un as r}from"./index-DlwOW_ef.js";import{t as i}from"./Wall-DkLFtnP2.js";function a(a,o){t(o,!0);{let e=n(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(e)}})}e()}export{a as default};

@@ -1,1 +1,0 @@
-var e=/(\*{1,2})([^\s*](?:[^*\n]*[^\s*])?)\1/g;function t(t){let n=[],r=0;for(let{0:i,1:a,2:o=``,index:s}of t.matchAll(e))n.push({text:t.slice(r,s),mark:null},{text:o,mark:a===`*`?`action`:`stress`}),r=s+i.length;return n.push({text:t.slice(r),mark:null}),n.filter(({text:e})=>e!==``)}var n=e=>t(e).map(({text:e})=>e).join(``);export{t as n,n as t};

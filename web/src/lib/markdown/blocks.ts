@@ -1,0 +1,166 @@
+// Markdown as the page draws it. `marked` reads the text; nothing here is ever HTML, and what the page won't draw
+// stays as it was written.
+
+import { Lexer, type MarkedToken, type Token, Tokenizer, type Tokens } from 'marked';
+import { hideArithmetic, showArithmetic } from './arithmetic';
+
+export type Span =
+  | { kind: 'text'; text: string }
+  | { kind: 'code'; text: string }
+  | { kind: 'em' | 'strong' | 'del'; spans: Span[] }
+  | { kind: 'link'; href: string; title: string | null; isPicture: boolean; spans: Span[] };
+
+export interface Item {
+  /** As written; null in a list with bullets. */
+  number: number | null;
+  blocks: Block[];
+}
+
+export type Row = Span[][];
+
+export type Block =
+  | { kind: 'paragraph'; spans: Span[] }
+  | { kind: 'heading'; depth: number; spans: Span[] }
+  | { kind: 'code'; language: string; text: string }
+  | { kind: 'quote'; blocks: Block[] }
+  | { kind: 'list'; items: Item[] }
+  | { kind: 'table'; align: Tokens.Table['align']; head: Row; rows: Row[] }
+  | { kind: 'rule' };
+
+/** A block, with the text that it was read from. Blank lines give no block. */
+export interface ReadBlock {
+  block: Block | null;
+  source: string;
+  /** Of a list, the text of each item; of a table, each line. */
+  parts: string[];
+}
+
+/** What is nested deeper leaves no room for words, and stays as written. */
+const DEPTH_MAX = 12;
+const SCHEMES = ['http:', 'https:', 'mailto:'];
+
+/** HTML is text like any other. So is `[1]: address`, which would vanish, and change blocks that are already drawn. */
+class WithoutHtml extends Tokenizer {
+  override html = () => undefined;
+  override tag = () => undefined;
+  override def = () => undefined;
+}
+
+const newLexer = (): Lexer => new Lexer({ gfm: true, tokenizer: new WithoutHtml() });
+const asWritten = (text: string): Span => ({ kind: 'text', text: showArithmetic(text) });
+const known = (tokens: Token[]): MarkedToken[] => tokens as MarkedToken[];
+
+/** The blocks of a text whose lines end with `\n` alone. */
+export function readBlocks(text: string): ReadBlock[] {
+  try {
+    return known(newLexer().lex(hideArithmetic(text))).map((token) => ({
+      block: blockOf(token, 0),
+      source: showArithmetic(token.raw),
+      parts: partsOf(token).map(showArithmetic),
+    }));
+  } catch {
+    // Marks that are nested thousands deep exhaust the stack.
+    return [{ block: { kind: 'paragraph', spans: [asWritten(text)] }, source: text, parts: [] }];
+  }
+}
+
+/** What a person wrote: every character as typed, but for the asterisks of *actions* and **stress**. */
+export function readTyped(text: string): Span[] {
+  const typed = (tokens: Token[], depth: number): Span[] =>
+    known(tokens).map((token) =>
+      (token.type === 'em' || token.type === 'strong') && token.raw.startsWith('*') && depth < DEPTH_MAX
+        ? { kind: token.type, spans: typed(token.tokens, depth + 1) }
+        : asWritten(token.raw),
+    );
+  // A mark stays within its line, so that asterisks far apart are not taken for a pair.
+  return text.split(/(\n+)/).flatMap((line) => (line.includes('*') ? typed(newLexer().inlineTokens(hideArithmetic(line)), 0) : asWritten(line)));
+}
+
+function partsOf(token: MarkedToken): string[] {
+  if (token.type === 'list') return token.items.map(({ raw }) => raw);
+  return token.type === 'table' ? token.raw.split(/(?<=\n)/) : [];
+}
+
+const blocksOf = (tokens: Token[], depth: number): Block[] => known(tokens).flatMap((token) => blockOf(token, depth) ?? []);
+
+function blockOf(token: MarkedToken, depth: number): Block | null {
+  if (token.type === 'space' || token.type === 'checkbox') return null;
+  if (depth >= DEPTH_MAX) return { kind: 'paragraph', spans: [asWritten(token.raw)] };
+  switch (token.type) {
+    case 'heading':
+      return { kind: 'heading', depth: token.depth, spans: spansOf(token.tokens) };
+    case 'code':
+      return { kind: 'code', language: showArithmetic(token.lang ?? ''), text: showArithmetic(token.text) };
+    case 'blockquote':
+      return { kind: 'quote', blocks: blocksOf(token.tokens, depth + 1) };
+    case 'list':
+      return { kind: 'list', items: token.items.map((item) => itemOf(item, depth + 1)) };
+    case 'table':
+      return tableOf(token);
+    case 'hr':
+      return { kind: 'rule' };
+    case 'paragraph':
+    case 'text':
+      return { kind: 'paragraph', spans: spansOf(token.tokens ?? [token]) };
+    default:
+      return { kind: 'paragraph', spans: [asWritten(token.raw)] };
+  }
+}
+
+function itemOf({ raw, tokens, task, checked }: Tokens.ListItem, depth: number): Item {
+  const number = /^\s*(\d+)/.exec(raw)?.[1];
+  const blocks = blocksOf(tokens, depth);
+  if (task && blocks[0]?.kind === 'paragraph') blocks[0].spans.unshift(asWritten(checked ? '☑ ' : '☐ '));
+  return { number: number === undefined ? null : Number(number), blocks };
+}
+
+function tableOf({ raw, align, header, rows }: Tokens.Table): Block {
+  const cellsOf = (cells: Tokens.TableCell[]): Row => cells.map(({ tokens }) => spansOf(tokens));
+  const lines = raw.split('\n').slice(2);
+  // Markdown drops the cells that the head has no column for.
+  const surplusOf = (line = ''): Row =>
+    line
+      .trim()
+      .replace(/^\||(?<!\\)\|$/g, '')
+      .split(/(?<!\\)\|/)
+      .slice(header.length)
+      .map((cell) => [asWritten(cell.trim())]);
+  return { kind: 'table', align, head: cellsOf(header), rows: rows.map((row, at) => [...cellsOf(row), ...surplusOf(lines[at])]) };
+}
+
+function spansOf(tokens: Token[], depth = 0, isInLink = false): Span[] {
+  return known(tokens).flatMap((token): Span | Span[] => {
+    if (depth >= DEPTH_MAX) return asWritten(token.raw);
+    switch (token.type) {
+      case 'em':
+      case 'strong':
+        return { kind: token.type, spans: spansOf(token.tokens, depth + 1, isInLink) };
+      case 'del':
+        // One tilde is a range, as in "5~10", or a tone of voice.
+        return token.raw.startsWith('~~')
+          ? { kind: 'del', spans: spansOf(token.tokens, depth + 1, isInLink) }
+          : [asWritten('~'), ...spansOf(token.tokens, depth + 1, isInLink), asWritten('~')];
+      case 'codespan':
+        return { kind: 'code', text: showArithmetic(token.text) };
+      case 'link':
+      case 'image':
+        return isInLink ? spansOf(token.tokens, depth + 1, true) : linkOf(token, depth + 1);
+      case 'br':
+        return asWritten('\n');
+      case 'escape':
+        return asWritten(token.text);
+      case 'checkbox':
+        return [];
+      default:
+        return asWritten(token.raw);
+    }
+  });
+}
+
+/** A picture is a link to it, since drawing it would tell its host who reads the talk. */
+function linkOf(token: Tokens.Link | Tokens.Image, depth: number): Span {
+  const href = showArithmetic(token.href);
+  if (!URL.canParse(href) || !SCHEMES.includes(new URL(href).protocol)) return asWritten(token.raw);
+  const spans = token.text.trim() === '' ? [asWritten(href)] : spansOf(token.tokens, depth, true);
+  return { kind: 'link', href: new URL(href).href, title: token.title ? showArithmetic(token.title) : null, isPicture: token.type === 'image', spans };
+}

@@ -1,0 +1,134 @@
+<script lang="ts">
+  import type { Block, Item, Row } from '../../lib/markdown/blocks';
+  import Code from './Code.svelte';
+  import Spans from './Spans.svelte';
+
+  /** `tabindex` is that of everything in them that takes the focus. */
+  let { blocks, tabindex }: { blocks: readonly Block[]; tabindex: number } = $props();
+
+  /** Items count on from the first where all have its number, and otherwise have their own, as in a countdown. */
+  const valueOf = (item: Item, first: number | null): number | null => (item.number === first ? null : item.number);
+</script>
+
+{#snippet list(items: readonly Item[])}
+  {@const first = items[0]?.number ?? null}
+  <svelte:element this={first === null ? 'ul' : 'ol'} start={first} style:--digits={String(items.at(-1)?.number ?? 0).length}>
+    {#each items as item}<li dir="auto" value={valueOf(item, first)}>{@render all(item.blocks)}</li>{/each}
+  </svelte:element>
+{/snippet}
+
+{#snippet row(cells: Row, tag: 'th' | 'td', align: readonly (string | null)[])}
+  <tr>
+    {#each cells as spans, at}
+      <svelte:element this={spans.length > 0 ? tag : 'td'} style:text-align={align[at]}><Spans {spans} {tabindex} /></svelte:element>
+    {/each}
+  </tr>
+{/snippet}
+
+<!-- An item or a quote takes its direction from its first words, but not from words that have a `dir` of their own. -->
+{#snippet all(parts: readonly Block[], dir?: 'auto')}
+  {#each parts as block, at}
+    {at > 0 ? '\n\n' : ''}{#if block.kind === 'paragraph'}
+      <p {dir}><Spans spans={block.spans} {tabindex} /></p>
+    {:else if block.kind === 'heading'}
+      <!-- Whatever its size, it stands right below the talk's title in the page's outline. -->
+      <h2 {dir} data-depth={block.depth}><Spans spans={block.spans} {tabindex} /></h2>
+    {:else if block.kind === 'code'}
+      <Code language={block.language} text={block.text} {tabindex} />
+    {:else if block.kind === 'quote'}
+      <blockquote dir="auto">{@render all(block.blocks)}</blockquote>
+    {:else if block.kind === 'list'}
+      {@render list(block.items)}
+    {:else if block.kind === 'table'}
+      <!-- A region that scrolls must be reachable by keyboard. -->
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <div class="wide" dir="auto" {tabindex}>
+        <table>
+          <thead>{@render row(block.head, 'th', block.align)}</thead>
+          <tbody>{#each block.rows as cells}{@render row(cells, 'td', block.align)}{/each}</tbody>
+        </table>
+      </div>
+    {:else}
+      <hr />
+    {/if}
+  {/each}
+{/snippet}
+
+<div class="blocks">{@render all(blocks, 'auto')}</div>
+
+<style>
+  .blocks {
+    white-space: normal;
+    unicode-bidi: isolate;
+  }
+  :is(.blocks, blockquote) > :global(* + *) {
+    margin-top: 0.6em;
+  }
+  li > :global(* + *),
+  li + li {
+    margin-top: 0.2em;
+  }
+  p,
+  h2,
+  th,
+  td {
+    unicode-bidi: plaintext;
+  }
+  p {
+    white-space: pre-wrap;
+  }
+  h2 {
+    font-size: 1em;
+    font-weight: 600;
+    line-height: 1.25;
+  }
+  h2[data-depth='1'] {
+    font-size: 1.3em;
+  }
+  h2[data-depth='2'] {
+    font-size: 1.15em;
+  }
+  .blocks ul {
+    list-style: disc;
+  }
+  .blocks ul ul {
+    list-style: circle;
+  }
+  .blocks ol {
+    list-style: decimal;
+  }
+  li {
+    margin-inline-start: calc(0.75em + var(--digits) * 0.55em);
+  }
+  blockquote {
+    margin: 0;
+    padding-inline-start: var(--s3);
+    border-inline-start: 2px solid color-mix(in srgb, currentColor 30%, transparent);
+  }
+  hr {
+    margin-bottom: 0;
+    border: 0;
+    border-top: 1px solid color-mix(in srgb, currentColor 25%, transparent);
+  }
+  .wide {
+    overflow-x: auto;
+    scrollbar-width: thin;
+  }
+  /* Words stay whole, and the table scrolls. */
+  table {
+    border-collapse: collapse;
+    font-size: 0.9em;
+    overflow-wrap: normal;
+  }
+  th,
+  td {
+    padding: var(--s1) var(--s2);
+    border: 1px solid color-mix(in srgb, currentColor 20%, transparent);
+    text-align: start;
+    vertical-align: top;
+  }
+  th {
+    background: color-mix(in srgb, currentColor 5%, transparent);
+    font-weight: 600;
+  }
+</style>

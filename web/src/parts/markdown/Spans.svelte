@@ -1,0 +1,50 @@
+<script lang="ts">
+  import Image from '@lucide/svelte/icons/image';
+  import type { Span } from '../../lib/markdown/blocks';
+
+  /** `tabindex` is that of its links. */
+  let { spans, tabindex }: { spans: readonly Span[]; tabindex?: number | undefined } = $props();
+</script>
+
+<!-- No space may come between the parts: it would be shown. -->
+{#snippet all(parts: readonly Span[])}
+  {#each parts as span}
+    {#if span.kind === 'text'}
+      {span.text}
+    {:else if span.kind === 'code'}
+      <code dir="ltr">{span.text}</code>
+    {:else if span.kind === 'link'}
+      <a href={span.href} title={span.title} target="_blank" rel="noopener noreferrer" {tabindex}
+        >{#if span.isPicture}<Image size="1em" role="img" aria-label="Picture:" />{/if}{@render all(span.spans)}</a
+      >
+    {:else}
+      <svelte:element this={span.kind}>{@render all(span.spans)}</svelte:element>
+    {/if}
+  {/each}
+{/snippet}
+
+{@render all(spans)}
+
+<style>
+  em {
+    font-style: italic;
+    color: color-mix(in srgb, currentColor 78%, transparent);
+  }
+  /* Paler again, it could not be read. */
+  em em {
+    color: inherit;
+  }
+  code {
+    padding: 0.1em 0.3em;
+    border-radius: var(--round-s);
+    background: color-mix(in srgb, currentColor 8%, transparent);
+    font: 0.8em var(--mono);
+  }
+  a {
+    text-decoration-color: currentColor;
+  }
+  a :global(svg) {
+    margin-inline-end: 0.25em;
+    vertical-align: -0.125em;
+  }
+</style>
