@@ -4,9 +4,13 @@ use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, com
 use parlor_dialect::llm::Provider;
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
 use reqwest::Method;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use serde_json::{Value, json};
+use std::io::{Read, Write};
 use std::os::unix::fs::PermissionsExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use tokio::net::TcpSocket;
 
 const MARK: &str = "Quillwort";
@@ -371,4 +375,91 @@ async fn a_world_that_is_opened_later_uses_the_model_and_those_that_stay_scripte
         requests.iter().any(|asked| asked.schema.is_some())
     })
     .await;
+}
+
+#[tokio::test]
+async fn the_operator_reads_the_providers_own_words_and_a_caller_does_not() {
+    const WORDS: &str = "You have reached your specified API usage limits";
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let server = scratch.up(&[]).await;
+    let api = server.api().await;
+    let choice = choice(&provider, Provider::Anthropic);
+    connect(&api, &choice).await.expect(200);
+    provider.fail_where(|asked| {
+        let message = format!("{WORDS}, {FAKE_KEY}. You sent {}", asked.user);
+        Some(Fault::Says(400, json!({"error": {"message": message}})))
+    });
+
+    let line = json!({ "role": "user", "content": "My neighbour keeps eleven ferrets." });
+    let body = json!({ "model": "friends/ross", "messages": [line] });
+    let called = ask(&api, Method::POST, "/v1/chat/completions", &body).await;
+    let tested = ask(&api, Method::POST, "/api/model/test", &choice).await;
+    let doctor = scratch.parlor(&["doctor"]).await.out;
+
+    assert!(!called.text.contains(WORDS), "{}", called.text);
+    for shown in [&tested.text, &doctor, &server.log_with(WORDS).await] {
+        assert!(shown.contains(WORDS), "{shown}");
+        assert!(!shown.contains(FAKE_KEY) && !shown.contains("ferrets"));
+    }
+    assert_eq!(tested.expect(422)["fault"], "budget_spent");
+}
+
+/// Makes an authority, `ca.pem`, and lists one model at the port that it returns, with a certificate from it.
+fn list_with_private_authority(directory: &Path) -> u16 {
+    let commands = "set -e
+        key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2'
+        openssl req -x509 $key -subj /CN=authority -keyout ca.key -out ca.pem
+        openssl req -x509 $key -subj /CN=server -addext subjectAltName=IP:127.0.0.1 \
+            -addext basicConstraints=critical,CA:FALSE -CA ca.pem -CAkey ca.key -keyout own.key -out own.pem";
+    let mut shell = std::process::Command::new("sh");
+    let made = shell.args(["-c", commands]).current_dir(directory).output();
+    assert!(made.unwrap().status.success());
+    let own = CertificateDer::from_pem_file(directory.join("own.pem")).unwrap();
+    let key = PrivateKeyDer::from_pem_file(directory.join("own.key")).unwrap();
+    parlor_dialect::llm::install_tls();
+    let config = rustls::ServerConfig::builder().with_no_client_auth();
+    let config = Arc::new(config.with_single_cert(vec![own], key).unwrap());
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = listener.local_addr().unwrap().port();
+    std::thread::spawn(move || {
+        for socket in listener.incoming().flatten() {
+            let connection = rustls::ServerConnection::new(config.clone()).unwrap();
+            let mut stream = rustls::StreamOwned::new(connection, socket);
+            if stream.read(&mut [0; 4_096]).is_ok() {
+                let answer = b"HTTP/1.1 200 OK\r\ncontent-length: 14\r\n\r\n[{\"id\":\"own\"}]";
+                stream.write_all(answer).unwrap();
+            }
+        }
+    });
+    port
+}
+
+#[tokio::test]
+async fn a_private_authority_is_trusted_once_it_is_named() {
+    let directory = tempfile::tempdir().unwrap();
+    let port = list_with_private_authority(directory.path());
+    let access = json!({ "provider": "openai", "address": format!("https://127.0.0.1:{port}/v1") });
+    let file = directory.path().join("ca.pem");
+    for (variables, expected) in [
+        (vec![], "name that authority's file in SSL_CERT_FILE"),
+        (vec![("SSL_CERT_FILE", file.to_str().unwrap())], "[\"own\"]"),
+        (
+            vec![("SSL_CERT_DIR", directory.path().to_str().unwrap())],
+            "[\"own\"]",
+        ),
+    ] {
+        let scratch = Scratch::friends(Setting::Embedded).await;
+        let server = up_with(&scratch, &variables, &[]).await;
+
+        let listed = ask(
+            &server.api().await,
+            Method::POST,
+            "/api/model/list",
+            &access,
+        )
+        .await;
+
+        assert!(listed.text.contains(expected), "{}", listed.text);
+    }
 }

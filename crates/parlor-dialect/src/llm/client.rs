@@ -18,6 +18,7 @@ use std::time::{Duration, Instant};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use metrics::{Label, counter, histogram};
+use parking_lot::Mutex;
 use parlor_model::{Clock, Dice, Roll, TokenCount};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use parlor_ports::{exemplar, metric};
@@ -27,8 +28,10 @@ use super::keys::ProviderKeys;
 use super::listing;
 use super::options::ClientOptions;
 use super::spec::NamedModel;
-use super::tokens::estimate;
 use super::transport::{AttemptError, NextAttempt, Reply, Transport};
+
+/// How long the same words of a provider are not logged again.
+const SAID_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// What all clients of a process are built from.
 pub(super) struct ClientSetup {
@@ -60,6 +63,8 @@ pub(super) struct Client {
     setup: Arc<ClientSetup>,
     /// Counts calls, so that each gets its own dice.
     calls: AtomicU64,
+    /// What the provider said last about a failure, and when that was logged.
+    logged: Mutex<Option<(String, Instant)>>,
 }
 
 impl Client {
@@ -73,6 +78,7 @@ impl Client {
             gate: Arc::clone(gate),
             setup: Arc::clone(setup),
             calls: AtomicU64::new(0),
+            logged: Mutex::default(),
         })
     }
 
@@ -108,11 +114,26 @@ impl Client {
         };
         counter!(metric::MODEL_CALLS, self.labels(&[("outcome", outcome)])).increment(1);
         exemplar::here(|| histogram!(metric::MODEL_SECONDS, self.labels(&[])).record(elapsed));
-        if let Ok(reply) = result {
-            for (direction, tokens) in [("in", reply.spent.read), ("out", reply.spent.written)] {
-                let labels = self.labels(&[("direction", direction)]);
-                counter!(metric::MODEL_TOKENS, labels).increment(tokens);
-            }
+        let spent = result
+            .as_ref()
+            .map_or_else(|error| error.spent, |reply| reply.spent);
+        for (direction, tokens) in [("in", spent.read), ("out", spent.written)] {
+            let labels = self.labels(&[("direction", direction)]);
+            counter!(metric::MODEL_TOKENS, labels).increment(tokens);
+        }
+    }
+
+    /// Logs the provider's own words. They are not part of the error's message, which goes to many places.
+    fn log_words(&self, error: &ModelError) {
+        let Some(said) = &error.provider_said else {
+            return;
+        };
+        let mut logged = self.logged.lock();
+        let is_recent =
+            |(last, at): &(String, Instant)| last == said && at.elapsed() < SAID_AGAIN_AFTER;
+        if !logged.as_ref().is_some_and(is_recent) {
+            *logged = Some((said.clone(), Instant::now()));
+            tracing::warn!(fault = %error.kind, %error, provider_said = said, "a request to a model failed");
         }
     }
 }
@@ -123,18 +144,17 @@ impl Model for Client {
         &self.transport.name
     }
 
-    /// One more than configured, because a model may need a second request with a higher token limit.
+    /// One more than configured, because a model may need a second request with more tokens or less reasoning.
     fn attempts_max(&self) -> u32 {
         self.setup.options.attempts_max.saturating_add(1)
     }
 
     fn habits(&self) -> ModelHabits {
-        self.transport.accepted.lock().habits(&self.transport.model)
+        self.transport.habits(self.setup.clock.now())
     }
 
     async fn context_tokens(&self) -> Option<u32> {
-        let Transport { model, http, .. } = &self.transport;
-        self.transport.context.of(model, http).await
+        self.transport.context_tokens(self.setup.clock.now()).await
     }
 
     async fn complete(
@@ -149,11 +169,15 @@ impl Model for Client {
             request,
             started: Instant::now(),
             requests: 0,
+            spent: TokenCount::default(),
             waits: self.setup.dice.roll(&format!("waits of call {number}")),
         };
         let result = call.run(sink).await;
-        let requests = call.requests;
-        let result = result.map_err(|error| ModelError { requests, ..error });
+        let result = result.map_err(|error| ModelError {
+            requests: call.requests,
+            spent: call.spent,
+            ..error
+        });
         let took = call.started.elapsed();
         self.count(&result, took);
         if let Some(span) = span {
@@ -208,6 +232,8 @@ struct ModelCall<'a> {
     started: Instant,
     /// Requests made so far.
     requests: u32,
+    /// The tokens of those that failed.
+    spent: TokenCount,
     waits: Roll,
 }
 
@@ -229,13 +255,19 @@ impl ModelCall<'_> {
                 Err(failure) => failure,
             };
             let error = failure.error;
+            self.spent += error.spent;
+            // What is mended has been logged with its remedy.
+            if failure.next != NextAttempt::Amended && error.kind != ModelFault::TooLong {
+                self.client.log_words(&error);
+            }
+            let may_go_on = self.requests < requests_max && !self.left().is_zero();
             let wait = match failure.next {
-                NextAttempt::WithoutSetting => {
+                NextAttempt::Amended => {
                     self.requests -= 1;
                     Some(Duration::ZERO)
                 }
-                NextAttempt::WithRoom if self.requests < requests_max => Some(Duration::ZERO),
-                NextAttempt::WithRoom | NextAttempt::Never => None,
+                NextAttempt::AtOnce if may_go_on => Some(Duration::ZERO),
+                NextAttempt::AtOnce | NextAttempt::Never => None,
                 NextAttempt::AsUsual => {
                     attempts += 1;
                     let is_last = attempts >= attempts_max || self.requests >= requests_max;
@@ -246,7 +278,7 @@ impl ModelCall<'_> {
             if !sink.as_mut().is_none_or(|sink| sink.restart()) {
                 return Err(error);
             }
-            if failure.next != NextAttempt::WithoutSetting {
+            if failure.next != NextAttempt::Amended {
                 let labels = self.client.labels(&[("fault", error.kind.as_str())]);
                 counter!(metric::MODEL_RETRIES, labels).increment(1);
             }
@@ -276,7 +308,12 @@ impl ModelCall<'_> {
             .transport
             .send(self.request, sink, self.left(), client.setup.clock.now())
             .await;
-        admission.settle(is_up(&result));
+        admission.settle(
+            result
+                .as_ref()
+                .err()
+                .is_none_or(|failure| failure.is_provider_up),
+        );
         gate.report_state();
         result
     }
@@ -306,26 +343,15 @@ impl ModelCall<'_> {
     }
 
     fn completion(&self, reply: Reply) -> Completion {
-        let asked = || self.request.tokens() as u64;
-        let written = || estimate(&reply.text) as u64;
-        let tokens = TokenCount::new(
-            reply.tokens_in.unwrap_or_else(asked),
-            reply.tokens_out.unwrap_or_else(written),
-        );
+        let mut spent = self.spent;
+        spent += reply.tokens;
         Completion {
-            tokens,
-            spent: tokens,
+            tokens: reply.tokens,
+            spent,
             text: reply.text,
             is_cut: reply.is_cut,
             attempts: self.requests,
             elapsed: self.started.elapsed(),
         }
     }
-}
-
-/// True when the provider is up, whatever it answered.
-fn is_up(result: &Result<Reply, AttemptError>) -> bool {
-    use ModelFault::{ServerError, Timeout, Unreachable};
-    let fault = result.as_ref().err().map(|failure| failure.error.kind);
-    !matches!(fault, Some(ServerError | Timeout | Unreachable))
 }

@@ -15,8 +15,11 @@ const UNKNOWN_FOR: Duration = Duration::from_secs(30);
 const BODY_BYTES_MAX: usize = 8 << 20;
 /// Ollama allocates memory for the whole requested context, and reports only the model's trained size.
 const OLLAMA_TOKENS_MAX: u32 = 32_768;
-/// The field names used by vLLM, OpenRouter, Groq, Mistral, llama.cpp, Anthropic and Gemini.
-const NAMES: [&str; 7] = [
+/// What LM Studio loads a model with by default.
+const LM_STUDIO_TOKENS: u32 = 4_096;
+/// The field names used by LM Studio, vLLM, OpenRouter, Groq, Mistral, llama.cpp, Anthropic and Gemini.
+const NAMES: [&str; 8] = [
+    "/loaded_context_length",
     "/max_model_len",
     "/context_length",
     "/context_window",
@@ -26,13 +29,24 @@ const NAMES: [&str; 7] = [
     "/inputTokenLimit",
 ];
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct ContextSize {
+    pub(super) tokens: u32,
+    /// An Ollama model was made with this `num_ctx`, so requests name no other.
+    pub(super) is_fixed: bool,
+}
+
 /// The provider's last answer, and when it was asked.
 #[derive(Default)]
-pub(super) struct ReportedContext(Mutex<Option<(Option<u32>, Instant)>>);
+pub(super) struct ReportedContext(Mutex<Option<(Option<ContextSize>, Instant)>>);
 
 impl ReportedContext {
     /// Asks the provider unless the cached answer is recent. Keeps the old value if there is no new one.
-    pub(super) async fn of(&self, model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
+    pub(super) async fn of(
+        &self,
+        model: &NamedModel,
+        http: &reqwest::Client,
+    ) -> Option<ContextSize> {
         let mut known = self.0.lock().await;
         let before = known.and_then(|(tokens, _)| tokens);
         let holds_for = before.map_or(UNKNOWN_FOR, |_| KNOWN_FOR);
@@ -46,34 +60,63 @@ impl ReportedContext {
     }
 }
 
-async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
-    let (base, name) = (model.base(), model.model());
-    match model.provider() {
+async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<ContextSize> {
+    let base = model.base();
+    let name = model.model();
+    let tokens = match model.provider() {
         Provider::Gemini | Provider::Anthropic => {
             context_in(&body(http.get(format!("{base}/models/{name}"))).await?)
         }
         Provider::Ollama => {
             let show = http.post(format!("{base}/api/show"));
-            let shown = body(show.json(&json!({ "model": name }))).await?;
-            let mut facts = shown["model_info"].as_object()?.iter();
-            let (_, tokens) = facts.find(|(key, _)| key.ends_with(".context_length"))?;
-            Some(count(tokens)?.min(OLLAMA_TOKENS_MAX))
+            return shown_by_ollama(&body(show.json(&json!({ "model": name }))).await?);
         }
         // OpenAI's own model list does not include it.
         Provider::OpenAi if model.url().is_none() => None,
-        Provider::OpenAi => {
-            let list = body(http.get(format!("{base}/models"))).await;
-            let entry = list.as_ref().and_then(|list| entry_of(list, name));
-            if let Some(tokens) = entry.and_then(context_in) {
-                return Some(tokens);
-            }
-            // llama.cpp's model list has the trained size; `/props` has the size it was started with.
-            let props = body(http.get(format!("{}/props", base.trim_end_matches("/v1")))).await;
-            let started =
-                props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));
-            started.or_else(|| count(&entry?["meta"]["n_ctx_train"]))
-        }
+        Provider::OpenAi => ask_compatible(&base, name, http).await,
+    };
+    Some(ContextSize {
+        tokens: tokens?,
+        is_fixed: false,
+    })
+}
+
+async fn ask_compatible(base: &str, name: &str, http: &reqwest::Client) -> Option<u32> {
+    let list = body(http.get(format!("{base}/models"))).await;
+    let entry = list.as_ref().and_then(|list| entry_of(list, name));
+    if let Some(tokens) = entry.and_then(context_in) {
+        return Some(tokens);
     }
+    let root = base.trim_end_matches("/v1");
+    // llama.cpp's model list has the trained size; `/props` has the size it was started with.
+    let props = body(http.get(format!("{root}/props"))).await;
+    let started = props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));
+    if let Some(tokens) = started.or_else(|| count(&entry?["meta"]["n_ctx_train"])) {
+        return Some(tokens);
+    }
+    let studio = body(http.get(format!("{root}/api/v0/models"))).await?;
+    loaded_by_lm_studio(entry_of(&studio, name)?)
+}
+
+/// It loads a model with far less than the most that the model can do, unless that is little.
+fn loaded_by_lm_studio(entry: &Value) -> Option<u32> {
+    let most = count(&entry["max_context_length"]).filter(|most| *most <= LM_STUDIO_TOKENS);
+    count(&entry["loaded_context_length"]).or(most)
+}
+
+fn shown_by_ollama(shown: &Value) -> Option<ContextSize> {
+    let parameters = shown["parameters"].as_str().unwrap_or_default().lines();
+    let mut own = parameters.filter_map(|line| line.trim().strip_prefix("num_ctx"));
+    let own = own.find_map(|tokens| count(&tokens.trim().parse().ok()?));
+    let trained = || {
+        let mut facts = shown["model_info"].as_object()?.iter();
+        let (_, tokens) = facts.find(|(key, _)| key.ends_with(".context_length"))?;
+        Some(count(tokens)?.min(OLLAMA_TOKENS_MAX))
+    };
+    Some(ContextSize {
+        tokens: own.or_else(trained)?,
+        is_fixed: own.is_some(),
+    })
 }
 
 /// A server with one model answers to any name.

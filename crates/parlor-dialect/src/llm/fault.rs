@@ -1,9 +1,12 @@
-//! Maps the client library's errors to a [`ModelError`].
+//! Turns what went wrong with a request into a [`ModelError`], and into a clue about the model.
 //!
-//! Response bodies are read only for the fields that providers document (`code`, `type`, `status`, `reason`). Text
-//! that people wrote never appears in an error.
+//! An error's message has only the provider's status and code. Its own words are kept apart, for the operator.
 
-use std::error::Error as _;
+mod echoes;
+mod meaning;
+mod provider_error;
+
+use std::error::Error;
 use std::io;
 
 use chrono::{DateTime, Utc};
@@ -13,34 +16,60 @@ use reqwest::header::HeaderMap;
 use serde_json::Value;
 
 use super::keys::ProviderKey;
-use super::model::{ModelError, ModelFault};
-use super::provider_error::{ProviderError, complaint, retry_after};
+use super::model::{ModelError, ModelFault, ModelRequest};
+use super::prompt_size::StatedSize;
+use provider_error::{ProviderError, retry_after};
 
 // The endings of messages that more than one place gives.
 pub(super) const UNREADABLE: &str = "sent a reply that can't be read";
 pub(super) const NOT_JSON: &str = "sent something other than JSON; is it the right address?";
 pub(super) const TOO_SLOW: &str = "did not answer in time";
 pub(super) const FELL_SILENT: &str = "stopped sending half-way through its reply";
-pub(super) const FILTERED: &str = "withheld its reply (content filter)";
 
 /// A failure, and what it reveals about the model.
 pub(super) struct RequestFailure {
-    pub(super) error: ModelError,
+    /// Boxed, because it is returned through many functions.
+    pub(super) error: Box<ModelError>,
     pub(super) clue: Option<Clue>,
+    /// The model has probably read the prompt, so that it is paid for. A rejected request is not.
+    pub(super) is_processed: bool,
 }
 
 pub(super) enum Clue {
     /// What the provider says is wrong with the request.
     Complaint(String),
+    NoSystemRole,
+    TooLong(Option<StatedSize>),
+    OutOfMemory,
+    /// The time ran out while reasoning was arriving.
+    StillReasoning,
     /// The tokens ran out before anything was said.
     RanOut,
-    /// A streamed response had no events.
-    NoEvents,
+    /// What came in place of a stream can't be read as one.
+    CannotStream,
+}
+
+impl RequestFailure {
+    pub(super) fn processed(error: ModelError) -> Self {
+        Self {
+            is_processed: true,
+            ..error.into()
+        }
+    }
+
+    pub(super) fn with(mut self, clue: Clue) -> Self {
+        self.clue = Some(clue);
+        self
+    }
 }
 
 impl From<ModelError> for RequestFailure {
     fn from(error: ModelError) -> Self {
-        Self { error, clue: None }
+        Self {
+            error: Box::new(error),
+            clue: None,
+            is_processed: false,
+        }
     }
 }
 
@@ -52,6 +81,8 @@ pub(super) struct ErrorContext<'a> {
     pub(super) host: &'a str,
     /// The key that was sent, so that it can be kept out of errors.
     pub(super) key: Option<&'a ProviderKey>,
+    /// What was asked, for the same reason.
+    pub(super) request: Option<&'a ModelRequest>,
     /// The current time, for a `Retry-After` that holds a date.
     pub(super) now: DateTime<Utc>,
 }
@@ -63,136 +94,138 @@ impl ErrorContext<'_> {
     }
 
     pub(super) fn fault(&self, error: &genai::Error) -> RequestFailure {
-        let error = match error {
+        match error {
             genai::Error::HttpError {
                 status,
                 body,
                 headers,
                 ..
-            } => return self.rejection(*status, body, headers),
+            } => self.rejection(*status, body, headers),
             genai::Error::WebModelCall { webc_error, .. }
-            | genai::Error::WebAdapterCall { webc_error, .. } => return self.web(webc_error),
-            genai::Error::WebStream { error, .. } => match error.downcast_ref::<genai::Error>() {
-                Some(inner) => return self.fault(inner),
-                None => self.stream(error.as_ref()),
-            },
-            genai::Error::ChatResponse { body, .. } => self.refusal_or(body),
-            genai::Error::ChatResponseGeneration { response_body, .. } => {
-                self.refusal_or(response_body)
+            | genai::Error::WebAdapterCall { webc_error, .. } => self.web(webc_error),
+            genai::Error::WebStream { error, .. } => self.stream(error.as_ref()),
+            // The library can't read events in which `error` is written although it is not set.
+            genai::Error::ChatResponse { body, .. } if body.is_null() || body == "" => {
+                self.garbage(UNREADABLE).with(Clue::CannotStream)
             }
-            genai::Error::StreamParse { .. }
+            genai::Error::ChatResponse { body, .. } => self.in_place_of_reply(body),
+            genai::Error::ChatResponseGeneration { .. }
+            | genai::Error::StreamParse { .. }
             | genai::Error::InvalidJsonResponseElement { .. }
             | genai::Error::NoChatResponse { .. }
             | genai::Error::JsonValueExt(_)
-            | genai::Error::SerdeJson(_) => self.error(ModelFault::Garbage, UNREADABLE),
-            _ => self.error(ModelFault::BadRequest, "does not support this request"),
-        };
-        error.into()
+            | genai::Error::SerdeJson(_) => self.garbage(UNREADABLE),
+            _ => self
+                .error(ModelFault::BadRequest, "does not support this request")
+                .into(),
+        }
+    }
+
+    fn garbage(&self, what: &str) -> RequestFailure {
+        RequestFailure::processed(self.error(ModelFault::Garbage, what))
     }
 
     fn web(&self, error: &webc::Error) -> RequestFailure {
-        let error = match error {
+        match error {
             webc::Error::ResponseFailedStatus {
                 status,
                 body,
                 headers,
-            } => return self.rejection(*status, body, headers),
+            } => self.rejection(*status, body, headers),
             webc::Error::Reqwest(error) => self.connection(error),
-            webc::Error::ResponseFailedNotJson { .. } => self.error(ModelFault::Garbage, NOT_JSON),
+            webc::Error::ResponseFailedNotJson { .. } => {
+                self.error(ModelFault::Garbage, NOT_JSON).into()
+            }
             webc::Error::ResponseFailedInvalidJson { .. } | webc::Error::JsonValueExt(_) => {
-                self.error(ModelFault::Garbage, "sent broken JSON")
+                self.garbage("sent broken JSON")
             }
+        }
+    }
+
+    fn stream(&self, error: &(dyn Error + Send + Sync + 'static)) -> RequestFailure {
+        if let Some(error) = error.downcast_ref::<genai::Error>() {
+            return self.fault(error);
+        }
+        match error.downcast_ref::<reqwest::Error>() {
+            Some(error) => self.connection(error),
+            None => self.garbage(UNREADABLE),
+        }
+    }
+
+    pub(super) fn connection(&self, error: &reqwest::Error) -> RequestFailure {
+        let failure = if error.is_timeout() {
+            self.error(ModelFault::Timeout, TOO_SLOW)
+        } else {
+            let what = format!("can't be reached: {}", cause_of(error));
+            self.error(ModelFault::Unreachable, &what)
         };
-        error.into()
+        RequestFailure {
+            is_processed: error.is_body() || error.is_decode(),
+            ..failure.into()
+        }
     }
 
-    fn stream(&self, error: &(dyn std::error::Error + Send + Sync + 'static)) -> ModelError {
-        if let Some(error) = error.downcast_ref::<reqwest::Error>() {
-            return self.connection(error);
-        }
-        if error.is::<webc::StreamTimeout>() {
-            return self.error(ModelFault::Timeout, FELL_SILENT);
-        }
-        self.error(ModelFault::Garbage, UNREADABLE)
-    }
-
-    pub(super) fn connection(&self, error: &reqwest::Error) -> ModelError {
-        if error.is_timeout() {
-            return self.error(ModelFault::Timeout, TOO_SLOW);
-        }
-        let cause = system_error(error).map_or("the connection broke", |kind| match kind {
-            io::ErrorKind::ConnectionRefused => "nothing is listening there",
-            io::ErrorKind::ConnectionReset | io::ErrorKind::ConnectionAborted => {
-                "the connection was cut"
-            }
-            io::ErrorKind::UnexpectedEof => "the reply ended early",
-            io::ErrorKind::InvalidData => "TLS failed; is it the right address and scheme?",
-            _ => "there is no connection",
-        });
-        let what = format!("can't be reached: {cause}");
-        self.error(ModelFault::Unreachable, &what)
-    }
-
-    /// An HTTP error status, with the provider's complaint if it rejected the request as invalid.
+    /// An HTTP error status.
     pub(super) fn rejection(
         &self,
         status: StatusCode,
         body: &str,
         headers: &HeaderMap,
     ) -> RequestFailure {
-        let error = self.status(status, body, headers);
-        let is_invalid =
-            matches!(status.as_u16(), 400 | 422) && error.kind == ModelFault::BadRequest;
-        let clue = is_invalid.then(|| Clue::Complaint(complaint(body)));
-        RequestFailure { error, clue }
+        let mut reported = ProviderError::read(body);
+        reported.status = Some(status.as_u16());
+        reported.retry_delay = retry_after(headers, self.now).or(reported.retry_delay);
+        self.reported(&reported, &format!("answered {}", status.as_u16()))
     }
 
-    fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
-        let reported = ProviderError::read(body);
-        let kind = kind_of(status, &reported);
+    /// An error in a response whose status was good.
+    pub(super) fn in_place_of_reply(&self, error: &Value) -> RequestFailure {
+        let reported = ProviderError::of(error);
+        let status = reported.status.map(|status| format!(" {status}"));
+        let what = format!(
+            "sent an error{} in place of a reply",
+            status.unwrap_or_default()
+        );
+        self.reported(&reported, &what)
+    }
+
+    fn reported(&self, reported: &ProviderError, what: &str) -> RequestFailure {
+        let kind = reported.kind(reported.status);
+        let clue = clue_in(reported, kind);
         let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
         let word = reported.words.iter().find(is_safe);
         let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
-        let what = format!("answered {}{word}; {}", status.as_u16(), advice(kind));
-        let wait = retry_after(headers, self.now).or(reported.retry_delay);
-        self.error(kind, &what).with_retry_after(wait)
-    }
-
-    /// Converts a successful response whose body holds an error: a content filter's or the provider's own.
-    pub(super) fn refusal_or(&self, body: &Value) -> ModelError {
-        if is_refusal(body) {
-            return self.error(ModelFault::Refused, FILTERED);
+        let advice = match clue {
+            Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
+            _ => advice(kind),
+        };
+        let mut error = self.error(kind, &format!("{what}{word}; {advice}"));
+        error.retry_after = reported.retry_delay;
+        error.provider_said = echoes::for_operator(&reported.text, self.key, self.request);
+        RequestFailure {
+            clue,
+            ..error.into()
         }
-        let reported = ProviderError::of(body);
-        let kind = reported.kind().unwrap_or(ModelFault::Garbage);
-        self.error(kind, "sent an error in place of a reply")
-            .with_retry_after(reported.retry_delay)
+    }
+
+    /// A reply that was withheld, for the `reason` that the provider names.
+    pub(super) fn filtered(&self, reason: &str) -> RequestFailure {
+        let mut error = self.error(ModelFault::Refused, "withheld its reply (content filter)");
+        error.provider_said = echoes::for_operator(reason, self.key, self.request);
+        RequestFailure::processed(error)
     }
 }
 
-/// True when a reply says that a filter withheld it.
-pub(super) fn is_refusal(body: &Value) -> bool {
-    let blocked = body.pointer("/promptFeedback/blockReason");
-    let refused = body.pointer("/choices/0/message/refusal");
-    blocked.or(refused).is_some_and(Value::is_string)
-}
-
-/// Classifies an HTTP error status. The provider's error body refines a 4xx.
-fn kind_of(status: StatusCode, reported: &ProviderError) -> ModelFault {
-    match status.as_u16() {
-        402 => ModelFault::BudgetSpent,
-        400 | 429 if reported.kind() == Some(ModelFault::BudgetSpent) => ModelFault::BudgetSpent,
-        300..=399 => ModelFault::BadRequest,
-        401 | 403 => ModelFault::BadKey,
-        404 => ModelFault::UnknownModel,
-        408 => ModelFault::Timeout,
-        413 => ModelFault::TooLong,
-        429 => ModelFault::RateLimited,
-        500..=599 => match reported.kind() {
-            Some(ModelFault::TooLong) => ModelFault::TooLong,
-            _ => ModelFault::ServerError,
-        },
-        _ => reported.kind().unwrap_or(ModelFault::BadRequest),
+fn clue_in(reported: &ProviderError, kind: ModelFault) -> Option<Clue> {
+    use ModelFault::{BadRequest, ServerError, TooLong};
+    match kind {
+        TooLong => Some(Clue::TooLong(reported.stated_size())),
+        BadRequest | ServerError if reported.refuses_system_role() => Some(Clue::NoSystemRole),
+        BadRequest | ServerError if reported.is_out_of_memory() => Some(Clue::OutOfMemory),
+        BadRequest if matches!(reported.status, Some(400 | 422)) => {
+            Some(Clue::Complaint(reported.complaint()))
+        }
+        _ => None,
     }
 }
 
@@ -203,20 +236,49 @@ fn advice(kind: ModelFault) -> &'static str {
         ModelFault::UnknownModel => "name a model that it has",
         ModelFault::RateLimited => "ask less often, or raise the quota",
         ModelFault::BudgetSpent => "the credit there is used up: add more",
-        ModelFault::TooLong => "give it less context",
+        ModelFault::TooLong => "the prompt is too long for it: lower [llm] context_tokens_max",
         ModelFault::Refused => "its content filter withheld the reply",
         ModelFault::BadRequest => "it does not accept such a request; is it the right address?",
         _ => "try again later",
     }
 }
 
-/// The innermost I/O error behind a connection error.
-fn system_error(error: &reqwest::Error) -> Option<io::ErrorKind> {
-    let causes = std::iter::successors(error.source(), |&cause| cause.source());
+/// Why a connection failed, by the innermost I/O error.
+fn cause_of(error: &reqwest::Error) -> &'static str {
+    let causes: Vec<_> = std::iter::successors(error.source(), |&cause| inside(cause)).collect();
+    let tls = causes.iter().find_map(|cause| cause.downcast_ref());
+    if let Some(rustls::Error::InvalidCertificate(why)) = tls {
+        return match why {
+            rustls::CertificateError::UnknownIssuer => {
+                "its certificate is from an unknown authority; name that authority's file in SSL_CERT_FILE"
+            }
+            _ => "its certificate is not valid: expired, or for another name",
+        };
+    }
     let innermost = causes
-        .filter_map(|cause| cause.downcast_ref::<io::Error>())
-        .last();
-    innermost.map(io::Error::kind)
+        .iter()
+        .rev()
+        .find_map(|cause| cause.downcast_ref::<io::Error>());
+    innermost.map_or("the connection broke", |error| match error.kind() {
+        io::ErrorKind::ConnectionRefused => "nothing is listening there",
+        io::ErrorKind::ConnectionReset | io::ErrorKind::ConnectionAborted => {
+            "the connection was cut"
+        }
+        io::ErrorKind::UnexpectedEof => "the reply ended early",
+        io::ErrorKind::InvalidData => "TLS failed; is it the right address and scheme?",
+        _ => "there is no connection",
+    })
+}
+
+/// The cause of an error. An I/O error's `source` skips the error that it wraps.
+fn inside<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e (dyn Error + 'static)> {
+    match error
+        .downcast_ref::<io::Error>()
+        .and_then(io::Error::get_ref)
+    {
+        Some(wrapped) => Some(wrapped),
+        None => error.source(),
+    }
 }
 
 #[cfg(test)]
@@ -224,83 +286,20 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn asked() -> ErrorContext<'static> {
-        ErrorContext {
-            name: "openai:m",
-            host: "h:1",
-            key: None,
-            now: DateTime::UNIX_EPOCH,
-        }
-    }
-
-    fn status(code: u16, body: &Value) -> ModelError {
-        let status = StatusCode::from_u16(code).unwrap();
-        asked().status(status, &body.to_string(), &HeaderMap::new())
-    }
-
-    #[test]
-    fn documented_errors_are_told_apart() {
-        for (code, body, kind) in [
-            (
-                400,
-                json!({"error": {"code": 400, "status": "INVALID_ARGUMENT", "details":
-                [{"reason": "API_KEY_INVALID"}]}}),
-                ModelFault::BadKey,
-            ),
-            (
-                401,
-                json!({"error": {"code": "invalid_api_key"}}),
-                ModelFault::BadKey,
-            ),
-            (
-                400,
-                json!({"error": {"code": "context_length_exceeded"}}),
-                ModelFault::TooLong,
-            ),
-            (
-                400,
-                json!({"type": "error", "error": {"type": "invalid_request_error",
-                "message": "prompt is too long: 9 tokens"}}),
-                ModelFault::TooLong,
-            ),
-            (
-                404,
-                json!({"error": "model 'x' not found"}),
-                ModelFault::UnknownModel,
-            ),
-            (
-                429,
-                json!({"error": {"type": "rate_limit_error"}}),
-                ModelFault::RateLimited,
-            ),
-            (
-                529,
-                json!({"error": {"type": "overloaded_error"}}),
-                ModelFault::ServerError,
-            ),
-            (
-                400,
-                json!({"error": {"code": "content_filter"}}),
-                ModelFault::Refused,
-            ),
-            (302, json!(null), ModelFault::BadRequest),
-            (400, json!("nonsense"), ModelFault::BadRequest),
-        ] {
-            assert_eq!(status(code, &body).kind, kind, "{code} {body}");
-        }
-    }
-
     #[test]
     fn an_error_repeats_a_code_and_never_a_message_or_the_key() {
         let key = ProviderKey::new("sk_secret").unwrap();
         let asked = ErrorContext {
+            name: "openai:m",
+            host: "h:1",
             key: Some(&key),
-            ..asked()
+            request: None,
+            now: DateTime::UNIX_EPOCH,
         };
         let body = json!({"error": {"message": "no key sk_secret", "type": "sk_secret",
             "code": "invalid_api_key"}});
 
-        let error = asked.status(
+        let RequestFailure { error, .. } = asked.rejection(
             StatusCode::UNAUTHORIZED,
             &body.to_string(),
             &HeaderMap::new(),
@@ -310,5 +309,6 @@ mod tests {
             error.message,
             "openai:m at h:1 answered 401 (invalid_api_key); set a key that it accepts"
         );
+        assert_eq!(error.provider_said.as_deref(), Some("no key ***"));
     }
 }

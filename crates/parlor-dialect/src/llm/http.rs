@@ -1,6 +1,7 @@
 //! The HTTP client for model requests, and its TLS setup.
 
 use std::net::IpAddr;
+use std::sync::{Arc, LazyLock};
 
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::redirect::Policy;
@@ -94,15 +95,26 @@ pub(super) async fn body(
     Ok(Some(body))
 }
 
-/// Uses Mozilla's roots and ring, like all of Parlor's connections, rather than the process's default TLS provider.
-fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
-    let roots = rustls::RootCertStore {
+/// The authorities that webhooks trust too: those in `SSL_CERT_FILE` and `SSL_CERT_DIR`, or else the system's.
+/// Mozilla's are added, so that a private authority doesn't shut out the providers, and a bare container needs none.
+static ROOTS: LazyLock<Arc<rustls::RootCertStore>> = LazyLock::new(|| {
+    let mut roots = rustls::RootCertStore {
         roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
     };
+    let found = rustls_native_certs::load_native_certs();
+    for error in found.errors {
+        tracing::warn!(%error, "certificate authorities can't be read; check SSL_CERT_FILE and SSL_CERT_DIR");
+    }
+    roots.add_parsable_certificates(found.certs);
+    Arc::new(roots)
+});
+
+/// Uses ring, like all of Parlor's connections, rather than the process's default TLS provider.
+fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
     let provider = rustls::crypto::ring::default_provider();
     let config = rustls::ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
+        .with_root_certificates(Arc::clone(&ROOTS))
         .with_no_client_auth();
     Ok(config)
 }

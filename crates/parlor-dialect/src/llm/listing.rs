@@ -2,9 +2,7 @@
 
 use super::fault::{ErrorContext, NOT_JSON};
 use super::http;
-use super::keys::ProviderKey;
 use super::model::{ModelError, ModelFault};
-use super::provider_error::complaint;
 use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
 use chrono::{DateTime, Utc};
@@ -24,11 +22,11 @@ pub(super) async fn names(
     };
     let request = transport.http.get(address(&transport.model));
     let response = request.timeout(transport.options.timeout).send().await;
-    let response = response.map_err(|error| errors.connection(&error))?;
+    let response = response.map_err(|error| *errors.connection(&error).error)?;
     let status = response.status();
     let headers = response.headers().clone();
     let body = http::body(response, LIST_BYTES_MAX).await;
-    let body = body.map_err(|error| errors.connection(&error))?;
+    let body = body.map_err(|error| *errors.connection(&error).error)?;
     let body = body.ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a list"))?;
     let body = String::from_utf8_lossy(&body);
     let no_list = || {
@@ -39,7 +37,7 @@ pub(super) async fn names(
         let error = errors.rejection(status, &body, &headers).error;
         return Err(match error.kind {
             ModelFault::UnknownModel => no_list(),
-            _ => with_reason(error, &body, errors.key),
+            _ => *error,
         });
     }
     let list = serde_json::from_str(&body);
@@ -76,17 +74,6 @@ fn names_in(list: &Value, provider: Provider) -> Option<Vec<String>> {
         _ => name,
     });
     Some(names.map(str::to_owned).collect())
-}
-
-/// Adds the provider's own words. Other errors leave them out, but this request holds nothing that a person said.
-fn with_reason(error: ModelError, body: &str, key: Option<&ProviderKey>) -> ModelError {
-    let is_json = serde_json::from_str::<Value>(body).is_ok();
-    let reason = complaint(body);
-    if !is_json || reason.trim().is_empty() {
-        return error;
-    }
-    let reason = key.map_or_else(|| reason.clone(), |key| key.hidden_in(&reason));
-    ModelError::new(error.kind, format!("{error}. It says: {reason}"))
 }
 
 #[cfg(test)]

@@ -349,6 +349,14 @@ impl ModelError {
         self
     }
 
+    /// `account` of this error with the provider's own words after it. For the operator only.
+    pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
+        match &self.provider_said {
+            Some(said) => format!("{account}. It says: {said}"),
+            None => account.to_string(),
+        }
+    }
+
     pub fn is_retryable(&self) -> bool {
         self.kind.is_retryable()
     }

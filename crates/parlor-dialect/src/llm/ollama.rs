@@ -1,7 +1,7 @@
 //! Ollama's native API. The client library supports it too, but can't set the context size, and Ollama silently
 //! truncates a prompt that exceeds its default.
 
-use genai::chat::{StopReason, Usage};
+use chrono::{DateTime, TimeDelta, Utc};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -11,14 +11,61 @@ use super::spec::Provider;
 
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
 /// change of size reloads the model.
-const CONTEXT_TOKENS_MIN: usize = 4_096;
+const CONTEXT_TOKENS_MIN: u32 = 4_096;
+/// If this doesn't fit into memory, the model doesn't.
+const SHRUNK_TOKENS_MIN: u32 = 2_048;
+/// How long a lack of memory is remembered. Another program may have held it.
+const SHRUNK_FOR: TimeDelta = TimeDelta::hours(1);
 
-/// The context size needed for `request` and its reply.
-pub(super) fn context_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> usize {
-    let reply = reply_tokens(request, settings) as usize;
-    let needed = request.tokens().saturating_add(reply);
-    let tokens = needed.max(CONTEXT_TOKENS_MIN);
-    tokens.checked_next_power_of_two().unwrap_or(tokens)
+/// The size of the context (`num_ctx`) that all requests to one model share.
+#[derive(Debug, Default)]
+pub(super) struct ContextWindow {
+    asked: u32,
+    /// The size of the last request that was answered.
+    worked: Option<u32>,
+    /// The size that there is memory for, and until when that is believed.
+    shrunk: Option<(u32, DateTime<Utc>)>,
+}
+
+impl ContextWindow {
+    /// The size for a request that needs `needed` tokens: the model's `own`, if it has one. Otherwise it grows as
+    /// needed, and doesn't shrink while there is memory, because that would reload the model.
+    pub(super) fn choose(&mut self, needed: usize, own: Option<u32>, now: DateTime<Utc>) -> u32 {
+        let needed = u32::try_from(needed)
+            .ok()
+            .and_then(u32::checked_next_power_of_two);
+        let grown = needed
+            .unwrap_or(u32::MAX)
+            .max(CONTEXT_TOKENS_MIN)
+            .max(self.asked);
+        self.asked = own
+            .unwrap_or(grown)
+            .min(self.ceiling(now).unwrap_or(u32::MAX));
+        self.asked
+    }
+
+    pub(super) fn ceiling(&self, now: DateTime<Utc>) -> Option<u32> {
+        let (tokens, until) = self.shrunk?;
+        (now < until).then_some(tokens)
+    }
+
+    pub(super) fn accepted(&mut self, window: Option<u32>) {
+        self.worked = window;
+    }
+
+    /// Records that there was no memory for `refused` tokens. Returns the next size, if a smaller one is of use.
+    pub(super) fn shrink(&mut self, refused: u32, now: DateTime<Utc>) -> Option<u32> {
+        let worked = self.worked.filter(|worked| *worked < refused);
+        let smaller = worked.unwrap_or(refused / 2);
+        if smaller < SHRUNK_TOKENS_MIN {
+            // The context was not the reason, so its size must not stay small once the model loads.
+            *self = Self::default();
+            return None;
+        }
+        let smaller = smaller.min(self.ceiling(now).unwrap_or(smaller));
+        self.shrunk = Some((smaller, now + SHRUNK_FOR));
+        Some(smaller)
+    }
 }
 
 /// The body of a request to `model`, with a context of `context` tokens.
@@ -26,7 +73,7 @@ pub(super) fn body(
     request: &ModelRequest,
     model: &str,
     settings: &[RequestSetting],
-    context: usize,
+    context: Option<u32>,
 ) -> Value {
     let has = |setting| settings.contains(&setting);
     let mut options = json!({ "num_ctx": context });
@@ -54,6 +101,9 @@ pub(super) fn body(
     if has(RequestSetting::Effort) {
         body["think"] = json!(false);
     }
+    if has(RequestSetting::EffortLevel) {
+        body["think"] = json!("low");
+    }
     if has(RequestSetting::Schema) {
         // The schema is in the prompt as well.
         body["format"] = json!("json");
@@ -69,8 +119,8 @@ pub(super) struct OllamaChunk {
     /// Whether this is the last chunk.
     pub(super) done: bool,
     done_reason: Option<String>,
-    prompt_eval_count: Option<i32>,
-    eval_count: Option<i32>,
+    prompt_eval_count: Option<u64>,
+    eval_count: Option<u64>,
     /// An error reported mid-stream.
     pub(super) error: Option<Value>,
 }
@@ -83,47 +133,57 @@ pub(super) struct OllamaMessage {
 }
 
 impl OllamaChunk {
-    pub(super) fn stop(&self) -> Option<StopReason> {
-        self.done_reason.clone().map(StopReason::from)
+    pub(super) fn stop(&self) -> &str {
+        self.done_reason.as_deref().unwrap_or("stop")
     }
 
-    pub(super) fn usage(&self) -> Usage {
-        Usage {
-            prompt_tokens: self.prompt_eval_count,
-            completion_tokens: self.eval_count,
-            ..Usage::default()
-        }
+    pub(super) fn tokens_read(&self) -> u64 {
+        self.prompt_eval_count.unwrap_or_default()
+    }
+
+    pub(super) fn tokens_written(&self) -> u64 {
+        self.eval_count.unwrap_or_default()
     }
 }
 
-/// Splits a response into lines as it arrives.
+/// Splits a response into lines as it arrives. Each byte is searched once.
 #[derive(Debug, Default)]
 pub(super) struct ChunkSplitter {
-    waiting: Vec<u8>,
+    bytes: Vec<u8>,
+    /// Where the next line begins.
+    start: usize,
+    /// How far its end has been looked for.
+    searched: usize,
 }
 
 impl ChunkSplitter {
     pub(super) fn add(&mut self, bytes: &[u8]) {
-        self.waiting.extend_from_slice(bytes);
+        self.bytes.drain(..self.start);
+        self.searched -= self.start;
+        self.start = 0;
+        self.bytes.extend_from_slice(bytes);
     }
 
     /// The number of buffered bytes that don't form a complete line yet.
     pub(super) fn waiting(&self) -> usize {
-        self.waiting.len()
+        self.bytes.len() - self.start
     }
 
     /// The next complete line. At the end of the response, this includes an unterminated one.
     pub(super) fn next(&mut self, is_end: bool) -> Option<Result<OllamaChunk, serde_json::Error>> {
-        loop {
-            let end = self.waiting.iter().position(|byte| *byte == b'\n');
-            let end = end.or((is_end && !self.waiting.is_empty()).then_some(self.waiting.len()))?;
-            let rest = self.waiting.split_off((end + 1).min(self.waiting.len()));
-            let line = std::mem::replace(&mut self.waiting, rest);
-            let line = line.trim_ascii();
+        while self.waiting() > 0 {
+            let found = memchr::memchr(b'\n', &self.bytes[self.searched..]);
+            self.searched = found.map_or(self.bytes.len(), |at| self.searched + at + 1);
+            if found.is_none() && !is_end {
+                return None;
+            }
+            let line = self.bytes[self.start..self.searched].trim_ascii();
+            self.start = self.searched;
             if !line.is_empty() {
                 return Some(serde_json::from_slice(line));
             }
         }
+        None
     }
 }
 
@@ -133,18 +193,11 @@ mod tests {
 
     #[test]
     fn a_long_prompt_asks_for_a_longer_context() {
-        let tokens = |words: usize| {
-            let request = ModelRequest {
-                system: "word ".repeat(words),
-                tokens_out_max: 1_000,
-                ..ModelRequest::default()
-            };
-            context_tokens(&request, &[])
-        };
-        assert_eq!(tokens(10), 4_096);
-        assert_eq!(tokens(3_096), 4_096);
-        assert_eq!(tokens(3_097), 8_192);
-        assert_eq!(tokens(20_000), 32_768);
+        let tokens = |needed| ContextWindow::default().choose(needed, None, DateTime::UNIX_EPOCH);
+        assert_eq!(tokens(1_010), 4_096);
+        assert_eq!(tokens(4_096), 4_096);
+        assert_eq!(tokens(4_097), 8_192);
+        assert_eq!(tokens(21_000), 32_768);
     }
 
     #[test]

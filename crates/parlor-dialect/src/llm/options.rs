@@ -7,9 +7,10 @@ use super::breaker::BreakerOptions;
 /// A client's timeouts, retries and size limits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientOptions {
-    /// Timeout for one attempt, from the request to the complete reply.
+    /// Timeout for one attempt, from the request to the complete reply; for a long reply, to its first piece.
     pub timeout: Duration,
-    /// Timeout for one call: all attempts, the waits between them and the wait for a free slot.
+    /// Timeout for one call: all attempts, the waits between them and the wait for a free slot. A long reply that
+    /// keeps arriving may outlast it.
     pub deadline: Duration,
     /// Timeout between two pieces of a streamed reply, once text has started to arrive.
     pub idle: Duration,
@@ -18,7 +19,7 @@ pub struct ClientOptions {
     pub attempts_max: u32,
     /// Maximum concurrent calls to one endpoint. Further calls wait their turn.
     pub concurrency_max: usize,
-    /// Maximum size of a reply in bytes, including the model's reasoning.
+    /// Maximum size of a reply in bytes, including the model's reasoning, unless its limit of tokens allows more.
     pub reply_bytes_max: usize,
     /// Upper bound of the first wait between attempts; it doubles with each.
     pub backoff_first: Duration,

@@ -10,8 +10,6 @@ use super::caches::MarkStyle;
 use super::clean::Thoughts;
 use super::spec::{NamedModel, Provider};
 
-/// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
-const THOUGHT_TOKENS_MANY: u64 = 200;
 /// Extra reply tokens for a model that has exhausted its limit before saying anything.
 const ROOM_TOKENS: u32 = 8_192;
 
@@ -24,6 +22,8 @@ const PLAIN_REPLIES: u32 = 10;
 pub(super) enum RequestSetting {
     /// [`ROOM_TOKENS`] added to the token limit.
     Room,
+    /// For Ollama's models that reason although they are told not to: they take only a level.
+    EffortLevel,
     /// Low reasoning effort.
     Effort,
     /// The schema of the reply, which is in the prompt as well.
@@ -50,7 +50,7 @@ impl RequestSetting {
             (Self::Effort, Provider::OpenAi) => "reasoning_effort",
             (Self::Effort, Provider::Gemini) => "thinkingLevel",
             (Self::Effort, Provider::Anthropic) => "effort",
-            (Self::Effort, Provider::Ollama) => "think",
+            (Self::Effort, Provider::Ollama) | (Self::EffortLevel, _) => "think",
             (Self::Schema, Provider::OpenAi) => "response_format",
             (Self::Schema, Provider::Gemini) => "responseJsonSchema",
             (Self::Schema, Provider::Anthropic) => "output_config",
@@ -79,7 +79,7 @@ impl RequestSetting {
     /// Prefixes of the words that refer to this setting, in lower case and without `_`.
     const fn stems(self) -> &'static [&'static str] {
         match self {
-            Self::Effort => &["think", "reasoning", "effort"],
+            Self::Effort | Self::EffortLevel => &["think", "reasoning", "effort"],
             Self::Schema => &[
                 "responseformat",
                 "responsejson",
@@ -148,13 +148,14 @@ pub(super) struct AcceptedSettings {
     needs_room: bool,
     /// Settings that were added in response to a reply, and that no successful request has used yet.
     unproven: BTreeSet<RequestSetting>,
-    /// A stream had no events, so the next request is not streamed.
-    whole_next: bool,
+    pub(super) has_no_system_role: bool,
+    /// How many replies are asked for whole, because a stream could not be read.
+    whole_left: u32,
+    /// How many streams in a row could not be read.
+    unread_streams: u32,
     /// The strongest evidence of reasoning in its replies so far.
     thoughts: Thoughts,
     replies: u32,
-    /// The context size last requested, in tokens.
-    context: usize,
 }
 
 impl AcceptedSettings {
@@ -168,7 +169,7 @@ impl AcceptedSettings {
         use RequestSetting as S;
         let provider = model.provider();
         let is_free = |setting: &S| !self.refused.contains(setting);
-        let streamed = wants_stream && !self.whole_next && is_free(&S::Stream);
+        let streamed = wants_stream && self.whole_left == 0 && is_free(&S::Stream);
         // OpenAI's own models all accept the new name; compatible servers know the old one.
         let limits = match provider {
             Provider::OpenAi if model.url().is_none() => [S::MaxCompletionTokens, S::MaxTokens],
@@ -179,6 +180,7 @@ impl AcceptedSettings {
             (S::Room, self.needs_room),
             // Ollama's models think for minutes unless told not to, and all of them accept the setting.
             (S::Effort, self.thinks || provider == Provider::Ollama),
+            (S::EffortLevel, self.thinks && provider == Provider::Ollama),
             (S::Schema, request.schema.is_some()),
             (S::CacheMarks, MarkStyle::of(model).is_some()),
             (S::Stop, !request.stop.is_empty()),
@@ -213,17 +215,27 @@ impl AcceptedSettings {
         Some(refused)
     }
 
-    /// Learns from a successful reply that used `thought_tokens` for reasoning.
-    pub(super) fn answered(&mut self, sent: &[RequestSetting], thought_tokens: u64) {
+    /// Learns from a successful reply.
+    pub(super) fn answered(&mut self, sent: &[RequestSetting]) {
         self.unproven.retain(|setting| !sent.contains(setting));
-        if self.whole_next && !sent.contains(&RequestSetting::Stream) {
-            self.whole_next = false;
-            self.refused.insert(RequestSetting::Stream);
+        if sent.contains(&RequestSetting::Stream) {
+            self.unread_streams = 0;
+        } else {
+            self.whole_left = self.whole_left.saturating_sub(1);
         }
-        if thought_tokens > THOUGHT_TOKENS_MANY && !self.thinks {
-            self.thinks = true;
+    }
+
+    /// Records that the model is to be asked for less reasoning. Returns true if that is new.
+    pub(super) fn reasons_at_length(&mut self) -> bool {
+        let is_new = !std::mem::replace(&mut self.thinks, true);
+        if is_new {
             self.unproven.insert(RequestSetting::Effort);
         }
+        is_new
+    }
+
+    pub(super) fn is_known_to_reason(&self) -> bool {
+        self.thinks
     }
 
     /// Learns from a reply's text how the model marks its reasoning.
@@ -248,36 +260,38 @@ impl AcceptedSettings {
         self.thoughts == Thoughts::EndAlone
     }
 
-    /// The context size for a request that needs `needed` tokens. It never shrinks, because that would reload the
-    /// model.
-    pub(super) fn context(&mut self, needed: usize) -> usize {
-        self.context = self.context.max(needed);
-        self.context
-    }
-
     /// Records that the tokens ran out before anything was said. Returns true if the next request gets more.
-    pub(super) fn ran_out(&mut self, sent: &[RequestSetting]) -> bool {
+    pub(super) fn give_room(&mut self) -> bool {
         if !self.needs_room {
             self.needs_room = true;
             self.unproven.insert(RequestSetting::Room);
         }
-        !sent.contains(&RequestSetting::Room) && !self.refused.contains(&RequestSetting::Room)
+        !self.refused.contains(&RequestSetting::Room)
     }
 
-    /// Records that a stream had no events: the server may not support streaming.
-    pub(super) fn had_no_events(&mut self) {
-        self.whole_next = true;
+    /// Records that what came for a stream was none. Either the server can't stream, or it sent an error just then.
+    /// So streams are tried again, and ever more seldom.
+    pub(super) fn could_not_stream(&mut self) {
+        if self.whole_left == 0 {
+            self.whole_left = 8_u32.saturating_pow(self.unread_streams).saturating_mul(2);
+            self.unread_streams += 1;
+        }
     }
 
-    /// Records any other failure. If the request was not streamed, streaming was not the cause.
+    /// Records any other failure. If the request was not streamed, streaming was not the cause. Replies stay whole
+    /// until one succeeds, because only so can an error that comes with a 200 be read.
     pub(super) fn failed(&mut self, sent: &[RequestSetting]) {
-        self.whole_next &= sent.contains(&RequestSetting::Stream);
+        if !sent.contains(&RequestSetting::Stream) {
+            self.whole_left = self.whole_left.min(1);
+            self.unread_streams = 0;
+        }
     }
 
     pub(super) fn habits(&self, model: &NamedModel) -> ModelHabits {
         let name = |setting: &RequestSetting| setting.name(model.provider());
+        let stream = (self.unread_streams > 0).then_some(&RequestSetting::Stream);
         ModelHabits {
-            refused_settings: self.refused.iter().map(name).collect(),
+            refused_settings: self.refused.iter().chain(stream).map(name).collect(),
             has_untried_settings: !self.unproven.is_subset(&self.refused),
             thinks_aloud: self.thinks_aloud(model.is_official()),
             prompt_tokens_max: None,

@@ -51,6 +51,7 @@ pub(super) fn answer(
         }
         Some(Fault::Status(status)) => failed(wire, *status),
         Some(Fault::Says(status, body)) => with_status(*status, body),
+        Some(Fault::Streams(events, pause)) => paced(wire, events, *pause),
         Some(Fault::OutOfTokens) => {
             said.out_of_tokens = true;
             said.text.clear();
@@ -152,6 +153,17 @@ fn half(wire: &'static dyn Wire, asked: &RecordedRequest, said: &FakeReply, end:
         End::Stall => Box::pin(first.chain(stream::pending())),
     };
     typed(kind, Body::from_stream(body))
+}
+
+fn paced(wire: &'static dyn Wire, events: &[Value], pause: Duration) -> Response {
+    let frames: Vec<_> = events.iter().map(|event| wire.frame(event)).collect();
+    let chunks = stream::iter(frames).then(move |frame| async move {
+        if !pause.is_zero() {
+            tokio::time::sleep(pause).await;
+        }
+        Ok::<_, io::Error>(Bytes::from(frame))
+    });
+    typed(wire.stream_type(), Body::from_stream(chunks))
 }
 
 fn endless(wire: &'static dyn Wire, asked: &RecordedRequest, mut said: FakeReply) -> Response {

@@ -55,6 +55,10 @@ impl Wire for Anthropic {
         frames
     }
 
+    fn frame(&self, data: &Value) -> String {
+        named(data)
+    }
+
     fn error(&self, status: u16) -> Value {
         let kind = match status {
             400 => "invalid_request_error",

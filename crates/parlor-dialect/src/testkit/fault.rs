@@ -1,5 +1,7 @@
 //! How a fake provider fails.
 
+use std::time::Duration;
+
 use parlor_model::Dice;
 use serde_json::Value;
 use uuid::Uuid;
@@ -13,6 +15,8 @@ pub enum Fault {
     Status(u16),
     /// This status and body, to reproduce a real provider's refusal.
     Says(u16, Value),
+    /// 200 with a stream of these events, each after this pause, to reproduce a real provider's stream.
+    Streams(Vec<Value>, Duration),
     /// 200 with no text, because reasoning used up all the tokens.
     OutOfTokens,
     /// 200 with a reply that is truncated by the token limit.

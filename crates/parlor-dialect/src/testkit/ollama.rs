@@ -34,6 +34,10 @@ impl Wire for Ollama {
             .collect()
     }
 
+    fn frame(&self, data: &Value) -> String {
+        format!("{data}\n")
+    }
+
     fn stream_type(&self) -> &'static str {
         "application/x-ndjson"
     }

@@ -46,6 +46,7 @@ struct Shared {
     judge: Mutex<Judge>,
     thoughts: AtomicUsize,
     gemini: Mutex<Vec<String>>,
+    documents: Mutex<Vec<(String, Value)>>,
     script: Mutex<Script>,
     next: Mutex<VecDeque<Option<Fault>>>,
     latency: Mutex<Duration>,
@@ -70,6 +71,7 @@ impl FakeProvider {
             judge: Mutex::new(Arc::new(|_| None)),
             thoughts: AtomicUsize::new(0),
             gemini: Mutex::default(),
+            documents: Mutex::default(),
             script: Mutex::default(),
             next: Mutex::default(),
             latency: Mutex::default(),
@@ -153,6 +155,11 @@ impl FakeProvider {
     /// The models that Gemini's API lists from now on.
     pub fn list(&self, names: &[&str]) {
         *self.shared.gemini.lock() = names.iter().map(|name| (*name).to_owned()).collect();
+    }
+
+    /// Answers at a further `path` with `body`, as some servers do to describe their model.
+    pub fn describe(&self, path: &str, body: Value) {
+        self.shared.documents.lock().push((path.to_owned(), body));
     }
 
     /// From now on, requests fail according to this script.
@@ -246,6 +253,7 @@ fn router(shared: Arc<Shared>) -> Router {
             "/api/tags",
             get(async |sent: HeaderMap| list(&sent, ollama_models())),
         )
+        .fallback(document)
         .with_state(shared)
 }
 
@@ -270,6 +278,14 @@ async fn gemini(State(shared): State<Arc<Shared>>, Path(call): Path<String>, got
 
 async fn listed(State(shared): State<Arc<Shared>>, sent: HeaderMap) -> Response {
     list(&sent, gemini_models(&shared.gemini.lock()))
+}
+
+async fn document(State(shared): State<Arc<Shared>>, uri: Uri) -> Response {
+    let documents = shared.documents.lock();
+    match documents.iter().find(|(path, _)| path == uri.path()) {
+        Some((_, body)) => with_status(200, body),
+        None => with_status(404, &Value::Null),
+    }
 }
 
 /// A list of models needs no key. A wrong one is refused with an echo of it, as OpenAI does.

@@ -77,6 +77,11 @@ pub(super) trait Wire: Sync {
     /// A reply as a stream, frame by frame, end marks included.
     fn frames(&self, said: &FakeReply) -> Vec<String>;
 
+    /// One frame of a stream.
+    fn frame(&self, data: &Value) -> String {
+        event(data)
+    }
+
     /// The `Content-Type` of a stream.
     fn stream_type(&self) -> &'static str {
         "text/event-stream"

@@ -114,7 +114,14 @@ impl LiveConnector {
         let world = world.or(worlds.first());
         let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
         let started = Instant::now();
-        let answer = tokio::time::timeout(TEST_TIME_MAX, try_out(&*model, world)).await;
+        let asking = async {
+            match try_out(&*model, world).await {
+                // If it was the stream that could not be read, the next reply or error comes whole.
+                Err(error) if error.kind == ModelFault::Garbage => try_out(&*model, world).await,
+                answer => answer,
+            }
+        };
+        let answer = tokio::time::timeout(TEST_TIME_MAX, asking).await;
         let too_slow = || {
             let message = format!("{} did not answer in time", model.name());
             Err(ModelError::new(ModelFault::Timeout, message))
@@ -288,12 +295,13 @@ fn unusable(error: ClientBuildError) -> ConnectError {
 /// An error that the provider answered with already names its remedy.
 fn failure(error: ModelError) -> ConnectError {
     let remedy = match error.kind {
+        ModelFault::Unreachable if error.message.contains("; ") => "",
         ModelFault::Unreachable => "; check the address, and that the program there is running",
         ModelFault::Timeout => "; check the address, or try again if the model is still loading",
         _ => "",
     };
     ConnectError::Provider {
         fault: error.kind.as_str(),
-        reason: format!("{error}{remedy}"),
+        reason: error.with_providers_words(format!("{error}{remedy}")),
     }
 }

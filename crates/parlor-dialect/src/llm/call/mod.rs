@@ -16,6 +16,7 @@ pub(super) use line::LineWanted;
 
 use super::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
 use super::prompt::PromptLimits;
+use super::prompt_size::REPLY_SHARE;
 use parlor_model::{Sampling, TokenCount};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -31,8 +32,6 @@ const WAIT: Duration = Duration::from_secs(15);
 const WAIT_MAX: Duration = Duration::from_secs(120);
 /// Minimum context size in tokens, whatever the provider reports.
 const CONTEXT_TOKENS_MIN: u32 = 1_024;
-/// A reply gets at most 1/n of the context that a provider reports.
-const REPLY_SHARE: u32 = 4;
 
 /// Who is asked, by which settings, and who pays.
 #[derive(Clone)]

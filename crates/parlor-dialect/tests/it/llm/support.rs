@@ -10,9 +10,10 @@ use parlor_dialect::llm::model::{
 use parlor_dialect::llm::{
     BreakerOptions, ClientOptions, Clients, ModelSpec, Provider, ProviderKeys,
 };
-use parlor_dialect::testkit::FakeProvider;
+use parlor_dialect::testkit::{FakeProvider, Fault};
 use parlor_model::Sampling;
 use parlor_model::{Clock, Dice, SystemClock};
+use serde_json::{Value, json};
 use uuid::Uuid;
 
 /// Limits that make a failing test end soon.
@@ -99,6 +100,20 @@ pub(crate) async fn watch(model: &dyn Model) -> (Result<Completion, ModelError>,
     let request = request("Ross: Hello there.");
     let result = model.complete(&request, Some(&mut watcher)).await;
     (result, watcher.0)
+}
+
+/// An event of OpenAI's stream.
+pub(crate) fn delta(field: &str, text: &str) -> Value {
+    json!({"choices": [{"index": 0, "delta": {field: text}}]})
+}
+
+/// The last event of OpenAI's stream.
+pub(crate) fn finish(reason: &str) -> Value {
+    json!({"choices": [{"index": 0, "delta": {}, "finish_reason": reason}]})
+}
+
+pub(crate) fn streams(events: impl Into<Vec<Value>>) -> Option<Fault> {
+    Some(Fault::Streams(events.into(), Duration::ZERO))
 }
 
 /// Waits until `holds`, for ten seconds at most.

@@ -83,9 +83,12 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config
         Ok(Some(_)) => format!("{name} answers in {} ms", started.elapsed().as_millis()),
         Ok(None) => format!("{name} answers, but not to hello"),
         Err(error) if error.kind == ModelFault::Refused => {
-            format!("{name} answers, but not to hello: {error}")
+            error.with_providers_words(format!("{name} answers, but not to hello: {error}"))
         }
-        Err(error) => return Finding::bad(CHECK, &error, remedy(error.kind, spec, config)),
+        Err(error) => {
+            let detail = error.with_providers_words(&error);
+            return Finding::bad(CHECK, detail, remedy(error.kind, spec, config));
+        }
     };
     let refused = model.habits().refused_settings;
     if !refused.is_empty() {
@@ -107,6 +110,12 @@ fn remedy(fault: ModelFault, spec: &ModelSpec, config: &Config) -> String {
         ModelFault::BadKey => format!("set {variable} to a key that the provider accepts"),
         ModelFault::UnknownModel => "check the model's name with the provider".to_owned(),
         ModelFault::RateLimited => "wait, or raise the limit at the provider".to_owned(),
+        ModelFault::BudgetSpent => {
+            "add credit at the provider, or raise the spending limit there".to_owned()
+        }
+        ModelFault::TooLong => {
+            "give the model a larger context, or lower [llm] reply_tokens_max".to_owned()
+        }
         ModelFault::Timeout | ModelFault::Unreachable => {
             "check that the address is right and can be reached from here".to_owned()
         }

@@ -1,0 +1,220 @@
+//! Parses providers' errors: their codes, their explanation, and how long to wait.
+
+use std::time::Duration;
+
+use chrono::{DateTime, Utc};
+use reqwest::header::HeaderMap;
+use serde_json::{Map, Value};
+
+/// The largest error body that is parsed, in bytes. Some repeat the whole request.
+const BODY_BYTES_READ: usize = 4 << 20;
+/// How much of an explanation is kept, in characters.
+const TEXT_CHARS_MAX: usize = 4_096;
+const WORDS_MAX: usize = 16;
+/// Maximum length of a provider's code that may be quoted in an error.
+const WORD_CHARS_MAX: usize = 40;
+
+/// The fields in which providers explain what is wrong. OpenRouter has the error of the provider behind it in
+/// `metadata.raw`. Fields that repeat the request (`input`, `flagged_input`, `failed_generation`) are not among them.
+const EXPLAINING_FIELDS: [&str; 15] = [
+    "error",
+    "errors",
+    "title",
+    "loc",
+    "field",
+    "message",
+    "msg",
+    "description",
+    "detail",
+    "details",
+    "fieldViolations",
+    "innererror",
+    "metadata",
+    "reasons",
+    "raw",
+];
+const CODE_FIELDS: [&str; 7] = [
+    "reason",
+    "error_code",
+    "error_type",
+    "limit_source",
+    "code",
+    "status",
+    "type",
+];
+/// After these, a message of a Python server repeats the request.
+const ECHO_MARKS: [&str; 3] = ["'input':", "\"input\":", "input_value="];
+
+/// The documented fields of a provider's error.
+#[derive(Debug, Default)]
+pub(super) struct ProviderError {
+    /// Short identifiers, the most exact first.
+    pub(super) words: Vec<String>,
+    /// Its explanation, which may repeat a key or people's text.
+    pub(super) text: String,
+    /// The field of the request that it blames.
+    field: Option<String>,
+    /// The HTTP status that it names.
+    pub(super) status: Option<u16>,
+    /// The size of the context, which llama.cpp names in a field.
+    pub(super) context: Option<u32>,
+    pub(super) retry_delay: Option<Duration>,
+}
+
+impl ProviderError {
+    pub(super) fn read(body: &str) -> Self {
+        let mut error = Self::default();
+        let is_page = body.trim_start().starts_with('<');
+        if body.len() <= BODY_BYTES_READ && !is_page {
+            match serde_json::from_str(body) {
+                Ok(body) => error.gather(&body),
+                Err(_) => error.add_text(body),
+            }
+        }
+        error
+    }
+
+    pub(super) fn of(body: &Value) -> Self {
+        let mut error = Self::default();
+        error.gather(body);
+        error
+    }
+
+    /// What is wrong with the request: the field that the provider names, or else its explanation.
+    pub(super) fn complaint(&self) -> String {
+        self.field.as_ref().unwrap_or(&self.text).clone()
+    }
+
+    /// The JSON parser bounds the depth.
+    fn gather(&mut self, value: &Value) {
+        match value {
+            Value::String(text) => match serde_json::from_str(text) {
+                Ok(inner @ (Value::Object(_) | Value::Array(_))) => self.gather(&inner),
+                _ => self.add_text(text),
+            },
+            Value::Array(items) => items.iter().for_each(|item| self.gather(item)),
+            Value::Object(fields) => {
+                let explaining = EXPLAINING_FIELDS
+                    .iter()
+                    .filter_map(|name| fields.get(*name));
+                explaining.for_each(|inner| self.gather(inner));
+                self.add_fields(fields);
+            }
+            Value::Null | Value::Bool(_) | Value::Number(_) => {}
+        }
+    }
+
+    fn add_text(&mut self, text: &str) {
+        let echo = ECHO_MARKS.iter().filter_map(|mark| text.find(mark)).min();
+        let text = text[..echo.unwrap_or(text.len())].trim();
+        if self.text.len() < TEXT_CHARS_MAX && !self.text.contains(text) {
+            if !self.text.is_empty() {
+                self.text.push(' ');
+            }
+            self.text.extend(text.chars().take(TEXT_CHARS_MAX));
+        }
+    }
+
+    fn add_fields(&mut self, fields: &Map<String, Value>) {
+        let text = |name: &str| fields.get(name)?.as_str();
+        let number = |name: &str| {
+            let written = || text(name)?.parse().ok();
+            fields.get(name)?.as_u64().or_else(written)
+        };
+        let words = CODE_FIELDS.into_iter().filter_map(text);
+        let words = words.filter(|word| is_identifier(word) && *word != "error");
+        self.words.extend(words.map(str::to_owned));
+        self.words.truncate(WORDS_MAX);
+        let statuses = ["code", "status", "status_code"]
+            .into_iter()
+            .filter_map(number);
+        let mut statuses = statuses.filter_map(|status| u16::try_from(status).ok());
+        self.status = statuses
+            .find(|status| (400..600).contains(status))
+            .or(self.status);
+        let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
+        self.context = context.filter(|tokens| *tokens > 0).or(self.context);
+        let delay = text("retryDelay").and_then(|delay| seconds(delay.strip_suffix('s')?));
+        self.retry_delay = delay.or(self.retry_delay);
+        if let Some(field) = text("param").filter(|field| !field.is_empty()) {
+            self.field = Some(field.to_owned());
+        }
+    }
+}
+
+/// How long the provider asks to wait: `retry-after-ms`, or `Retry-After` in seconds or as a date
+/// (RFC 9110, 10.2.3).
+pub(super) fn retry_after(headers: &HeaderMap, now: DateTime<Utc>) -> Option<Duration> {
+    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
+    if let Some(wait) = text("retry-after-ms").and_then(|ms| ms.trim().parse::<u32>().ok()) {
+        return Some(Duration::from_millis(wait.into()));
+    }
+    let value = text("retry-after")?.trim();
+    seconds(value).or_else(|| {
+        let date = DateTime::parse_from_rfc2822(value).ok()?;
+        let wait = date.with_timezone(&Utc) - now;
+        Some(wait.to_std().unwrap_or(Duration::ZERO))
+    })
+}
+
+/// Seconds, whole or with a fraction, up to a year.
+fn seconds(text: &str) -> Option<Duration> {
+    let seconds: f64 = text.trim().parse().ok()?;
+    (0.0..31_536_000.0)
+        .contains(&seconds)
+        .then(|| Duration::from_secs_f64(seconds))
+}
+
+fn is_identifier(word: &str) -> bool {
+    let plain = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    !word.is_empty() && word.len() <= WORD_CHARS_MAX && word.chars().all(plain)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use reqwest::header::HeaderValue;
+    use serde_json::json;
+
+    #[test]
+    fn a_complaint_is_what_is_wrong_and_nothing_of_what_was_asked() {
+        let complaint = |body: &str| ProviderError::read(body).complaint();
+        let named = json!({"error": {"message": "Use 'max_completion_tokens' instead.",
+            "param": "max_tokens"}});
+        assert_eq!(complaint(&named.to_string()), "max_tokens");
+        let listed = json!({"detail": [{"loc": ["body", "reasoning_effort"], "input": "a secret",
+            "msg": "Extra inputs are not permitted"}]});
+        let said = complaint(&listed.to_string());
+        assert!(said.contains("reasoning_effort"), "{said}");
+        assert!(!said.contains("secret"), "{said}");
+        assert_eq!(complaint("no such field"), "no such field");
+    }
+
+    #[test]
+    fn retry_after_is_read_in_every_form() {
+        let read = |name: &'static str, value: &'static str| {
+            let mut headers = HeaderMap::new();
+            headers.insert(name, HeaderValue::from_static(value));
+            retry_after(&headers, DateTime::UNIX_EPOCH)
+        };
+
+        assert_eq!(read("retry-after", "7"), Some(Duration::from_secs(7)));
+        assert_eq!(read("retry-after", "0.5"), Some(Duration::from_millis(500)));
+        assert_eq!(
+            read("retry-after-ms", "250"),
+            Some(Duration::from_millis(250))
+        );
+        let date = "Thu, 01 Jan 1970 00:00:09 GMT";
+        assert_eq!(read("retry-after", date), Some(Duration::from_secs(9)));
+        let past = "Wed, 31 Dec 1969 00:00:00 GMT";
+        assert_eq!(read("retry-after", past), Some(Duration::ZERO));
+        for nonsense in ["-1", "soon", "NaN", "inf", "1e99", ""] {
+            assert_eq!(read("retry-after", nonsense), None, "{nonsense}");
+        }
+        let delay = json!({"error": {"details": [{"retryDelay": "17s"}]}});
+        assert_eq!(
+            ProviderError::of(&delay).retry_delay,
+            Some(Duration::from_secs(17))
+        );
+    }
+}

@@ -1,0 +1,241 @@
+//! How long a prompt may be, as the provider's refusals have taught. Prompts are measured by
+//! [`estimate`](super::tokens::estimate).
+//!
+//! Every lesson expires, because a server may be restarted with more room, and a refusal costs nothing but a moment.
+
+use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::world::Llm;
+
+const STATED_FOR: TimeDelta = TimeDelta::hours(1);
+const GUESSED_FOR: TimeDelta = TimeDelta::minutes(10);
+/// Long enough for the call that was refused to ask again.
+const PASSING_FOR: TimeDelta = TimeDelta::seconds(4);
+/// A shorter prompt is not refused for its length, whatever the provider says.
+const PROMPT_TOKENS_MIN: u32 = 256;
+/// Where room is short, the reply gets 1/n of the context.
+pub(super) const REPLY_SHARE: u32 = 4;
+
+/// The numbers in a refusal, in the provider's tokens.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct StatedSize {
+    /// Taken to hold prompt and reply.
+    pub(super) context: u32,
+    /// The size of the refused request.
+    pub(super) requested: Option<u32>,
+}
+
+impl StatedSize {
+    pub(super) fn of_context(context: u32) -> Self {
+        Self {
+            context,
+            requested: None,
+        }
+    }
+}
+
+/// The sizes of a request that was too long.
+pub(super) struct RefusedRequest {
+    pub(super) prompt: usize,
+    pub(super) last_turn: usize,
+    pub(super) reply_wanted: u32,
+    /// With the extra room for reasoning.
+    pub(super) reply_sent: u32,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct SizeLesson {
+    prompt: u32,
+    /// The room for the reply that goes with it.
+    reply: u32,
+    until: DateTime<Utc>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct AcceptedSize {
+    /// The largest prompt that was answered.
+    worked: u32,
+    /// The context that the provider has named, and until when that is believed.
+    stated: Option<(u32, DateTime<Utc>)>,
+    lasting: Option<SizeLesson>,
+    /// Taught by a prompt that was mostly one message, which says little about other people's.
+    passing: Option<SizeLesson>,
+}
+
+impl AcceptedSize {
+    pub(super) fn accepted(&mut self, prompt: usize) {
+        self.worked = self.worked.max(bounded(prompt));
+    }
+
+    /// Learns from a refusal. Returns true if the same prompt will do, because its reply now gets less room.
+    pub(super) fn refused(
+        &mut self,
+        request: &RefusedRequest,
+        stated: Option<StatedSize>,
+        now: DateTime<Utc>,
+    ) -> bool {
+        let prompt = bounded(request.prompt);
+        let mut reply = request.reply_wanted;
+        let mut by_numbers = None;
+        if let Some(stated) = stated {
+            let room = prompt_room(stated.context, reply);
+            reply = stated.context - room;
+            self.stated = Some((stated.context, now + STATED_FOR));
+            // The chat template takes some too.
+            lower(&mut self.lasting, percent(room, 95), reply, now, STATED_FOR);
+            let fitting = percent(room.min(in_our_measure(room, request, stated)), 95);
+            let less_reply = reply_room(stated.context, request.prompt, request.reply_sent);
+            if prompt <= fitting && less_reply < request.reply_sent {
+                return true;
+            }
+            by_numbers = Some(fitting).filter(|fitting| *fitting < prompt);
+        }
+        if prompt <= PROMPT_TOKENS_MIN {
+            return false;
+        }
+        let next = by_numbers.unwrap_or_else(|| self.guess(prompt));
+        let next = next.max(PROMPT_TOKENS_MIN);
+        if request.last_turn > request.prompt / 2 {
+            lower(&mut self.passing, next, reply, now, PASSING_FOR);
+        } else {
+            let holds_for = by_numbers.map_or(GUESSED_FOR, |_| STATED_FOR);
+            lower(&mut self.lasting, next, reply, now, holds_for);
+        }
+        false
+    }
+
+    /// A good step below `refused`, and as near as that allows to what has worked.
+    fn guess(&self, refused: u32) -> u32 {
+        self.worked.clamp(refused / 2, percent(refused, 85))
+    }
+
+    fn lesson(&self, now: DateTime<Utc>) -> Option<SizeLesson> {
+        let lessons = [self.lasting, self.passing].into_iter().flatten();
+        let lessons = lessons.filter(|lesson| now < lesson.until);
+        lessons.min_by_key(|lesson| lesson.prompt)
+    }
+
+    pub(super) fn prompt_tokens_max(&self, now: DateTime<Utc>) -> Option<u32> {
+        self.lesson(now).map(|lesson| lesson.prompt)
+    }
+
+    pub(super) fn stated_context(&self, now: DateTime<Utc>) -> Option<u32> {
+        let (tokens, until) = self.stated?;
+        (now < until).then_some(tokens)
+    }
+
+    /// The context, if it was `known` to be of this size before any refusal. A refusal never makes prompts longer.
+    pub(super) fn context_tokens(&self, known: Option<u32>, now: DateTime<Utc>) -> Option<u32> {
+        let Some(lesson) = self.lesson(now) else {
+            return known;
+        };
+        let taught = lesson.prompt.saturating_add(lesson.reply);
+        match known {
+            Some(known) => Some(known.min(taught)),
+            None => (lesson.prompt < Llm::default().context_tokens()).then_some(taught),
+        }
+    }
+}
+
+/// The part of a `context` that is left for the prompt.
+pub(super) fn prompt_room(context: u32, reply_wanted: u32) -> u32 {
+    context - reply_wanted.min(context / REPLY_SHARE)
+}
+
+/// The tokens that a reply can have after a `prompt` in this `context`.
+pub(super) fn reply_room(context: u32, prompt: usize, wanted: u32) -> u32 {
+    let left = context.saturating_sub(bounded(prompt));
+    if wanted <= left {
+        return wanted;
+    }
+    // The provider may count the prompt higher.
+    percent(left, 75).max(context / REPLY_SHARE).min(wanted)
+}
+
+/// Converts the provider's `tokens` by how it has counted this request.
+fn in_our_measure(tokens: u32, request: &RefusedRequest, stated: StatedSize) -> u32 {
+    let counted = stated
+        .requested
+        .map(|all| all.saturating_sub(request.reply_sent));
+    match counted {
+        Some(counted) if counted > PROMPT_TOKENS_MIN => {
+            bounded((tokens as usize).saturating_mul(request.prompt) / counted as usize)
+        }
+        _ => tokens,
+    }
+}
+
+/// Keeps the stricter of an old lesson and a new one.
+fn lower(
+    lesson: &mut Option<SizeLesson>,
+    prompt: u32,
+    reply: u32,
+    now: DateTime<Utc>,
+    holds_for: TimeDelta,
+) {
+    if lesson.is_none_or(|old| old.until <= now || prompt <= old.prompt) {
+        let until = now + holds_for;
+        *lesson = Some(SizeLesson {
+            prompt,
+            reply,
+            until,
+        });
+    }
+}
+
+fn percent(tokens: u32, share: u32) -> u32 {
+    bounded(tokens as usize * share as usize / 100)
+}
+
+fn bounded(tokens: usize) -> u32 {
+    u32::try_from(tokens).unwrap_or(u32::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: DateTime<Utc> = DateTime::UNIX_EPOCH;
+
+    fn chat(prompt: usize) -> RefusedRequest {
+        RefusedRequest {
+            prompt,
+            last_turn: 20,
+            reply_wanted: 1_000,
+            reply_sent: 1_000,
+        }
+    }
+
+    #[test]
+    fn a_provider_that_counts_higher_is_believed() {
+        let mut size = AcceptedSize::default();
+        let stated = StatedSize {
+            context: 6_000,
+            requested: Some(11_000),
+        };
+        assert!(!size.refused(&chat(5_000), Some(stated), NOW));
+        assert_eq!(size.prompt_tokens_max(NOW), Some(2_375));
+    }
+
+    #[test]
+    fn without_numbers_it_goes_back_to_what_worked_for_a_while() {
+        let mut size = AcceptedSize::default();
+        size.accepted(6_000);
+        size.refused(&chat(8_000), None, NOW);
+        assert_eq!(size.prompt_tokens_max(NOW), Some(6_000));
+        assert_eq!(size.context_tokens(Some(100_000), NOW), Some(7_000));
+        assert_eq!(size.context_tokens(None, NOW), None);
+        assert_eq!(size.prompt_tokens_max(NOW + GUESSED_FOR), None);
+    }
+
+    #[test]
+    fn one_long_message_costs_others_their_context_for_a_moment_at_most() {
+        let mut size = AcceptedSize::default();
+        let line = RefusedRequest {
+            last_turn: 2_900,
+            ..chat(3_000)
+        };
+        size.refused(&line, None, NOW);
+        assert_eq!(size.prompt_tokens_max(NOW), Some(1_500));
+        assert_eq!(size.prompt_tokens_max(NOW + PASSING_FOR), None);
+    }
+}

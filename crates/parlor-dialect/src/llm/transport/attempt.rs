@@ -1,0 +1,334 @@
+//! One request on its way to the provider, and the reading of its reply.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::StreamExt;
+use genai::chat::{ChatStreamEvent, StopReason};
+use reqwest::header::CONTENT_TYPE;
+
+use super::Transport;
+use super::incoming::IncomingReply;
+use super::plan::RequestPlan;
+use super::timeout::StreamTimeout;
+use super::tokens_reported::TokensReported;
+use crate::llm::clean::is_all_thought;
+use crate::llm::fault::{
+    Clue, ErrorContext, FELL_SILENT, NOT_JSON, RequestFailure, TOO_SLOW, UNREADABLE,
+};
+use crate::llm::model::{ModelFault, ReplySink};
+use crate::llm::settings::RequestSetting;
+use crate::llm::spec::Provider;
+use crate::llm::{ollama, wire};
+
+const BROKE_OFF: &str = "sent an incomplete reply";
+/// More than the tokens of any text have on average.
+const TOKEN_BYTES_MAX: usize = 16;
+/// Slower than any model that can be talked to.
+const TOKEN_TIME_MAX: Duration = Duration::from_secs(1);
+
+/// How the reading of a reply ended, if nothing failed.
+#[derive(PartialEq, Eq)]
+enum ReplyEnd {
+    Complete,
+    /// The sink needs no more.
+    Enough,
+    /// The connection was closed without the mark for the end.
+    Closed,
+}
+
+pub(super) struct ModelAttempt<'a> {
+    transport: &'a Transport,
+    plan: &'a RequestPlan<'a>,
+    pub(super) errors: ErrorContext<'a>,
+    started: Instant,
+    /// The time that the call had left at the start.
+    left: Duration,
+    timeout: StreamTimeout,
+    pub(super) incoming: IncomingReply,
+}
+
+impl<'a> ModelAttempt<'a> {
+    pub(super) fn new(
+        transport: &'a Transport,
+        plan: &'a RequestPlan<'a>,
+        errors: ErrorContext<'a>,
+        left: Duration,
+    ) -> Self {
+        Self {
+            transport,
+            plan,
+            errors,
+            started: Instant::now(),
+            left,
+            timeout: StreamTimeout::new(transport.options.timeout.min(left)),
+            incoming: IncomingReply::default(),
+        }
+    }
+
+    /// How long it may take in all. A stream also has timeouts for its first piece and between pieces.
+    pub(super) fn time_max(&self) -> Duration {
+        let is_streamed = self.plan.has(RequestSetting::Stream);
+        if is_streamed && self.plan.request.is_long {
+            self.left + TOKEN_TIME_MAX * self.plan.reply_tokens()
+        } else if is_streamed && self.plan.waits_for_reasoning {
+            self.left
+        } else {
+            self.transport.options.timeout.min(self.left)
+        }
+    }
+
+    /// Leaves the reply in `incoming`, and returns whether a limit of tokens has cut it.
+    pub(super) async fn run(
+        &mut self,
+        sink: Option<&mut dyn ReplySink>,
+    ) -> Result<bool, RequestFailure> {
+        let is_ollama = self.transport.model.provider() == Provider::Ollama;
+        let (streamed_to, whole_to) = if self.plan.has(RequestSetting::Stream) {
+            (sink, None)
+        } else {
+            (None, sink)
+        };
+        let ending = match streamed_to {
+            sink if is_ollama => self.ask_ollama(sink).await,
+            Some(sink) => self.stream(sink).await,
+            None => self.ask().await,
+        };
+        let is_cut = self.judge(ending)?;
+        if let Some(sink) = whole_to {
+            // The reply is already complete, so a request to stop changes nothing.
+            let _ = sink.take(&self.incoming.text);
+        }
+        Ok(is_cut)
+    }
+
+    async fn ask(&mut self) -> Result<ReplyEnd, RequestFailure> {
+        let (transport, plan) = (self.transport, self.plan);
+        let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
+            .with_capture_raw_body(true);
+        let chat = wire::chat_request(&plan.request);
+        let target = transport.plain.clone();
+        let response = transport.genai.exec_chat(target, chat, Some(&options));
+        let response = response.await;
+        let body = match &response {
+            Ok(response) => response.captured_raw_body.as_ref(),
+            Err(genai::Error::ChatResponseGeneration { response_body, .. }) => {
+                Some(&**response_body)
+            }
+            Err(_) => None,
+        };
+        if let Some(body) = body {
+            self.incoming.watch.lock().facts().read(body);
+        }
+        let response = response.map_err(|error| self.errors.fault(&error))?;
+        let thought = response.reasoning_content.as_deref();
+        self.incoming.add_thought(thought.unwrap_or_default());
+        self.incoming.text = response.into_texts().concat();
+        Ok(ReplyEnd::Complete)
+    }
+
+    async fn stream(&mut self, sink: &mut dyn ReplySink) -> Result<ReplyEnd, RequestFailure> {
+        let (transport, plan) = (self.transport, self.plan);
+        let watch = Arc::clone(&self.incoming.watch);
+        let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
+            .with_raw_frame_fn(move |_, frame| watch.lock().see(frame.data));
+        let chat = wire::chat_request(&plan.request);
+        let target = transport.streamed.clone();
+        let response = transport
+            .genai
+            .exec_chat_stream(target, chat, Some(&options));
+        let response = response.await.map_err(|error| self.errors.fault(&error))?;
+        let mut stream = response.stream;
+        let is_gemini = transport.model.provider() == Provider::Gemini;
+        loop {
+            let event = tokio::select! {
+                biased;
+                event = stream.next() => event,
+                () = self.timeout.ends() => return Err(self.fell_silent()),
+            };
+            match event {
+                Some(Ok(ChatStreamEvent::Chunk(chunk))) => {
+                    if self.take_text(&chunk.content, Some(&mut *sink)).is_break() {
+                        return Ok(ReplyEnd::Enough);
+                    }
+                }
+                Some(Ok(ChatStreamEvent::ReasoningChunk(chunk))) => {
+                    self.take_thought(&chunk.content);
+                }
+                Some(Ok(ChatStreamEvent::ThoughtSignatureChunk(chunk))) => {
+                    self.incoming.add_other(chunk.content.len());
+                }
+                // Gemini has no mark for the end, so the library makes one up when the connection closes.
+                Some(Ok(ChatStreamEvent::End(_))) if !is_gemini => return Ok(ReplyEnd::Complete),
+                Some(Ok(ChatStreamEvent::End(_))) | None => return Ok(ReplyEnd::Closed),
+                Some(Ok(
+                    ChatStreamEvent::Start
+                    | ChatStreamEvent::Heartbeat
+                    | ChatStreamEvent::ToolCallChunk(_),
+                )) => {}
+                // The library takes an event of Gemini's that has only token counts for an error.
+                Some(Err(genai::Error::ChatResponse { .. }))
+                    if is_gemini && !self.incoming.watch.lock().has_failed() => {}
+                Some(Err(error)) => return Err(self.errors.fault(&error)),
+            }
+            self.check_size(0)?;
+        }
+    }
+
+    /// Ollama's streamed replies have the same format as whole ones, only with more lines.
+    async fn ask_ollama(
+        &mut self,
+        mut sink: Option<&mut dyn ReplySink>,
+    ) -> Result<ReplyEnd, RequestFailure> {
+        // It answers once it has loaded the model, which may take longer than a reply.
+        let opened = tokio::time::timeout(self.left, self.open_ollama()).await;
+        let mut response = opened.map_err(|_| self.fell_silent())??;
+        self.timeout.renew(self.transport.options.timeout);
+        let mut lines = ollama::ChunkSplitter::default();
+        loop {
+            let chunk = tokio::select! {
+                biased;
+                chunk = response.chunk() => chunk.map_err(|error| self.errors.connection(&error))?,
+                () = self.timeout.ends() => return Err(self.fell_silent()),
+            };
+            let is_end = chunk.is_none();
+            lines.add(&chunk.unwrap_or_default());
+            while let Some(part) = lines.next(is_end) {
+                let part = part.map_err(|_| self.failure(ModelFault::Garbage, UNREADABLE))?;
+                if let Some(error) = &part.error {
+                    return Err(self.errors.in_place_of_reply(error));
+                }
+                self.take_thought(&part.message.thinking);
+                let taken = self.take_text(&part.message.content, sink.as_deref_mut());
+                if part.done {
+                    let mut watch = self.incoming.watch.lock();
+                    let facts = watch.facts();
+                    facts.tokens = TokensReported::new(part.tokens_read(), part.tokens_written());
+                    facts.stopped(part.stop());
+                }
+                if taken.is_break() {
+                    return Ok(ReplyEnd::Enough);
+                }
+                if part.done {
+                    return Ok(ReplyEnd::Complete);
+                }
+            }
+            self.check_size(lines.waiting())?;
+            if is_end {
+                return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
+            }
+        }
+    }
+
+    async fn open_ollama(&self) -> Result<reqwest::Response, RequestFailure> {
+        let (transport, plan) = (self.transport, self.plan);
+        let model = transport.model.model();
+        let body = ollama::body(&plan.request, model, &plan.settings, plan.window);
+        let (url, _) = wire::addresses(&transport.model);
+        let sent = transport.http.post(url).json(&body).send().await;
+        let response = sent.map_err(|error| self.errors.connection(&error))?;
+        let status = response.status();
+        let headers = response.headers().clone();
+        if status.is_success() {
+            let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str());
+            return match kind {
+                Some(Ok(kind)) if kind.contains("json") => Ok(response),
+                _ => Err(self.errors.error(ModelFault::Garbage, NOT_JSON).into()),
+            };
+        }
+        let body = response.text().await.unwrap_or_default();
+        Err(self.errors.rejection(status, &body, &headers))
+    }
+
+    fn take_text(
+        &mut self,
+        piece: &str,
+        sink: Option<&mut (dyn ReplySink + '_)>,
+    ) -> ControlFlow<()> {
+        if piece.is_empty() {
+            return ControlFlow::Continue(());
+        }
+        self.incoming.text.push_str(piece);
+        // A model may think before its first words. After that, pieces should arrive quickly.
+        self.timeout.renew(self.transport.options.idle);
+        sink.map_or(ControlFlow::Continue(()), |sink| sink.take(piece))
+    }
+
+    fn take_thought(&mut self, piece: &str) {
+        if piece.is_empty() {
+            return;
+        }
+        self.incoming.add_thought(piece);
+        if self.plan.waits_for_reasoning {
+            let left = self.left.saturating_sub(self.started.elapsed());
+            self.timeout.extend(self.transport.options.idle.min(left));
+        }
+    }
+
+    fn check_size(&self, unread_bytes: usize) -> Result<(), RequestFailure> {
+        let allowed = (self.plan.reply_tokens() as usize).saturating_mul(TOKEN_BYTES_MAX);
+        let bytes_max = self.transport.options.reply_bytes_max.max(allowed);
+        if self.incoming.bytes() + unread_bytes > bytes_max {
+            let what = "sent a reply that is too long to be a line";
+            return Err(self.failure(ModelFault::Garbage, what));
+        }
+        Ok(())
+    }
+
+    /// Whether the reply can be used, and if so, whether it is cut. What the provider has told counts for more than
+    /// what the library made of it.
+    fn judge(&self, ending: Result<ReplyEnd, RequestFailure>) -> Result<bool, RequestFailure> {
+        let mut watch = self.incoming.watch.lock();
+        let has_events = watch.has_events();
+        let facts = watch.facts();
+        if let Some(error) = &facts.error {
+            return Err(self.errors.in_place_of_reply(error));
+        }
+        if let Some(reason) = &facts.filter {
+            return Err(self.errors.filtered(reason));
+        }
+        match ending? {
+            ReplyEnd::Enough => return Ok(false),
+            ReplyEnd::Closed if !has_events => {
+                let error = self.errors.error(ModelFault::Garbage, BROKE_OFF);
+                return Err(RequestFailure::from(error).with(Clue::CannotStream));
+            }
+            ReplyEnd::Closed if facts.stop.is_none() => {
+                return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
+            }
+            ReplyEnd::Closed | ReplyEnd::Complete => {}
+        }
+        let is_cut = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
+        let text = &self.incoming.text;
+        if is_cut && is_all_thought(text, self.transport.begins_with_thoughts()) {
+            let what = "used up its tokens before it said anything; raise reply_tokens_max";
+            return Err(self.failure(ModelFault::Garbage, what).with(Clue::RanOut));
+        }
+        if text.trim().is_empty() {
+            return Err(self.failure(ModelFault::Garbage, "sent an empty reply"));
+        }
+        self.check_size(0).map(|()| is_cut)
+    }
+
+    /// A failure after the model has read the prompt.
+    pub(super) fn failure(&self, kind: ModelFault, what: &str) -> RequestFailure {
+        RequestFailure::processed(self.errors.error(kind, what))
+    }
+
+    fn fell_silent(&self) -> RequestFailure {
+        let has_begun = self.incoming.bytes() > 0;
+        self.timed_out(if has_begun { FELL_SILENT } else { TOO_SLOW })
+    }
+
+    pub(super) fn timed_out(&self, what: &str) -> RequestFailure {
+        let begins = self.transport.begins_with_thoughts();
+        if self.incoming.is_only_thought(begins) {
+            let what = "was still reasoning when its time was up; raise llm_timeout";
+            return self
+                .failure(ModelFault::Timeout, what)
+                .with(Clue::StillReasoning);
+        }
+        self.failure(ModelFault::Timeout, what)
+    }
+}

@@ -1,0 +1,132 @@
+//! What a reply tells besides its text: tokens, a filter's verdict, an error. The client library drops much of that,
+//! and reports the rest only at the end of a stream, which not every stream reaches.
+
+use std::sync::LazyLock;
+
+use genai::chat::StopReason;
+use regex::Regex;
+use serde_json::Value;
+
+use super::tokens_reported::TokensReported;
+
+/// The fields that make an event worth parsing. None can match inside the reply's text, where quotes are escaped.
+static TELLING: LazyLock<Regex> = LazyLock::new(|| {
+    let fields =
+        "usage|usageMetadata|error|refusal|blockReason|finish_reason|finishReason|stop_reason";
+    Regex::new(&format!(r#""(?:{fields})" *: *(?:\{{|"[^"])"#)).expect("the pattern is valid")
+});
+
+const STOPS: [&str; 4] = [
+    "/choices/0/finish_reason",
+    "/candidates/0/finishReason",
+    "/delta/stop_reason",
+    "/stop_reason",
+];
+/// The reasons for an end that mean a failure at OpenRouter, DeepSeek and vLLM.
+const FAILED_STOPS: [&str; 3] = ["error", "insufficient_system_resource", "abort"];
+const ERRORS: [&str; 3] = ["/error", "/choices/0/error", "/x_groq/error"];
+const REFUSALS: [&str; 2] = ["/choices/0/message/refusal", "/choices/0/delta/refusal"];
+
+/// What a whole reply, or the events of a stream, have told.
+#[derive(Debug, Default)]
+pub(super) struct ReplyFacts {
+    pub(super) tokens: TokensReported,
+    /// Why the model stopped, once it has.
+    pub(super) stop: Option<StopReason>,
+    /// The provider's name for the reason why the reply is withheld.
+    pub(super) filter: Option<String>,
+    /// An error in a response whose status was good.
+    pub(super) error: Option<Value>,
+}
+
+impl ReplyFacts {
+    pub(super) fn read(&mut self, body: &Value) {
+        // Some servers write an unset field as an empty text.
+        let text = |place: &str| {
+            let text = body.pointer(place)?.as_str()?;
+            (!text.trim().is_empty()).then_some(text)
+        };
+        self.tokens.read(body);
+        let mut errors = ERRORS.iter().filter_map(|place| body.pointer(place));
+        if let Some(error) = errors.find(|error| is_set(error)) {
+            self.error = Some(error.clone());
+        }
+        if let Some(reason) = STOPS.into_iter().find_map(text) {
+            self.stopped(reason);
+        }
+        if let Some(reason) = text("/promptFeedback/blockReason") {
+            self.filter = Some(reason.to_owned());
+        }
+        // The refusal itself is the model's text, and may repeat a person's.
+        if REFUSALS.into_iter().find_map(text).is_some() {
+            self.filter = Some("refusal".to_owned());
+        }
+    }
+
+    pub(super) fn stopped(&mut self, reason: &str) {
+        let stop = StopReason::from(reason.to_owned());
+        if matches!(stop, StopReason::ContentFilter(_)) {
+            self.filter = Some(reason.to_owned());
+        }
+        if FAILED_STOPS.contains(&reason) {
+            self.error.get_or_insert_with(|| reason.into());
+        }
+        self.stop = Some(stop);
+    }
+}
+
+fn is_set(error: &Value) -> bool {
+    match error {
+        Value::String(text) => !text.is_empty(),
+        Value::Object(fields) => !fields.is_empty(),
+        _ => false,
+    }
+}
+
+/// Looks once at each event of a stream.
+#[derive(Debug, Default)]
+pub(super) struct StreamWatch {
+    facts: ReplyFacts,
+    has_events: bool,
+    /// The latest event that had only token counts. Gemini sends them with every piece, so only the last is parsed.
+    counted: String,
+}
+
+impl StreamWatch {
+    pub(super) fn see(&mut self, data: &str) {
+        let is_first = !self.has_events;
+        self.has_events |= !data.is_empty();
+        let mut has_counts = false;
+        for field in TELLING.find_iter(data) {
+            // Anthropic counts the prompt in its first event only.
+            if is_first || !field.as_str().starts_with("\"usage") {
+                return self.facts.read(&parsed(data));
+            }
+            has_counts = true;
+        }
+        if has_counts {
+            data.clone_into(&mut self.counted);
+        }
+    }
+
+    pub(super) fn has_events(&self) -> bool {
+        self.has_events
+    }
+
+    /// True if an event held an error or a filter's verdict.
+    pub(super) fn has_failed(&self) -> bool {
+        self.facts.error.is_some() || self.facts.filter.is_some()
+    }
+
+    pub(super) fn facts(&mut self) -> &mut ReplyFacts {
+        if !self.counted.is_empty() {
+            self.facts.read(&parsed(&std::mem::take(&mut self.counted)));
+        }
+        &mut self.facts
+    }
+}
+
+/// The library reports an event that is not JSON.
+fn parsed(data: &str) -> Value {
+    serde_json::from_str(data).unwrap_or_default()
+}

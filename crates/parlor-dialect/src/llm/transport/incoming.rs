@@ -1,0 +1,69 @@
+//! A reply as far as it has arrived, and what it has cost. It outlives its attempt, because a failed one is paid for
+//! too.
+
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use parlor_model::TokenCount;
+
+use super::frames::StreamWatch;
+use crate::llm::clean::is_all_thought;
+use crate::llm::tokens::estimate;
+
+#[derive(Default)]
+pub(super) struct IncomingReply {
+    pub(super) text: String,
+    /// An estimate of the reasoning that came apart from the text.
+    thought_tokens: u64,
+    /// The size of all that is not text.
+    other_bytes: usize,
+    /// Shared with the client library, which shows it each event.
+    pub(super) watch: Arc<Mutex<StreamWatch>>,
+}
+
+impl IncomingReply {
+    pub(super) fn add_thought(&mut self, thought: &str) {
+        self.thought_tokens += estimate(thought) as u64;
+        self.add_other(thought.len());
+    }
+
+    pub(super) fn add_other(&mut self, bytes: usize) {
+        self.other_bytes += bytes;
+    }
+
+    pub(super) fn bytes(&self) -> usize {
+        self.text.len() + self.other_bytes
+    }
+
+    /// True if reasoning has arrived and nothing else. See [`is_all_thought`] for `begins`.
+    pub(super) fn is_only_thought(&self, begins: bool) -> bool {
+        if self.text.trim().is_empty() {
+            self.thought_tokens > 0
+        } else {
+            is_all_thought(&self.text, begins)
+        }
+    }
+
+    /// What the provider has reported, and estimates for the rest. `None` if there is no sign that the model has
+    /// worked.
+    pub(super) fn tokens(&self, prompt_tokens: usize) -> Option<TokenCount> {
+        let mut watch = self.watch.lock();
+        let facts = watch.facts();
+        let mut tokens = facts.tokens.count();
+        if tokens.total() == 0 && self.bytes() == 0 {
+            return None;
+        }
+        if tokens.read == 0 {
+            tokens.read = prompt_tokens as u64;
+        }
+        let said = estimate(&self.text) as u64;
+        // A count from the middle of a stream may be behind.
+        if tokens.written == 0 || facts.stop.is_none() {
+            tokens.written = tokens.written.max(said + self.thought_tokens);
+        }
+        if tokens.reasoning == 0 {
+            tokens.reasoning = self.thought_tokens.min(tokens.written.saturating_sub(said));
+        }
+        Some(tokens)
+    }
+}

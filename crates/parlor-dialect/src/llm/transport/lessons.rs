@@ -1,0 +1,185 @@
+//! What an attempt teaches about the model, and what follows from it for the next one.
+
+use std::time::Duration;
+
+use chrono::{DateTime, Utc};
+
+use super::plan::RequestPlan;
+use super::{AttemptError, NextAttempt, Reply, Transport};
+use crate::llm::clean::{Thoughts, thoughts_of, without_reasoning};
+use crate::llm::fault::{Clue, RequestFailure};
+use crate::llm::model::ModelError;
+use crate::llm::prompt_size::{RefusedRequest, StatedSize};
+use crate::llm::settings::RequestSetting;
+use crate::llm::tokens::estimate;
+
+/// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
+const THOUGHT_TOKENS_MANY: u64 = 200;
+
+impl Transport {
+    pub(super) fn learn_from_reply(&self, plan: &RequestPlan<'_>, reply: &Reply, took: Duration) {
+        let thoughts = thoughts_of(&reply.text);
+        let said = match thoughts {
+            Thoughts::None => estimate(&reply.text),
+            _ => estimate(&without_reasoning(&reply.text)),
+        };
+        let unsaid = reply.tokens.written.saturating_sub(said as u64);
+        let has_reasoned = thoughts != Thoughts::None || reply.tokens.reasoning > 0;
+        let is_much = unsaid.max(reply.tokens.reasoning) > THOUGHT_TOKENS_MANY;
+        let is_slow = has_reasoned && took > self.options.timeout && unsaid > said as u64;
+        let mut learned = self.learned.lock();
+        learned.settings.wrote(thoughts);
+        learned.settings.answered(&plan.settings);
+        learned.size.accepted(plan.prompt_tokens);
+        learned.window.accepted(plan.window);
+        if (is_much || is_slow) && learned.settings.reasons_at_length() {
+            let model = &self.name;
+            tracing::info!(
+                model,
+                "the model reasons at length; it is asked for less reasoning from now on"
+            );
+        }
+    }
+
+    pub(super) fn learn_from_failure(
+        &self,
+        plan: &RequestPlan<'_>,
+        failure: RequestFailure,
+        now: DateTime<Utc>,
+    ) -> AttemptError {
+        let RequestFailure { error, clue, .. } = failure;
+        let is_answer = matches!(clue, Some(Clue::OutOfMemory | Clue::StillReasoning));
+        if !matches!(clue, Some(Clue::CannotStream)) {
+            self.learned.lock().settings.failed(&plan.settings);
+        }
+        let next = match clue {
+            Some(Clue::Complaint(complaint)) => self.refused_setting(plan, &complaint, &error),
+            Some(Clue::NoSystemRole) => self.refused_system_role(plan, &error),
+            Some(Clue::TooLong(stated)) => self.refused_size(plan, stated, &error, now),
+            Some(Clue::OutOfMemory) => self.ran_out_of_memory(plan, &error, now),
+            Some(Clue::StillReasoning) => self.reasoned_too_long(plan),
+            Some(Clue::RanOut) => self.ran_out_of_tokens(plan),
+            Some(Clue::CannotStream) => {
+                self.learned.lock().settings.could_not_stream();
+                NextAttempt::AsUsual
+            }
+            None => NextAttempt::AsUsual,
+        };
+        let mut failed = AttemptError::from(*error);
+        failed.next = next;
+        failed.is_provider_up |= is_answer;
+        failed
+    }
+
+    fn refused_setting(
+        &self,
+        plan: &RequestPlan<'_>,
+        complaint: &str,
+        error: &ModelError,
+    ) -> NextAttempt {
+        let provider = self.model.provider();
+        let settings = &mut self.learned.lock().settings;
+        let Some(refused) = settings.refuse(complaint, &plan.settings, provider) else {
+            return NextAttempt::AsUsual;
+        };
+        tracing::info!(
+            model = self.name,
+            setting = refused.name(provider),
+            provider_said = error.provider_said,
+            "the model refuses a setting, which is left out from now on"
+        );
+        NextAttempt::Amended
+    }
+
+    fn refused_system_role(&self, plan: &RequestPlan<'_>, error: &ModelError) -> NextAttempt {
+        if plan.request.system.is_empty() {
+            return NextAttempt::AsUsual;
+        }
+        self.learned.lock().settings.has_no_system_role = true;
+        tracing::info!(
+            model = self.name,
+            provider_said = error.provider_said,
+            "the model has no system role; that text goes into the first turn from now on"
+        );
+        NextAttempt::Amended
+    }
+
+    /// The caller has to shorten the prompt, unless it is enough to leave less room for the reply.
+    fn refused_size(
+        &self,
+        plan: &RequestPlan<'_>,
+        stated: Option<StatedSize>,
+        error: &ModelError,
+        now: DateTime<Utc>,
+    ) -> NextAttempt {
+        let last_turn = plan.request.turns.last();
+        let refused = RefusedRequest {
+            prompt: plan.prompt_tokens,
+            last_turn: last_turn.map_or(0, |turn| estimate(&turn.text)),
+            reply_wanted: plan.request.tokens_out_max,
+            reply_sent: plan.reply_tokens(),
+        };
+        let size = &mut self.learned.lock().size;
+        let reply_fits = size.refused(&refused, stated, now);
+        tracing::warn!(
+            model = self.name,
+            prompt.tokens = plan.prompt_tokens,
+            context_tokens_max = size.prompt_tokens_max(now),
+            provider_said = error.provider_said,
+            "a request is too long for the model; prompts are fitted to less, which [llm] context_tokens_max \
+             would do from the start"
+        );
+        if reply_fits {
+            NextAttempt::Amended
+        } else {
+            NextAttempt::Never
+        }
+    }
+
+    /// Only Ollama's need of memory depends on the request.
+    fn ran_out_of_memory(
+        &self,
+        plan: &RequestPlan<'_>,
+        error: &ModelError,
+        now: DateTime<Utc>,
+    ) -> NextAttempt {
+        let Some(refused) = plan.window else {
+            return NextAttempt::AsUsual;
+        };
+        let Some(window) = self.learned.lock().window.shrink(refused, now) else {
+            return NextAttempt::Never;
+        };
+        tracing::warn!(
+            model = self.name,
+            refused,
+            num_ctx = window,
+            provider_said = error.provider_said,
+            "Ollama has too little memory for this context; a smaller one is used, and prompts are fitted to it, \
+             which [llm] context_tokens_max would do from the start"
+        );
+        NextAttempt::Amended
+    }
+
+    fn reasoned_too_long(&self, plan: &RequestPlan<'_>) -> NextAttempt {
+        if plan.waits_for_reasoning {
+            return NextAttempt::Never;
+        }
+        self.learned.lock().settings.reasons_at_length();
+        tracing::warn!(
+            model = self.name,
+            "the model's reasoning outlasts llm_timeout; it is asked for less reasoning from now on, and is \
+             waited for while it reasons"
+        );
+        NextAttempt::AtOnce
+    }
+
+    fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>) -> NextAttempt {
+        let settings = &mut self.learned.lock().settings;
+        let had_room = plan.is_cramped || plan.has(RequestSetting::Room);
+        if !had_room && settings.give_room() {
+            return NextAttempt::AtOnce;
+        }
+        settings.reasons_at_length();
+        NextAttempt::Never
+    }
+}

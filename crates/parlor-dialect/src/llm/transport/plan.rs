@@ -1,0 +1,74 @@
+//! A request as one attempt sends it: changed by what has been learned about the model.
+
+use std::borrow::Cow;
+
+use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
+use crate::llm::settings::{RequestSetting, reply_tokens};
+
+pub(super) struct RequestPlan<'a> {
+    pub(super) request: Cow<'a, ModelRequest>,
+    pub(super) settings: Vec<RequestSetting>,
+    /// An estimate.
+    pub(super) prompt_tokens: usize,
+    /// The reply gets all the room that the context leaves, and less than was wanted.
+    pub(super) is_cramped: bool,
+    /// The model can't be asked for less reasoning than this, so it may take the time of the whole call.
+    pub(super) waits_for_reasoning: bool,
+    /// The size of the context that Ollama is to allocate.
+    pub(super) window: Option<u32>,
+}
+
+impl<'a> RequestPlan<'a> {
+    pub(super) fn new(request: &'a ModelRequest, settings: Vec<RequestSetting>) -> Self {
+        Self {
+            prompt_tokens: request.tokens(),
+            request: Cow::Borrowed(request),
+            settings,
+            is_cramped: false,
+            waits_for_reasoning: false,
+            window: None,
+        }
+    }
+
+    pub(super) fn has(&self, setting: RequestSetting) -> bool {
+        self.settings.contains(&setting)
+    }
+
+    pub(super) fn reply_tokens(&self) -> u32 {
+        reply_tokens(&self.request, &self.settings)
+    }
+
+    pub(super) fn limit_reply(&mut self, tokens: u32) {
+        if tokens < self.reply_tokens() {
+            self.settings.retain(|kept| *kept != RequestSetting::Room);
+            self.request.to_mut().tokens_out_max = tokens;
+            self.is_cramped = true;
+        }
+    }
+
+    /// For a model without a system role.
+    pub(super) fn put_system_into_first_turn(&mut self) {
+        if self.request.system.is_empty() {
+            return;
+        }
+        let request = self.request.to_mut();
+        let system = std::mem::take(&mut request.system);
+        let mark = request.cache_mark.as_mut();
+        match request.turns.first_mut() {
+            Some(first) if first.role == TurnRole::User => {
+                let head = format!("{system}\n\n");
+                first.text.insert_str(0, &head);
+                if let Some(mark) = mark.filter(|mark| mark.turn == 0) {
+                    mark.bytes += head.len();
+                }
+            }
+            _ => {
+                let first = PromptTurn::new(TurnRole::User, system);
+                request.turns.insert(0, first);
+                if let Some(mark) = mark {
+                    mark.turn += 1;
+                }
+            }
+        }
+    }
+}

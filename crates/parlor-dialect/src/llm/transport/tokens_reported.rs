@@ -1,0 +1,152 @@
+//! Token counts, in the places where providers report them.
+
+use parlor_model::TokenCount;
+use serde_json::Value;
+
+/// Where a reply or an event has its counts: OpenAI and its likes, Gemini, Anthropic's first event, Groq.
+const PLACES: [&str; 4] = [
+    "/usage",
+    "/usageMetadata",
+    "/message/usage",
+    "/x_groq/usage",
+];
+const PROMPT: &[&str] = &["/prompt_tokens", "/promptTokenCount"];
+/// Anthropic counts here only what had nothing to do with its cache.
+const UNCACHED: &[&str] = &["/input_tokens"];
+const CACHED: &[&str] = &[
+    "/prompt_tokens_details/cached_tokens",
+    "/cache_read_input_tokens",
+    "/cachedContentTokenCount",
+    "/prompt_cache_hit_tokens",
+    "/cached_tokens",
+    "/num_cached_tokens",
+];
+const CACHE_WRITTEN: &[&str] = &[
+    "/prompt_tokens_details/cache_write_tokens",
+    "/cache_creation_input_tokens",
+];
+/// With reasoning, except at xAI.
+const OUTPUT: &[&str] = &["/completion_tokens", "/output_tokens"];
+/// Gemini's output without reasoning.
+const SPOKEN: &[&str] = &["/candidatesTokenCount"];
+const REASONING: &[&str] = &[
+    "/completion_tokens_details/reasoning_tokens",
+    "/output_tokens_details/thinking_tokens",
+    "/thoughtsTokenCount",
+    "/reasoning_tokens",
+];
+const TOTAL: &[&str] = &["/total_tokens", "/totalTokenCount"];
+
+/// Keeps the sums from overflowing.
+const COUNT_MAX: u64 = u32::MAX as u64;
+
+/// The counts of one request. Zero stands for "not reported", as it does at servers that don't count.
+#[derive(Debug, Default, Clone, Copy)]
+pub(super) struct TokensReported {
+    prompt: u64,
+    uncached: u64,
+    cached: u64,
+    cache_written: u64,
+    output: u64,
+    spoken: u64,
+    reasoning: u64,
+    total: u64,
+}
+
+impl TokensReported {
+    pub(super) fn new(prompt: u64, output: u64) -> Self {
+        Self {
+            prompt: prompt.min(COUNT_MAX),
+            output: output.min(COUNT_MAX),
+            ..Self::default()
+        }
+    }
+
+    /// Takes the counts of a reply or of an event. Those of a stream are running totals, and an event may have
+    /// only some.
+    pub(super) fn read(&mut self, body: &Value) {
+        for usage in PLACES.iter().filter_map(|place| body.pointer(place)) {
+            for (count, names) in [
+                (&mut self.prompt, PROMPT),
+                (&mut self.uncached, UNCACHED),
+                (&mut self.cached, CACHED),
+                (&mut self.cache_written, CACHE_WRITTEN),
+                (&mut self.output, OUTPUT),
+                (&mut self.spoken, SPOKEN),
+                (&mut self.reasoning, REASONING),
+                (&mut self.total, TOTAL),
+            ] {
+                let named = names
+                    .iter()
+                    .filter_map(|name| usage.pointer(name)?.as_u64());
+                *count = named.fold(*count, u64::max).min(COUNT_MAX);
+            }
+        }
+    }
+
+    pub(super) fn count(&self) -> TokenCount {
+        let read = match self.prompt {
+            0 => self.uncached + self.cached + self.cache_written,
+            prompt => prompt,
+        };
+        let named = self.output + self.spoken;
+        let reasoning_is_apart = self.spoken > 0 || self.reasoning > self.output;
+        let summed = named
+            + if reasoning_is_apart {
+                self.reasoning
+            } else {
+                0
+            };
+        let written = match read {
+            0 => summed,
+            read => summed.max(self.total.saturating_sub(read)),
+        };
+        let cached = self.cached.min(read);
+        let unexplained = if named > 0 { written - named } else { 0 };
+        TokenCount {
+            read,
+            cached,
+            cache_written: self.cache_written.min(read - cached),
+            written,
+            reasoning: self.reasoning.max(unexplained),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    /// Read, cached, written to the cache, written, reasoning.
+    fn counted(events: &[Value]) -> [u64; 5] {
+        let mut reported = TokensReported::default();
+        events.iter().for_each(|event| reported.read(event));
+        let c = reported.count();
+        [c.read, c.cached, c.cache_written, c.written, c.reasoning]
+    }
+
+    #[test]
+    fn each_providers_counts_mean_the_same_in_the_end() {
+        let openai = json!({"usage": {"prompt_tokens": 100, "completion_tokens": 30, "total_tokens": 130,
+            "prompt_tokens_details": {"cached_tokens": 60, "cache_write_tokens": 25},
+            "completion_tokens_details": {"reasoning_tokens": 20}}});
+        assert_eq!(counted(&[openai]), [100, 60, 25, 30, 20]);
+        let xai =
+            json!({"usage": {"prompt_tokens": 400, "completion_tokens": 15, "total_tokens": 1215}});
+        assert_eq!(counted(&[xai]), [400, 0, 0, 815, 800]);
+        let deepseek = json!({"usage": {"prompt_tokens": 100, "completion_tokens": 5,
+            "prompt_cache_hit_tokens": 64, "prompt_cache_miss_tokens": 36}});
+        assert_eq!(counted(&[deepseek]), [100, 64, 0, 5, 0]);
+        let groq = json!({"x_groq": {"usage": {"prompt_tokens": 9, "completion_tokens": 2}}});
+        assert_eq!(counted(&[groq]), [9, 0, 0, 2, 0]);
+        let gemini = json!({"usageMetadata": {"promptTokenCount": 9, "cachedContentTokenCount": 4,
+            "candidatesTokenCount": 50, "thoughtsTokenCount": 40}});
+        assert_eq!(counted(&[gemini]), [9, 4, 0, 90, 40]);
+        let first = json!({"message": {"usage": {"input_tokens": 9, "cache_read_input_tokens": 50,
+            "cache_creation_input_tokens": 7, "output_tokens": 1}}});
+        let last = json!({"usage": {"output_tokens": 12}});
+        assert_eq!(counted(&[first, last]), [66, 50, 7, 12, 0]);
+        assert_eq!(counted(&[json!({"usage": null})]), [0; 5]);
+    }
+}
