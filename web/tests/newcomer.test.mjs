@@ -18,6 +18,8 @@ after(async () => {
 });
 
 const button = (page, name) => page.getByRole('button', { name, exact: true });
+/** The texts that don't fit: by any width, or by a line. */
+const cut = (locator) => locator.evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 8).map((one) => one.textContent));
 
 test('the operator opens a world on Home, finds it after a restart, and closes it; a visitor is offered none', async () => {
   const visitor = await visit(browser, server.url, { ...CALM, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
@@ -29,10 +31,17 @@ test('the operator opens a world on Home, finds it after a restart, and closes i
     const page = await visit(browser, server.url, options);
     await button(page, 'Open Hogwarts').waitFor();
     assert.deepEqual(await faultsOf(page, `one-world-${size}`), []);
+    await server.start();
+    await page.getByText('Talking now').waitFor();
+    assert.deepEqual(await cut(page.locator('.voice')), []);
     await press(page, 'Open Hogwarts');
     await page.getByRole('link', { name: /^Look in ?: Hogwarts/ }).waitFor();
     await button(page, 'Close Hogwarts').scrollIntoViewIfNeeded();
     assert.deepEqual(await faultsOf(page, `two-worlds-${size}`), []);
+    const map = await visit(browser, `${server.url}/worlds/hogwarts`, options);
+    await map.getByRole('heading', { name: 'Herbology greenhouse' }).first().waitFor();
+    assert.deepEqual(await cut(map.locator('.place h2')), []);
+    await map.context().close();
     await server.kill();
     await server.run();
     await page.reload();
@@ -96,6 +105,33 @@ test('a guest who signs up has heard their own talk', async () => {
   await answered(page, 2);
   assert.equal(await page.getByText(/Not heard by|Heard (only )?by/).count(), 0);
   await page.context().close();
+});
+
+test('a guest sees what is remembered of them', async () => {
+  const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
+  await press(page, 'Talk with Ross');
+  await say(page, 'I live in Lisbon.');
+  await answered(page, 1);
+  await press(page, 'What Ross remembers');
+  assert.equal(await page.getByRole('textbox', { name: 'What Ross remembers' }).inputValue(), 'I live in Lisbon.');
+  await page.context().close();
+});
+
+test('Talks offers the operator to make a character; a visitor is told what that takes', async () => {
+  const stranger = await visit(browser, `${server.url}/talks`, PHONE);
+  const offer = stranger.getByRole('link', { name: 'Make a character' });
+  await offer.waitFor();
+  assert.deepEqual(await faultsOf(stranger, 'make-offered'), []);
+  await offer.click();
+  await stranger.getByText('You can also make characters of your own').waitFor();
+  const operator = await newcomer(browser, server, CALM);
+  await button(operator, 'Make a character').waitFor();
+
+  const visitor = await newcomer(browser, server, { ...PHONE, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
+  await goTo(visitor, 'You');
+  await visitor.getByText('Whoever runs this server can open one').waitFor();
+  assert.equal(await button(visitor, 'Make a character').count(), 0);
+  await Promise.all([stranger, operator, visitor].map((page) => page.context().close()));
 });
 
 test('a character of one’s own can be made, and a click on them resumes the talk', async () => {

@@ -33,6 +33,11 @@ class Bundled {
     return this.all.find(({ talk }) => talk === 'chat') ?? null;
   }
 
+  /** This person can make a character, if they have an account. */
+  get allowsCharacters(): boolean {
+    return (worlds.all?.some(hasChat) ?? false) || this.all.some(({ talk }) => talk === 'chat');
+  }
+
   async open(name: string): Promise<void> {
     await ask(client.PUT('/api/bundled-worlds/{world}', named(name)));
     await this.#changed(name, 'open');

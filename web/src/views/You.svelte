@@ -3,7 +3,6 @@
   import type { Snippet } from 'svelte';
   import { describe } from '../lib/api/client';
   import { bundled } from '../lib/bundled.svelte';
-  import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
@@ -27,6 +26,11 @@
   let leaving = $state<string | null>(null);
 
   const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
+  const gains = $derived(
+    me.isGuest
+      ? 'You are here as a guest. With an account your talks come along, and there is no end to your lines.'
+      : 'With an account your talks are kept, and characters call you by your name.',
+  );
 
   entitle(() => ['You']);
   bundled.watch();
@@ -48,7 +52,13 @@
 {#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
 {#snippet operations()}<p><a href={to.ops()}>Operations</a> shows how the server is doing.</p>{/snippet}
-{#snippet characters()}<OwnCharacters />{/snippet}
+{#snippet characters()}
+  {#if bundled.allowsCharacters}
+    <OwnCharacters />
+  {:else if worlds.all && (!mayOperate || bundled.isKnown)}
+    <p class="soft">Characters of your own live in a world with chat, and none is open here. Whoever runs this server can open one, such as Companions.</p>
+  {/if}
+{/snippet}
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
 {#snippet kept()}
   <p class="soft">Your account, every talk with all that was said in it, and the characters that you made, as one file.</p>
@@ -62,12 +72,7 @@
 <WhoIsHere>
   {#key me.visitor}
     {#if me.account === null || me.isGuest}
-      <SignIn
-        title="You"
-        lead={me.isGuest
-          ? 'You are here as a guest. With an account your talks come along, and there is no end to your lines.'
-          : 'With an account your talks are kept, characters call you by your name, and you can make some of your own.'}
-      />
+      <SignIn title="You" lead={bundled.allowsCharacters ? `${gains} You can also make characters of your own, or bring their cards.` : gains} />
       <div class="page you">
         {#if me.isGuest}{@render part('name-title', 'Your name', name)}{/if}
         {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}
@@ -90,7 +95,7 @@
         </div>
         {@render part('name-title', 'What they call you', name)}
         {@render part('gossip-title', 'Gossip', gossip)}
-        {#if worlds.all?.some(hasChat) || bundled.forCharacters}{@render part('characters-title', 'Your characters', characters)}{/if}
+        {@render part('characters-title', 'Your characters', characters)}
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}

@@ -4,6 +4,8 @@ import { flushSync, untrack } from 'svelte';
 
 /** After a drawing the page rests this many times as long as it took, so that a slow phone still takes keys and taps. */
 const REST_PER_WORK = 4;
+/** One slow drawing must not hold the text still. */
+const REST_MS_MAX = 200;
 
 /** Follows `text` at most once a frame while `isGrowing`, and at once otherwise. Call it while a component is set up. */
 export function paced(text: () => string, isGrowing: () => boolean): { readonly text: string } {
@@ -22,7 +24,7 @@ export function paced(text: () => string, isGrowing: () => boolean): { readonly 
     // Reading a size lays the page out now, so that this counts as part of the work.
     void document.body.offsetHeight;
     const end = performance.now();
-    restsUntil = end + REST_PER_WORK * (end - start);
+    restsUntil = end + Math.min(REST_MS_MAX, REST_PER_WORK * (end - start));
   }
 
   $effect(() => {

@@ -7,7 +7,7 @@
   interface Props {
     acquaintance: Acquaintance;
     name: string;
-    /** False at a table: characters write first only in chats. */
+    /** False at a table and for a guest: characters write first only in chats, and to those with an account. */
     hasCheckIns?: boolean;
     onclose: () => void;
   }

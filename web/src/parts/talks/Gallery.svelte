@@ -1,27 +1,28 @@
 <script lang="ts">
-  import Plus from '@lucide/svelte/icons/plus';
   import Users from '@lucide/svelte/icons/users';
+  import { bundled } from '../../lib/bundled.svelte';
   import { hasChat } from '../../lib/front';
   import { me } from '../../lib/me.svelte';
   import { gallery } from '../../lib/talks/gallery.svelte';
   import { peopleFor, peopleOf } from '../../lib/talks/people';
   import { worlds } from '../../lib/worlds.svelte';
   import Later from '../Later.svelte';
+  import MakeCharacter from '../you/MakeCharacter.svelte';
   import PersonCards from './PersonCards.svelte';
 
   /** How many are shown at first for one of several worlds. More are shown for a single world or a search. */
   const FIRST_OF_EACH = 6;
   const FIRST = 24;
-  const loadSheet = () => import('../you/CharacterSheet.svelte');
   const loadTable = () => import('./seats/NewTable.svelte');
 
   let typed = $state('');
-  let opened = $state<'character' | 'table' | null>(null);
-  const onclose = (): null => (opened = null);
+  let setsTable = $state(false);
 
   const open = $derived((worlds.all ?? []).filter((world) => world.talk !== null).sort((a, b) => Number(hasChat(b)) - Number(hasChat(a))));
   const withTables = $derived(open.filter(({ rooms, guests }) => rooms && (guests || !me.isGuest)));
   const groups = $derived(open.map((world) => ({ world, people: peopleFor(typed, peopleOf(world)) })).filter(({ people }) => people.length > 0));
+
+  bundled.watch();
 </script>
 
 <section aria-labelledby="gallery-title">
@@ -29,11 +30,9 @@
     <h2 id="gallery-title">Who would you like to sit with?</h2>
     <div class="buttons">
       {#if me.account && withTables.length > 0}
-        <button type="button" class="button small" onclick={() => (opened = 'table')}><Users size={16} aria-hidden="true" /> A table for several</button>
+        <button type="button" class="button small" onclick={() => (setsTable = true)}><Users size={16} aria-hidden="true" /> A table for several</button>
       {/if}
-      {#if me.account && !me.isGuest && open.some(hasChat)}
-        <button type="button" class="button small" onclick={() => (opened = 'character')}><Plus size={16} aria-hidden="true" /> Make a character</button>
-      {/if}
+      {#if bundled.allowsCharacters}<MakeCharacter isSmall />{/if}
     </div>
   </div>
   <input class="field find" type="search" dir="auto" aria-label="Find by name or interest" placeholder="Find by name or interest" autocomplete="off" bind:value={typed} />
@@ -47,10 +46,8 @@
   <p class="soft" role="status">{typed !== '' && groups.length === 0 ? 'Nobody fits that. Try another word.' : ''}</p>
 </section>
 
-{#if opened === 'character'}
-  <Later load={loadSheet} props={{ onclose }} as="sheet" />
-{:else if opened === 'table'}
-  <Later load={loadTable} props={{ worlds: withTables, onclose }} as="sheet" />
+{#if setsTable}
+  <Later load={loadTable} props={{ worlds: withTables, onclose: () => (setsTable = false) }} as="sheet" />
 {/if}
 
 <style>

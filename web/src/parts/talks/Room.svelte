@@ -32,7 +32,7 @@
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
-  const acquaintance = $derived(characterId === null || me.isGuest ? null : new Acquaintance(characterId));
+  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId));
   const whisperedTo = $derived(table?.members.filter(({ seat }) => talk.whisper?.includes(seat)) ?? []);
   const label = $derived.by(() => {
     if (talk.whisper === null) return table?.isAway ? 'Say something, and you are back' : `Say something to ${company.name}`;
@@ -69,7 +69,7 @@
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table}<TableTools talk={table} />{/if}
-        {#if acquaintance}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
+        {#if acquaintance && !me.isGuest}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
       </Composer>
     {/if}
   </section>

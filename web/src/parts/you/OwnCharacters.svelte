@@ -1,7 +1,5 @@
 <script lang="ts">
-  import Plus from '@lucide/svelte/icons/plus';
   import { onMount } from 'svelte';
-  import { describe } from '../../lib/api/client';
   import { bundled } from '../../lib/bundled.svelte';
   import { to } from '../../lib/route';
   import { copy } from '../../lib/talks/clipboard';
@@ -10,14 +8,13 @@
   import Confirm from '../Confirm.svelte';
   import Face from '../Face.svelte';
   import CharacterSheet from './CharacterSheet.svelte';
+  import MakeCharacter from './MakeCharacter.svelte';
 
   const SEEN: Record<string, string> = { private: 'Only for you', unlisted: 'For whoever has the address', public: 'For everybody' };
 
-  let opened = $state.raw<{ what: 'write'; character?: GalleryCharacter } | { what: 'delete'; character: GalleryCharacter } | null>(null);
+  let opened = $state.raw<{ what: 'write' | 'delete'; character: GalleryCharacter } | null>(null);
   /** Whose address was copied. */
   let copied = $state<string | null>(null);
-
-  let failure = $state<string | null>(null);
 
   const own = $derived(gallery().all?.filter((one) => one.own));
   const onclose = (): null => (opened = null);
@@ -26,18 +23,6 @@
     void gallery().load();
     void talkList().load();
   });
-
-  /** Characters live in a world with chat, so one is opened if there is none. */
-  async function make(): Promise<void> {
-    failure = null;
-    try {
-      if (bundled.forCharacters) await bundled.open(bundled.forCharacters.name);
-      await gallery().load();
-      opened = { what: 'write' };
-    } catch (error) {
-      failure = describe(error);
-    }
-  }
 
   async function share({ id }: GalleryCharacter): Promise<void> {
     copied = (await copy(location.origin + to.chatWith(id))) ? id : null;
@@ -65,9 +50,8 @@
     </li>
   {/each}
 </ul>
-<button type="button" class="button" onclick={make}><Plus size={18} aria-hidden="true" /> Make a character</button>
+<MakeCharacter />
 {#if bundled.forCharacters}<p class="soft">They live in the world {bundled.forCharacters.title}, which this opens.</p>{/if}
-{#if failure}<p role="alert">{failure}</p>{/if}
 
 {#if opened?.what === 'write'}
   <CharacterSheet character={opened.character} {onclose} />

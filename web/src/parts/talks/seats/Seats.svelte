@@ -18,7 +18,7 @@
     /** Passed only if the user may remove seats. */
     onremove: ((member: Member) => void) | undefined;
     /** Opens what a character remembers; not passed for a guest. */
-    onmemory: ((member: Member) => void) | undefined;
+    onmemory: (member: Member) => void;
   }
   let { talk, label, members, onremove, onmemory }: Props = $props();
 
@@ -47,7 +47,7 @@
       {#if role === 'ai'}
         <button type="button" class="move" aria-label="{verb} {name}" disabled={talk.state !== 'live'} use:keepFocus={seat} onclick={() => move(member)}>{verb}</button>
       {/if}
-      {#if onmemory && role === 'ai'}
+      {#if role === 'ai'}
         <button type="button" class="icon-button" aria-label="What {name} remembers" title="What they remember of you" onclick={() => onmemory(member)}><NotebookPen size={16} aria-hidden="true" /></button>
       {/if}
       {#if onremove && member !== talk.you}

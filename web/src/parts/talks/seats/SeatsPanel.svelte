@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { me } from '../../../lib/me.svelte';
   import { Acquaintance } from '../../../lib/talks/acquaintance.svelte';
   import { talkList } from '../../../lib/talks/list.svelte';
   import { rooms, type Member, type Room } from '../../../lib/talks/rooms';
@@ -26,7 +25,6 @@
 
   let notebook = $state.raw<{ acquaintance: Acquaintance; name: string } | null>(null);
 
-  const onmemory = $derived(me.isGuest ? undefined : openNotebook);
   const present = $derived(room.members.filter((member) => member.present));
   const away = $derived(room.members.filter((member) => !member.present));
 
@@ -64,10 +62,10 @@
 <div class="panel">
   <section>
     {@render title('At the table')}
-    <Seats {talk} label="At the table" members={present} onremove={room.is_owner ? remove : undefined} {onmemory} />
+    <Seats {talk} label="At the table" members={present} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
     {#if away.length > 0}
       {@render title('Away')}
-      <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} {onmemory} />
+      <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
     {/if}
     {#if room.is_owner}<BringCharacters {room} />{/if}
   </section>
