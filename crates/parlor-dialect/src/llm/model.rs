@@ -125,7 +125,7 @@ pub struct ModelRequest {
     /// The account whose budget pays for it.
     #[serde(skip)]
     pub payer: Option<Uuid>,
-    /// The reply may be long: while it keeps streaming, the call's deadline applies, not the attempt's.
+    /// The reply may be long: while it keeps streaming, neither the attempt's timeout nor the call's deadline ends it.
     #[serde(skip)]
     pub is_long: bool,
 }

@@ -400,7 +400,7 @@ impl<'a> ChatLayout<'a> {
         let system = self.standing_text() + &memories;
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);
-        built.request.is_long = self.chat.in_session;
+        built.request.is_long = true;
         built
     }
 }

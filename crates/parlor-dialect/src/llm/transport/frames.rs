@@ -94,12 +94,11 @@ pub(super) struct StreamWatch {
 
 impl StreamWatch {
     pub(super) fn see(&mut self, data: &str) {
-        let is_first = !self.has_events;
         self.has_events |= !data.is_empty();
         let mut has_counts = false;
         for field in TELLING.find_iter(data) {
-            // Anthropic counts the prompt in its first event only.
-            if is_first || !field.as_str().starts_with("\"usage") {
+            // Anthropic has the prompt only in its first count, so that one can't wait for a later one.
+            if self.facts.tokens.count().read == 0 || !field.as_str().starts_with("\"usage") {
                 return self.facts.read(&parsed(data));
             }
             has_counts = true;
