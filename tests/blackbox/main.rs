@@ -13,6 +13,7 @@ mod backup;
 mod bot_sockets;
 mod bounds;
 mod budgets;
+mod caches;
 mod chaos;
 mod chatlings;
 mod chatter;

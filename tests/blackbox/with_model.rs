@@ -48,6 +48,19 @@ impl ModelChat {
         settings: &str,
         change: fn(String) -> String,
     ) -> Self {
+        Self::start_with(setting, (Provider::OpenAi, "gpt-test"), settings, change).await
+    }
+
+    pub(crate) async fn with_model(of: Provider, model: &str) -> Self {
+        Self::start_with(Setting::Embedded, (of, model), "", |world| world).await
+    }
+
+    async fn start_with(
+        setting: Setting,
+        (of, model): (Provider, &str),
+        settings: &str,
+        change: fn(String) -> String,
+    ) -> Self {
         let scratch = Scratch::for_people(setting).await;
         let provider = FakeProvider::start().await;
         let said = std::sync::atomic::AtomicUsize::new(0);
@@ -58,7 +71,7 @@ impl ModelChat {
                 said.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
             ),
         });
-        let spec = provider.spec(Provider::OpenAi, "gpt-test");
+        let spec = provider.spec(of, model);
         std::fs::write(
             scratch.dir().join("parlor.toml"),
             format!("llm = \"{spec}\"\n{settings}\n"),
@@ -66,7 +79,7 @@ impl ModelChat {
         .unwrap();
         std::fs::write(
             scratch.dir().join(".env"),
-            format!("OPENAI_API_KEY={FAKE_KEY}\n"),
+            format!("{}={FAKE_KEY}\n", of.key_variable()),
         )
         .unwrap();
         let world = std::fs::read_to_string(&scratch.world.source).unwrap();

@@ -1,0 +1,483 @@
+//! Every rule of the one call, tried for every caller.
+
+use super::prompt::{line, reply};
+use crate::support::load;
+use async_trait::async_trait;
+use parking_lot::Mutex;
+use parlor_dialect::llm::call::Call;
+use parlor_dialect::llm::model::{
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, PromptTurn, ReplySink,
+    TurnRole,
+};
+use parlor_dialect::llm::{ClientOptions, Clients, Models, Provider};
+use parlor_dialect::registry;
+use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest};
+use parlor_model::{
+    ChatPrompt, Dice, Prompt, Purpose, Quote, Sampling, SystemClock, TokenCount, World,
+};
+use parlor_ports::decision::DecisionRequest;
+use serde_json::{Value, json};
+use std::sync::Arc;
+use std::time::Duration;
+use uuid::Uuid;
+
+const WORLD: &str = r#"
+[world]
+name = "two"
+[llm]
+[dialects.small]
+kind = "grammar"
+rules = { origin = "scripted" }
+[dialects.voice]
+kind = "llm"
+fallback = "small"
+[[characters]]
+name = "Ross"
+dialect = "voice"
+[[characters]]
+name = "Rachel"
+dialect = "voice"
+"#;
+const PAYER: Uuid = Uuid::from_u128(77);
+const SAID: &str = "The muffin is mine.";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Caller {
+    Chat,
+    Room,
+    /// Also that of bots.
+    Step,
+    Gossip,
+    Summary,
+    Travel,
+    Companions,
+    Experiment,
+}
+
+use Caller::{Chat, Companions, Experiment, Gossip, Room, Step, Summary, Travel};
+
+const CALLERS: [Caller; 8] = [
+    Chat, Room, Step, Gossip, Summary, Travel, Companions, Experiment,
+];
+
+impl Caller {
+    /// What a model writes for it.
+    fn reply(self) -> String {
+        match self {
+            Travel | Companions => json!({ "say": SAID }).to_string(),
+            _ => SAID.to_owned(),
+        }
+    }
+}
+
+/// What the meter sees of one call.
+#[derive(Clone)]
+struct Metered {
+    payer: Option<Uuid>,
+    spent: TokenCount,
+    fault: Option<ModelFault>,
+}
+
+struct Metering(Arc<dyn Model>, Arc<Mutex<Vec<Metered>>>);
+
+#[async_trait]
+impl Model for Metering {
+    fn name(&self) -> &str {
+        self.0.name()
+    }
+
+    fn habits(&self) -> ModelHabits {
+        self.0.habits()
+    }
+
+    async fn context_tokens(&self) -> Option<u32> {
+        self.0.context_tokens().await
+    }
+
+    async fn complete(
+        &self,
+        request: &ModelRequest,
+        sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Completion, ModelError> {
+        let result = self.0.complete(request, sink).await;
+        self.1.lock().push(Metered {
+            payer: request.payer,
+            spent: result
+                .as_ref()
+                .map_or_else(|error| error.spent, |reply| reply.spent),
+            fault: result.as_ref().err().map(|error| error.kind),
+        });
+        result
+    }
+}
+
+/// One caller with a provider of its own.
+struct Asking {
+    caller: Caller,
+    provider: FakeProvider,
+    world: World,
+    models: Models,
+    metered: Arc<Mutex<Vec<Metered>>>,
+    /// Lines of the conversation before the four of [`reply`].
+    earlier_lines: usize,
+    /// What a request over `/v1` asks for.
+    wishes: Sampling,
+}
+
+impl Asking {
+    async fn new(caller: Caller) -> Self {
+        Self::of(caller, Provider::OpenAi, WORLD, Sampling::default()).await
+    }
+
+    async fn of(caller: Caller, of: Provider, world: &str, server: Sampling) -> Self {
+        let provider = FakeProvider::start().await;
+        provider.reply_with(move |_| caller.reply());
+        let options = ClientOptions {
+            backoff_first: Duration::from_millis(2),
+            ..ClientOptions::default()
+        };
+        let dice = Dice::new(7, Uuid::nil());
+        let clients = Clients::new(provider.keys(), options, Arc::new(SystemClock), dice);
+        let metered = Arc::<Mutex<Vec<Metered>>>::default();
+        let calls = metered.clone();
+        let models = Models::new(clients)
+            .with_default(provider.spec(of, "test-model"))
+            .with_sampling(server)
+            .with_wrap(Arc::new(move |_, model| {
+                Arc::new(Metering(model, calls.clone()))
+            }));
+        Self {
+            caller,
+            provider,
+            world: load(world).unwrap(),
+            models,
+            metered,
+            earlier_lines: 0,
+            wishes: Sampling::default(),
+        }
+    }
+
+    fn prompt(&self) -> Prompt {
+        let mut prompt = Prompt {
+            speaker: self.world.find("ross").unwrap().clone(),
+            payer: Some(PAYER),
+            ..reply()
+        };
+        let earlier = (0..self.earlier_lines).map(|n| {
+            let text =
+                format!("Number {n} of the many things that there are to say about muffins. ");
+            line(["Ross", "Rachel"][n % 2], &text.repeat(2))
+        });
+        prompt.memory.splice(..0, earlier);
+        if matches!(self.caller, Chat | Room | Summary) {
+            prompt.chat = Some(Box::new(ChatPrompt {
+                in_session: true,
+                sampling: self.wishes,
+                ..ChatPrompt::default()
+            }));
+        }
+        if self.caller == Room {
+            prompt.present.push("Nora".into());
+        }
+        if self.caller == Gossip {
+            prompt.purpose = Purpose::Gossip(Quote {
+                who: "Rachel".into(),
+                text: "A toothpick is not a flag.".to_owned(),
+            });
+        }
+        prompt
+    }
+
+    /// What the caller gets from the model; `None` if it has to do without.
+    async fn ask(&self) -> Option<String> {
+        let models = Some(&self.models);
+        let dialects = registry::build(&self.world, models).unwrap();
+        let voice = dialects.get("voice").unwrap();
+        let prompt = self.prompt();
+        let decider = match self.caller {
+            Chat | Room | Step | Gossip => {
+                let said = voice.speak(&prompt).await.ok()?;
+                return (!said.fallback).then_some(said.text);
+            }
+            Summary => {
+                let model = voice.chat_model(&prompt.speaker).unwrap();
+                return model.summarize(&prompt, "", &prompt.memory).await.ok();
+            }
+            Experiment => return self.ask_as_experiment().await,
+            Travel => registry::mind(&self.world, "voice", models).unwrap(),
+            Companions => registry::authors(&self.world, models)
+                .unwrap()
+                .remove("voice"),
+        };
+        let schema = json!({ "type": "object", "required": ["say"] });
+        let question = DecisionRequest {
+            payer: Some(PAYER),
+            ..DecisionRequest::new("next", "You are Ross.", "What now?", schema)
+        };
+        let decision = decider.unwrap().decide(&question).await.ok()?;
+        decision["say"].as_str().map(str::to_owned)
+    }
+
+    async fn ask_as_experiment(&self) -> Option<String> {
+        let model = self
+            .models
+            .get(&self.world, self.models.default_spec())
+            .unwrap();
+        let request = ModelRequest {
+            system: "You are Ross.".to_owned(),
+            turns: vec![PromptTurn {
+                role: TurnRole::User,
+                name: None,
+                text: "What now?".to_owned(),
+            }],
+            tokens_out_max: 100,
+            ..ModelRequest::default()
+        };
+        let call = Call::new(&*model, Some(PAYER));
+        let answer = call.text(|_| request.clone(), |text| Ok(text.to_owned()));
+        Some(answer.await.ok()?.value)
+    }
+
+    async fn is_answered(&self) {
+        assert_eq!(self.ask().await.as_deref(), Some(SAID), "{:?}", self.caller);
+    }
+
+    fn last_body(&self) -> Value {
+        self.provider.requests().pop().unwrap().body
+    }
+
+    fn last_call(&self) -> Metered {
+        self.metered.lock().last().unwrap().clone()
+    }
+}
+
+fn refusal(status: u16, message: &str) -> Fault {
+    Fault::Says(status, json!({ "error": { "message": message } }))
+}
+
+#[tokio::test]
+async fn reasoning_is_never_part_of_an_answer() {
+    for caller in CALLERS {
+        for reasoning in [
+            "<think>\nOr {\"say\": \"no\"}?\n</think>\n\n",
+            "[THINK]Or not?[/THINK]",
+            "<Thinking>Or not?</Thinking> ",
+            "Let me see what to say.\n</think>\n",
+            "<|channel|>analysis<|message|>Or not?<|end|><|start|>assistant<|channel|>final<|message|>",
+        ] {
+            let asking = Asking::new(caller).await;
+            asking
+                .provider
+                .reply_with(move |_| format!("{reasoning}{}", caller.reply()));
+            asking.is_answered().await;
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_passing_failure_is_tried_again() {
+    for caller in CALLERS {
+        let asking = Asking::new(caller).await;
+        let faults = [Fault::Status(503), Fault::RateLimited(None)];
+        asking.provider.fail_next(faults.map(Some));
+        asking.is_answered().await;
+        assert_eq!(asking.provider.count(), 3, "{caller:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_prompt_that_is_too_long_is_shortened_at_once_and_stays_so() {
+    const BYTES_MAX: usize = 5_000;
+    let is_too_long = |asked: &RecordedRequest| asked.body.to_string().len() > BYTES_MAX;
+    for caller in [Chat, Room, Step, Gossip, Summary] {
+        let mut asking = Asking::new(caller).await;
+        asking.earlier_lines = 100;
+        let too_long = refusal(413, "Request too large for this model");
+        asking
+            .provider
+            .fail_where(move |asked| is_too_long(asked).then(|| too_long.clone()));
+        asking.is_answered().await;
+        let refused = asking.provider.count() - 1;
+        assert!(refused > 0, "{caller:?}");
+
+        asking.is_answered().await;
+        assert_eq!(asking.provider.count(), refused + 2, "{caller:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_prompt_that_has_nothing_to_leave_out_is_not_sent_again() {
+    for caller in [Travel, Companions, Experiment] {
+        let asking = Asking::new(caller).await;
+        asking
+            .provider
+            .fail_where(|_| Some(refusal(413, "Request too large for this model")));
+        assert_eq!(asking.ask().await, None, "{caller:?}");
+        assert_eq!(asking.provider.count(), 1, "{caller:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_model_without_a_system_role_gets_the_text_in_the_first_turn() {
+    for caller in CALLERS {
+        let asking = Asking::new(caller).await;
+        asking.provider.fail_where(|asked| {
+            (!asked.system.is_empty()).then(|| refusal(400, "System role not supported"))
+        });
+        asking.is_answered().await;
+        let asked = asking.provider.requests();
+        let first_turn = &asked[1].body["messages"][0]["content"];
+        assert!(
+            first_turn
+                .as_str()
+                .unwrap()
+                .contains(asked[0].system.trim()),
+            "{caller:?}"
+        );
+
+        asking.is_answered().await;
+        assert_eq!(asking.provider.count(), 3, "{caller:?}");
+    }
+}
+
+#[tokio::test]
+async fn errors_are_read_as_they_are_meant() {
+    for caller in CALLERS {
+        for (fault, kind) in [
+            (
+                refusal(403, "Your input was flagged for \"violence\""),
+                ModelFault::Refused,
+            ),
+            (
+                refusal(400, "You have reached your specified API usage limits."),
+                ModelFault::BudgetSpent,
+            ),
+            (Fault::Status(401), ModelFault::BadKey),
+        ] {
+            let asking = Asking::new(caller).await;
+            asking.provider.fail_next([Some(fault)]);
+            assert_eq!(asking.ask().await, None, "{caller:?}, {kind}");
+            assert_eq!(asking.last_call().fault, Some(kind), "{caller:?}");
+            assert_eq!(asking.provider.count(), 1, "{caller:?}, {kind}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn filtered_and_exhausted_attempts_are_charged_to_the_payer() {
+    const THOUGHT: u64 = 500;
+    for caller in CALLERS {
+        for (fault, attempts) in [(Fault::Refused, 1), (Fault::OutOfTokens, 2)] {
+            let asking = Asking::new(caller).await;
+            asking.provider.think(THOUGHT as usize);
+            asking.provider.fail_next([Some(fault.clone())]);
+            asking.ask().await;
+            let call = asking.last_call();
+            assert_eq!(call.payer, Some(PAYER), "{caller:?}");
+            assert_eq!(
+                call.spent.reasoning,
+                attempts * THOUGHT,
+                "{caller:?}, {fault:?}"
+            );
+            assert!(call.spent.read > 0, "{caller:?}, {fault:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn nothing_about_the_choice_of_words_is_sent_unasked() {
+    for caller in CALLERS {
+        for of in Provider::ALL {
+            let asking = Asking::of(caller, of, WORLD, Sampling::default()).await;
+            asking.is_answered().await;
+            let body = asking.last_body().to_string().to_lowercase();
+            for setting in ["temperature", "top_p", "topp\"", "penalty"] {
+                assert!(!body.contains(setting), "{caller:?}, {of}: {body}");
+            }
+        }
+    }
+}
+
+const SERVER: Sampling = Sampling {
+    temperature: Some(0.25),
+    top_p: Some(0.5),
+    frequency_penalty: Some(-1.0),
+    presence_penalty: Some(1.5),
+    reply_tokens_max: Some(300),
+};
+
+#[tokio::test]
+async fn a_character_wins_over_its_world_and_that_over_the_server() {
+    let world = WORLD
+        .replace("[llm]", "[llm]\ntemperature = 0.5\ntop_p = 0.75")
+        .replace(
+            "name = \"Ross\"",
+            "name = \"Ross\"\nllm = { temperature = 1, reply_tokens_max = 50 }",
+        );
+    // An experiment has its settings in its own file.
+    for caller in CALLERS.into_iter().filter(|caller| *caller != Experiment) {
+        let asking = Asking::of(caller, Provider::OpenAi, &world, SERVER).await;
+        asking.is_answered().await;
+        let body = asking.last_body();
+        let (temperature, tokens) = match caller {
+            Summary => (0.5, 300),
+            Travel => (0.5, 400),
+            Companions => (0.5, 3_000),
+            _ => (1.0, 50),
+        };
+        let names = [
+            "temperature",
+            "top_p",
+            "frequency_penalty",
+            "presence_penalty",
+            "max_tokens",
+        ];
+        let sent = names.map(|name| body[name].clone());
+        assert_eq!(
+            json!(sent),
+            json!([temperature, 0.75, -1.0, 1.5, tokens]),
+            "{caller:?}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_request_has_its_way_but_no_longer_a_reply_than_is_allowed() {
+    for (server, tokens) in [(SERVER, 300), (Sampling::default(), 2_000)] {
+        let mut asking = Asking::of(Chat, Provider::OpenAi, WORLD, server).await;
+        asking.wishes.temperature = Some(0.0);
+        asking.wishes.reply_tokens_max = Some(2_000);
+        asking.is_answered().await;
+        let body = asking.last_body();
+        assert_eq!(body["temperature"], 0.0);
+        assert_eq!(body["max_tokens"], tokens);
+    }
+}
+
+#[tokio::test]
+async fn each_provider_gets_the_settings_under_its_own_names() {
+    for (of, place, expected) in [
+        (
+            Provider::Gemini,
+            "/generationConfig",
+            json!({ "temperature": 0.25, "topP": 0.5, "frequencyPenalty": -1.0, "presencePenalty": 1.5, "maxOutputTokens": 300 }),
+        ),
+        (
+            Provider::Ollama,
+            "/options",
+            json!({ "temperature": 0.25, "top_p": 0.5, "frequency_penalty": -1.0, "presence_penalty": 1.5, "num_predict": 300 }),
+        ),
+        (
+            Provider::Anthropic,
+            "",
+            json!({ "temperature": 0.25, "top_p": 0.5, "frequency_penalty": null, "max_tokens": 300 }),
+        ),
+    ] {
+        let asking = Asking::of(Chat, of, WORLD, SERVER).await;
+        asking.is_answered().await;
+        let body = asking.last_body();
+        for (name, value) in expected.as_object().unwrap() {
+            assert_eq!(&body.pointer(place).unwrap()[name], value, "{of}: {name}");
+        }
+    }
+}

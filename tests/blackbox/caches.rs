@@ -1,0 +1,146 @@
+//! How much of a long chat the providers read from their caches, by the rules that they document.
+
+use crate::with_model::ModelChat;
+use parlor_blackbox::{Setting, Signed};
+use parlor_dialect::llm::Provider;
+use parlor_dialect::testkit::RecordedRequest;
+use serde_json::{Value, json};
+use std::collections::HashSet;
+
+/// Neither provider caches a shorter beginning.
+const CACHED_TOKENS_MIN: usize = 1_024;
+const MARKS_MAX: usize = 4;
+
+/// How a provider finds what it has cached.
+#[derive(Clone, Copy)]
+struct CacheRule {
+    /// The field of a mark.
+    mark: &'static str,
+    /// How many blocks it tries at each mark: the marked one, and those before.
+    looks_back: usize,
+}
+
+const ANTHROPIC: CacheRule = CacheRule {
+    mark: "cache_control",
+    looks_back: 20,
+};
+const OPENAI: CacheRule = CacheRule {
+    mark: "prompt_cache_breakpoint",
+    looks_back: 1,
+};
+
+/// A request up to the end of one of its blocks.
+struct Beginning {
+    text: String,
+    tokens: usize,
+    is_marked: bool,
+}
+
+fn beginnings(body: &Value, rule: CacheRule) -> Vec<Beginning> {
+    let system = json!({ "role": "system", "content": body["system"] });
+    let messages = std::iter::once(&system).chain(body["messages"].as_array().unwrap());
+    let mut all = Vec::new();
+    let mut text = String::new();
+    let mut tokens = 0;
+    for message in messages {
+        let blocks = match &message["content"] {
+            Value::String(text) => vec![json!({ "text": text })],
+            blocks => blocks.as_array().cloned().unwrap_or_default(),
+        };
+        for block in blocks {
+            let words = block["text"].as_str().unwrap();
+            text += &format!("{}{words}\0", message["role"]);
+            tokens += words.len() / 4;
+            all.push(Beginning {
+                text: text.clone(),
+                tokens,
+                is_marked: block[rule.mark].is_object(),
+            });
+        }
+    }
+    all
+}
+
+/// Of all input tokens, in percent.
+fn read_from_cache(requests: &[RecordedRequest], rule: CacheRule) -> usize {
+    let mut cache = HashSet::new();
+    let mut read = 0;
+    let mut all = 0;
+    for request in requests {
+        let beginnings = beginnings(&request.body, rule);
+        let marks: Vec<_> = (0..beginnings.len())
+            .filter(|at| beginnings[*at].is_marked)
+            .collect();
+        assert!(marks.len() <= MARKS_MAX, "{}", request.body);
+        let tried = marks
+            .iter()
+            .flat_map(|at| beginnings[..=*at].iter().rev().take(rule.looks_back));
+        let found = tried.filter(|beginning| cache.contains(&beginning.text));
+        read += found.map(|beginning| beginning.tokens).max().unwrap_or(0);
+        all += beginnings.last().unwrap().tokens;
+        let written = beginnings
+            .into_iter()
+            .filter(|one| one.is_marked && one.tokens >= CACHED_TOKENS_MIN);
+        cache.extend(written.map(|beginning| beginning.text));
+    }
+    read * 100 / all
+}
+
+/// All that a model is asked during a chat of 100 lines, summaries too.
+async fn a_hundred_lines(of: Provider, model: &str) -> Vec<RecordedRequest> {
+    let chat = ModelChat::with_model(of, model).await;
+    chat.provider.reply_counting(
+        "*He turns a screw.* That is thought number {}, and it deserves an answer of some length. I would begin with \
+         the smallest part, and see whether it holds.\n\nIf it does, the rest is only work. What do you make of that?",
+    );
+    let ann = Signed::up(&chat.api, "ann").await;
+    let talk = chat.talk(&ann).await;
+    for n in 0..50 {
+        let line = format!(
+            "I have been thinking about plan number {n} all day, and I would like to hear how you would go about it."
+        );
+        talk.say(&line).await;
+    }
+    chat.provider.requests()
+}
+
+#[tokio::test]
+async fn four_fifths_of_a_long_chat_are_read_from_the_cache() {
+    let providers = [
+        (Provider::Anthropic, "claude-test", ANTHROPIC),
+        (Provider::OpenAi, "anthropic/claude-test", ANTHROPIC),
+        (Provider::OpenAi, "gpt-6-test", OPENAI),
+    ];
+    let chats = providers.map(async |(of, model, rule)| {
+        let requests = a_hundred_lines(of, model).await;
+        let share = read_from_cache(&requests, rule);
+        println!("{of}:{model}: {share}% of the input is read from the cache");
+        assert!(share >= 80, "{of}:{model}: {share}%");
+        for request in &requests {
+            let options = &request.body["prompt_cache_options"];
+            assert_eq!(
+                options["mode"] == "explicit",
+                rule.mark == OPENAI.mark,
+                "{model}"
+            );
+        }
+    });
+    futures::future::join_all(chats).await;
+}
+
+#[tokio::test]
+async fn other_servers_get_plain_text_and_no_marks() {
+    let chat = ModelChat::plain(Setting::Embedded).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    chat.talk(&ann).await.say("Hello there.").await;
+
+    let body = chat.provider.requests().pop().unwrap().body;
+    assert!(!body.to_string().contains("cache"), "{body}");
+    let messages = body["messages"].as_array().unwrap();
+    assert!(
+        messages
+            .iter()
+            .all(|message| message["content"].is_string()),
+        "{body}"
+    );
+}
