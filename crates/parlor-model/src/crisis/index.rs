@@ -2,13 +2,23 @@
 
 use super::letters::Letters;
 use super::phrase::{CrisisPhrase, Key};
-use foldhash::{HashMap, HashSet, HashSetExt};
+use super::text_keys::TextKeys;
+use foldhash::HashMap;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// A language, as far as an index needs to know it.
 pub(super) trait IndexedPhrases {
     fn phrases(&self) -> &[CrisisPhrase];
+}
+
+/// A phrase that a text might contain.
+pub(super) struct PhraseCandidate {
+    /// Its index among the phrases of its language.
+    pub(super) index: usize,
+    /// The letters among which it might begin.
+    pub(super) passages: Vec<Range<usize>>,
 }
 
 /// Languages whose phrases are indexed by a few of their letters.
@@ -38,45 +48,35 @@ impl<L: IndexedPhrases> LanguageIndex<L> {
         Self { languages, by_key }
     }
 
-    /// The languages that have phrases which `text` might contain, each with the indexes of those phrases.
-    pub(super) fn candidates(&self, text: &Letters) -> Vec<(&Arc<L>, Vec<usize>)> {
+    /// The languages that have phrases which `text` might contain, each with those phrases.
+    pub(super) fn candidates(&self, text: &Letters) -> Vec<(&Arc<L>, Vec<PhraseCandidate>)> {
         let found = self.phrases_in(text).into_iter();
         let found = found.map(|(place, phrases)| (&self.languages[place], phrases));
         found.collect()
     }
 
     /// The candidate phrases for a text, by language index.
-    fn phrases_in(&self, text: &Letters) -> BTreeMap<usize, Vec<usize>> {
+    fn phrases_in(&self, text: &Letters) -> BTreeMap<usize, Vec<PhraseCandidate>> {
         if self.languages.is_empty() {
             return BTreeMap::new();
         }
-        let keys = (0..text.len()).flat_map(|at| {
-            let rest = &text.letters[at..];
-            (1..=3.min(rest.len())).map(|letters| Key::of(&rest[..letters]))
-        });
-        // A masked letter may be any, so no key is ruled out.
-        let keys: Option<HashSet<Key>> = (!text.has_hidden()).then(|| {
-            let mut set = HashSet::with_capacity(3 * text.len());
-            set.extend(keys);
-            set
-        });
-        let mut found: Vec<_> = match &keys {
+        let keys = TextKeys::of(text);
+        let mut found: Vec<_> = match keys.all() {
             None => self.by_key.values().flatten().copied().collect(),
             Some(keys) => {
-                let lists = keys.iter().filter_map(|key| self.by_key.get(key));
+                let lists = keys.filter_map(|key| self.by_key.get(key));
                 lists.flatten().copied().collect()
             }
         };
         found.sort_unstable();
         found.dedup();
-        if let Some(keys) = &keys {
-            found.retain(|(place, phrase)| {
-                self.languages[*place].phrases()[*phrase].may_match(keys)
-            });
-        }
         let mut phrases: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (place, phrase) in found {
-            phrases.entry(place).or_default().push(phrase);
+        for (place, index) in found {
+            let passages = keys.passages_with(&self.languages[place].phrases()[index].needs);
+            if !passages.is_empty() {
+                let candidate = PhraseCandidate { index, passages };
+                phrases.entry(place).or_default().push(candidate);
+            }
         }
         phrases
     }

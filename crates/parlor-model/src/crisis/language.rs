@@ -1,6 +1,6 @@
 //! One language: its file, and how its phrases are matched in a text.
 
-use super::index::IndexedPhrases;
+use super::index::{IndexedPhrases, PhraseCandidate};
 use super::letters::Letters;
 use super::phrase::{CrisisPhrase, NamedChoices, PhraseSearch, alternatives, find_all, is_outside};
 use schemars::JsonSchema;
@@ -153,18 +153,22 @@ impl CrisisLanguage {
 
     /// Scores how clearly `text` mentions suicide or self-harm in this language: the length of the longest match in
     /// letters, then the number of typical words. `None` if there is no match. Only the given `phrases` are tried.
-    pub(super) fn find(&self, text: &Letters, phrases: &[usize]) -> Option<(usize, usize)> {
+    pub(super) fn find(
+        &self,
+        text: &Letters,
+        phrases: &[PhraseCandidate],
+    ) -> Option<(usize, usize)> {
         let search = PhraseSearch::new(text, self.has_blanks);
         let all = |phrases: &[CrisisPhrase]| find_all(phrases, &search);
         let (mut found, mut others) = (Vec::new(), Vec::new());
-        for index in phrases {
+        for PhraseCandidate { index, passages } in phrases {
             let found = if *index < self.own {
                 &mut found
             } else {
                 &mut others
             };
             if let Some(phrase) = self.phrases.get(*index) {
-                phrase.find(&search, found);
+                phrase.find(&search, passages, found);
             }
         }
         if !others.is_empty() && all(&self.stories).is_empty() {

@@ -11,7 +11,7 @@ const BYTES_MAX: usize = 20_000;
 /// The accents that are distinguished: the first of Unicode's combining marks, one bit each.
 const ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{33f}';
 /// Stands for any letter: `k*ll`.
-const ANY: char = '*';
+pub(super) const ANY: char = '*';
 
 /// A letter, and the accents on it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

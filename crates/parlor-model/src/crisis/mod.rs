@@ -10,6 +10,7 @@ mod language;
 mod letters;
 mod pain;
 mod phrase;
+mod text_keys;
 
 pub use language::{CrisisLanguage, LanguageFile, PainTable};
 pub use pain::{Pain, PainLanguage, Tact};

@@ -140,9 +140,13 @@ pub(super) fn search(indexes: [&LanguageIndex<PainLanguage>; 2], text: &str) -> 
         searched.push(&language.tag);
         let search = PhraseSearch::of_whole_words(&text, language.has_blanks);
         let matches = |is_telling: bool| {
-            let some = candidates.iter().copied();
-            let some = some.filter(|index| (*index < language.telling) == is_telling);
-            find_all(some.map(|index| &language.phrases[index]), &search)
+            let mut found = Vec::new();
+            for one in &candidates {
+                if (one.index < language.telling) == is_telling {
+                    language.phrases[one.index].find(&search, &one.passages, &mut found);
+                }
+            }
+            found
         };
         let told = matches(true);
         let hinted = matches(false);

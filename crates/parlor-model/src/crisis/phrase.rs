@@ -12,8 +12,8 @@
 //!
 //! Blanks don't count within a phrase (`killmyself`, `k i l l`), only at its ends.
 
-use super::letters::{Gap, Letter, Letters};
-use foldhash::{HashMap, HashSet};
+use super::letters::{ANY, Gap, Letter, Letters};
+use foldhash::HashMap;
 use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ const WORDS_BETWEEN_MAX: usize = 4;
 const LETTERS_BETWEEN_MAX: usize = 8;
 /// Maximum nesting depth of alternatives.
 const DEPTH_MAX: usize = 8;
-const KEY_LETTERS: usize = 3;
+pub(super) const KEY_LETTERS: usize = 3;
 /// The bits that hold any character.
 const LETTER_BITS: u32 = 21;
 
@@ -79,6 +79,18 @@ impl Key {
         Self(letters.iter().take(KEY_LETTERS).fold(0, add))
     }
 
+    /// The ways to write it with masked letters.
+    pub(super) fn masked(self) -> impl Iterator<Item = Self> {
+        let mask = |key: u64, letter: u32| {
+            let shift = letter * LETTER_BITS;
+            key & !(((1 << LETTER_BITS) - 1) << shift) | u64::from(ANY) << shift
+        };
+        (1_u32..1 << self.letters()).map(move |chosen| {
+            let letters = (0..self.letters()).filter(|letter| chosen & 1 << letter != 0);
+            Self(letters.fold(self.0, mask))
+        })
+    }
+
     fn letters(self) -> u32 {
         (u64::BITS - self.0.leading_zeros()).div_ceil(LETTER_BITS)
     }
@@ -91,7 +103,7 @@ pub(super) struct CrisisPhrase {
     /// Its possible first letters.
     first: Vec<char>,
     /// For each piece that can't be left out, the keys of which a matching text has at least one.
-    needs: Vec<Vec<Key>>,
+    pub(super) needs: Vec<Vec<Key>>,
 }
 
 impl CrisisPhrase {
@@ -135,21 +147,21 @@ impl CrisisPhrase {
         })
     }
 
-    /// False if a text that has just these keys can't match. Far cheaper than searching.
-    pub(super) fn may_match(&self, keys: &HashSet<Key>) -> bool {
-        let has_one = |some: &Vec<Key>| some.iter().any(|key| keys.contains(key));
-        self.needs.iter().all(has_one)
-    }
-
     /// A text that contains none of these keys cannot match the phrase.
     pub(super) fn keys(&self) -> Vec<Key> {
         keys(&self.pieces).unwrap_or_default()
     }
 
-    /// Adds the range of every match in the text to `found`.
-    pub(super) fn find(&self, search: &PhraseSearch<'_>, found: &mut Vec<Range<usize>>) {
+    /// Adds the range of every match that begins in one of these passages of the text to `found`.
+    pub(super) fn find(
+        &self,
+        search: &PhraseSearch<'_>,
+        passages: &[Range<usize>],
+        found: &mut Vec<Range<usize>>,
+    ) {
         let mut ends = Vec::new();
-        for (at, letter) in search.text.letters.iter().enumerate() {
+        for at in passages.iter().cloned().flatten() {
+            let letter = search.text.letters[at];
             if search.is_word_border(at) && self.first.binary_search(&letter.base).is_ok() {
                 search.behind_all(
                     &self.pieces,
@@ -169,8 +181,9 @@ pub(super) fn find_all<'a>(
     search: &PhraseSearch<'_>,
 ) -> Vec<Range<usize>> {
     let mut found = Vec::new();
+    let whole = 0..search.text.len();
     for phrase in phrases {
-        phrase.find(search, &mut found);
+        phrase.find(search, std::slice::from_ref(&whole), &mut found);
     }
     found
 }

@@ -9,7 +9,7 @@ use super::turn::TurnContext;
 use crate::chat::off_thread::off_thread;
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
-use parlor_model::past_talks::PastTalks;
+use parlor_model::past_talks::{KnownWords, PastTalks};
 use parlor_model::recallable::{LineInTalk, is_recallable, recallable_notes, retain_recallable};
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::world::PeopleMemory;
@@ -67,13 +67,14 @@ struct RoomSearch<'a> {
 /// Adds memories to a prompt. `heard` holds the lines that the character heard in this room, oldest first; those
 /// `in_sight` are in the prompt already.
 pub(super) async fn add_to_prompt(
-    store: &dyn Store,
+    host: &RoomHost,
     world: &World,
     context: &TurnContext<'_>,
     heard: Vec<RoomLine>,
     in_sight: HashSet<MessageId>,
     prompt: &mut Prompt,
 ) -> PortResult<()> {
+    let store = &**host.store();
     let (room, turn) = (context.room, context.turn);
     let of_this_room = |line| PastRoomLine::of(room, line, turn.speaker);
     let mut lines: Vec<_> = heard.into_iter().map(of_this_room).collect();
@@ -91,10 +92,11 @@ pub(super) async fn add_to_prompt(
     let said = context.cause.text.clone();
     let person = context.account_at(turn.to);
     let phrases = world.crisis_phrases.clone();
+    let known = host.known_words.clone();
     let recalled = off_thread(move || {
         retain_recallable(&phrases, &mut lines, PastRoomLine::in_talk);
         lines.retain(|past| !in_sight.contains(&past.line.id));
-        choose(lines, &said, person, &names)
+        choose(&known, lines, &said, person, &names)
     });
     let recalled = recalled.await?;
     let mut relevant = Vec::new();
@@ -122,9 +124,12 @@ impl RoomHost {
         };
         let mut lines = search.lines(&**self.store()).await?;
         let person = Some(of.owner);
+        let known = self.known_words.clone();
         off_thread(move || {
             retain_recallable(&world.crisis_phrases, &mut lines, PastRoomLine::in_talk);
-            let told = choose(lines, "", person, &[]).disclosures.into_iter();
+            let told = choose(&known, lines, "", person, &[])
+                .disclosures
+                .into_iter();
             told.map(|told| told.line.text).collect()
         })
         .await
@@ -240,6 +245,7 @@ async fn has_recallable_origin(
 }
 
 fn choose(
+    known: &KnownWords,
     mut lines: Vec<PastRoomLine>,
     said: &str,
     person: Option<Uuid>,
@@ -247,7 +253,7 @@ fn choose(
 ) -> RecalledLines {
     lines.sort_by_key(|past| past.line.at);
     let names: Vec<_> = names.iter().map(Name::as_str).collect();
-    let talks = PastTalks::new(lines.iter().map(|past| &past.line));
+    let talks = PastTalks::with(known, lines.iter().map(|past| &past.line));
     let with_speaker =
         |line: &SessionLine| lines.iter().find(|past| std::ptr::eq(&past.line, line));
     let relevant = talks.recall(said, &names).into_iter();
@@ -261,7 +267,7 @@ fn choose(
     let theirs = lines.iter().filter(|past| {
         past.line.role == SpeakerRole::User && person.is_some() && past.account == person
     });
-    let theirs = PastTalks::new(theirs.map(|past| &past.line));
+    let theirs = PastTalks::with(known, theirs.map(|past| &past.line));
     let disclosures = theirs.disclosures().into_iter().filter_map(with_speaker);
     RecalledLines {
         relevant: chosen.into_iter().cloned().collect(),

@@ -36,6 +36,7 @@ use crate::step::{StepRunner, WorldRuntime};
 use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::RoomRules;
+use parlor_model::past_talks::KnownWords;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
 use parlor_ports::chat::ChatError;
@@ -56,6 +57,7 @@ struct RoomHost {
     id: Uuid,
     runner: Arc<StepRunner>,
     completion: CompletionService,
+    known_words: Arc<KnownWords>,
     quota: LineQuota,
     options: ChatOptions,
     /// Generates random ids, which must be unguessable because invitations are made from them.
@@ -81,6 +83,7 @@ impl RoomService {
         Self(Arc::new(RoomHost {
             id: ids(),
             completion: CompletionService::new(runner.clone(), usize::MAX),
+            known_words: Arc::default(),
             quota: LineQuota::new(cache, options.lines_per_minute_max),
             runner,
             options,

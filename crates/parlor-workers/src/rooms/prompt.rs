@@ -85,7 +85,7 @@ impl RoomHost {
                 .map(|line| line.id)
                 .collect();
             let prompt = &mut prepared.prompt;
-            memory::add_to_prompt(&**store, &world, context, heard, in_sight, prompt).await?;
+            memory::add_to_prompt(self, &world, context, heard, in_sight, prompt).await?;
         } else if !room.member(turn.to).is_some_and(RoomMember::is_person) {
             // A scripted dialect uses different lines when it addresses another character.
             prepared.prompt.chat = None;

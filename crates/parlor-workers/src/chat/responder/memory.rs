@@ -8,7 +8,7 @@ use crate::chat::completion::PreparedAnswer;
 use crate::chat::off_thread::off_thread;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::past_talks::{LINES_MAX, PAST_BYTES_MAX, PastTalks};
+use parlor_model::past_talks::{KnownWords, LINES_MAX, PAST_BYTES_MAX, PastTalks};
 use parlor_model::recallable::{LineInTalk, is_recallable, recallable_notes, retain_recallable};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{
@@ -32,6 +32,7 @@ pub(super) struct MemoryService {
     store: Arc<dyn Store>,
     /// The acquaintances whose summaries this process is renewing.
     renewing: Mutex<HashSet<Acquaintance>>,
+    known_words: Arc<KnownWords>,
 }
 
 /// Lines that a summary lacks.
@@ -48,8 +49,11 @@ type ChatLines = Vec<(ConversationId, SessionLine)>;
 
 impl MemoryService {
     pub(super) fn new(store: Arc<dyn Store>) -> Self {
-        let renewing = Mutex::default();
-        Self { store, renewing }
+        Self {
+            store,
+            renewing: Mutex::default(),
+            known_words: Arc::default(),
+        }
     }
 
     /// Adds memories to a prompt. Returns the lines that the summary lacks, if it is due for renewal.
@@ -69,7 +73,8 @@ impl MemoryService {
         if world.memory.people == PeopleMemory::Session {
             let unseen = unseen.iter().map(|line| (session.id, line.clone()));
             let past = recallable(world, unseen.collect()).await?.into_iter();
-            recall(past.map(|(_, line)| line).collect(), &mut prepared.prompt).await?;
+            let past = past.map(|(_, line)| line).collect();
+            recall(self.known_words.clone(), past, &mut prepared.prompt).await?;
             return Ok(None);
         }
         let of = Acquaintance::from(session);
@@ -114,7 +119,12 @@ impl MemoryService {
             }
         };
         let past = past.into_iter().filter(is_past).map(|(_, line)| line);
-        recall(past.collect(), &mut prepared.prompt).await?;
+        recall(
+            self.known_words.clone(),
+            past.collect(),
+            &mut prepared.prompt,
+        )
+        .await?;
         memory.notes = recallable_notes(phrases, &memory.notes);
         let summary = if is_pinned {
             &memory.pinned
@@ -217,7 +227,11 @@ impl SpeakerPair {
 }
 
 /// Adds the lines recalled from `past` to a prompt. Thousands of lines take a few milliseconds of CPU time.
-async fn recall(past: Vec<SessionLine>, prompt: &mut Prompt) -> PortResult<()> {
+async fn recall(
+    known: Arc<KnownWords>,
+    past: Vec<SessionLine>,
+    prompt: &mut Prompt,
+) -> PortResult<()> {
     if past.is_empty() {
         return Ok(());
     }
@@ -226,7 +240,8 @@ async fn recall(past: Vec<SessionLine>, prompt: &mut Prompt) -> PortResult<()> {
     let unanswered = latest.take_while(|line| line.from != speakers.character);
     let said: Vec<_> = unanswered.map(|line| line.text.as_str()).collect();
     let said = said.join(" ");
-    let (mut recalled, disclosures) = off_thread(move || choose(&past, &said, &speakers)).await?;
+    let choosing = move || choose(&PastTalks::with(&known, &past), &said, &speakers);
+    let (mut recalled, disclosures) = off_thread(choosing).await?;
     recalled.append(&mut prompt.recalled);
     prompt.recalled = recalled;
     prompt.chat.get_or_insert_default().disclosures = disclosures;
@@ -235,11 +250,10 @@ async fn recall(past: Vec<SessionLine>, prompt: &mut Prompt) -> PortResult<()> {
 
 /// Picks the lines relevant to what was said, and those in which the person talked about themselves.
 fn choose(
-    past: &[SessionLine],
+    talks: &PastTalks<'_>,
     said: &str,
     speakers: &SpeakerPair,
 ) -> (Vec<Recollection>, Vec<Recollection>) {
-    let talks = PastTalks::new(past);
     let recollection = |line: &SessionLine| Recollection {
         line: speakers.line(line),
         at: line.at,

@@ -4,10 +4,16 @@
 //! about themselves, regardless of the topic ([`PastTalks::disclosures`]). Both rank by how rare words are in these
 //! conversations, so they need no per-language list and no index.
 
+mod line_words;
+
+pub use self::line_words::KnownWords;
+
+use self::line_words::{HashedWords, WordHash, is_informative};
 use crate::conversation::SpeakerRole;
 use crate::session::SessionLine;
-use crate::words::{self, is_filler};
-use std::collections::{HashMap, HashSet};
+use crate::words;
+use foldhash::{HashMap, HashSet};
+use std::sync::Arc;
 
 /// How many of the latest lines with one character are considered, and how many bytes of them.
 pub const LINES_MAX: u32 = 4_000;
@@ -15,42 +21,42 @@ pub const PAST_BYTES_MAX: u32 = 4 << 20;
 /// How many lines are recalled for one answer, and how many of the person's own disclosures are kept.
 const RECALLED_MAX: usize = 4;
 const DISCLOSURES_MAX: usize = 16;
-/// Words that share this many leading letters count as forms of one word: "allergy" and "allergic".
-const STEM_CHARS: usize = 4;
 /// A word triggers recall if at most one line in this many contains it, or only a few lines do.
 const RARE_SHARE: usize = 12;
 const FEW_LINES: usize = 4;
 /// How many of a line's rarest words determine how informative it is.
 const RAREST_WORDS: usize = 4;
 
-/// First-person words, normalised as [`words`] does.
-const FIRST_PERSON: &str = "i im ive id my mine me we our ich mein meine meinen meiner mir wir unser unsere ik mijn \
-    je jai mon ma mes moi nous yo mi mis soy tengo estoy eu meu minha sou tenho io mio mia sono ho ja moj moja mam \
-    jestem ben benim я меня мне мои моя мою мы انا मैं मेरा मेरी मेरे मुझे 我 私 僕 俺 나 내 저 제";
-
 /// Lines that are too old to be in the prompt, oldest first.
 pub struct PastTalks<'a> {
     lines: Vec<PastLine<'a>>,
     /// How many lines contain each stem.
-    counts: HashMap<String, usize>,
+    counts: HashMap<WordHash, usize>,
 }
 
 struct PastLine<'a> {
     line: &'a SessionLine,
-    words: HashSet<String>,
-    stems: HashSet<String>,
+    words: Arc<HashedWords>,
 }
 
 impl<'a> PastTalks<'a> {
     /// Indexes `lines`. Duplicate texts count once, and fallback lines are ignored.
     pub fn new(lines: impl IntoIterator<Item = &'a SessionLine>) -> Self {
-        let mut texts = HashSet::new();
-        let lines = lines.into_iter();
-        let lines = lines.filter(|line| !line.fallback && texts.insert(line.text.as_str()));
-        let lines: Vec<_> = lines.map(PastLine::of).collect();
-        let mut counts = HashMap::new();
-        for stem in lines.iter().flat_map(|line| &line.stems) {
-            *counts.entry(stem.clone()).or_default() += 1;
+        Self::with(&KnownWords::default(), lines)
+    }
+
+    /// The same, for whoever indexes the same lines again and again.
+    pub fn with(known: &KnownWords, lines: impl IntoIterator<Item = &'a SessionLine>) -> Self {
+        let mut texts = HashSet::default();
+        let spoken = lines.into_iter().filter(|line| !line.fallback);
+        let distinct = spoken.filter_map(|line| {
+            let (text, words) = known.of(&line.text);
+            texts.insert(text).then_some(PastLine { line, words })
+        });
+        let lines: Vec<_> = distinct.collect();
+        let mut counts = HashMap::default();
+        for stem in lines.iter().flat_map(|line| &line.words.stems) {
+            *counts.entry(*stem).or_default() += 1;
         }
         Self { lines, counts }
     }
@@ -61,13 +67,15 @@ impl<'a> PastTalks<'a> {
         let rare_max = (self.lines.len() / RARE_SHARE).max(FEW_LINES);
         let mut asked = words::query(said);
         asked.retain(|word| is_informative(word) && !names.contains(word));
-        let asked = asked.iter().map(|word| (word, stem(word)));
-        let is_rare = |stem: &String| self.counts.get(stem).is_some_and(|n| *n <= rare_max);
+        let asked = asked
+            .iter()
+            .map(|word| (WordHash::of(word), WordHash::of_stem(word)));
+        let is_rare = |stem: &WordHash| self.counts.get(stem).is_some_and(|n| *n <= rare_max);
         let asked: Vec<_> = asked.filter(|(_, stem)| is_rare(stem)).collect();
         self.best(RECALLED_MAX, |past| {
-            let shared = asked.iter().filter(|(_, stem)| past.stems.contains(stem));
-            let weight = |(word, stem): &(&String, String)| {
-                self.rarity(stem) * if past.words.contains(*word) { 1.0 } else { 0.7 }
+            let shared = asked.iter().filter(|(_, stem)| past.words.has_stem(*stem));
+            let weight = |(word, stem): &(WordHash, WordHash)| {
+                self.rarity(stem) * if past.words.has_word(*word) { 1.0 } else { 0.7 }
             };
             // An earlier question on the subject contains no answer.
             let worth = match (past.line.role, past.is_question()) {
@@ -82,13 +90,14 @@ impl<'a> PastTalks<'a> {
     /// The person's lines that reveal most about them, best first.
     pub fn disclosures(&self) -> Vec<&'a SessionLine> {
         self.best(DISCLOSURES_MAX, |past| {
-            if past.line.role != SpeakerRole::User || past.is_question() || past.stems.is_empty() {
+            let stems = &past.words.stems;
+            if past.line.role != SpeakerRole::User || past.is_question() || stems.is_empty() {
                 return 0.0;
             }
-            let mut rarities: Vec<_> = past.stems.iter().map(|stem| self.rarity(stem)).collect();
+            let mut rarities: Vec<_> = stems.iter().map(|stem| self.rarity(stem)).collect();
             rarities.sort_by(|a, b| b.total_cmp(a));
-            let is_personal = FIRST_PERSON.split(' ').any(|me| past.words.contains(me));
-            rarities.iter().take(RAREST_WORDS).sum::<f64>() * if is_personal { 3.0 } else { 1.0 }
+            let worth = if past.words.is_personal { 3.0 } else { 1.0 };
+            rarities.iter().take(RAREST_WORDS).sum::<f64>() * worth
         })
     }
 
@@ -105,38 +114,18 @@ impl<'a> PastTalks<'a> {
     }
 
     /// The inverse document frequency.
-    fn rarity(&self, stem: &str) -> f64 {
+    fn rarity(&self, stem: &WordHash) -> f64 {
         let with = self.counts.get(stem).copied().unwrap_or(1);
         (1.0 + self.lines.len() as f64 / with as f64).ln()
     }
 }
 
-impl<'a> PastLine<'a> {
-    fn of(line: &'a SessionLine) -> Self {
-        let words = words::words(&line.text).into_iter();
-        let words: HashSet<_> = words.map(|word| word.text).collect();
-        let informative = words.iter().filter(|word| is_informative(word));
-        Self {
-            stems: informative.map(|word| stem(word)).collect(),
-            words,
-            line,
-        }
-    }
-
+impl PastLine<'_> {
     /// True if the line is only a question.
     fn is_question(&self) -> bool {
         let text = self.line.text.trim_end();
         text.ends_with(['?', '？', '؟']) && !text.contains(['.', '!', '。', '！', '।'])
     }
-}
-
-fn is_informative(word: &str) -> bool {
-    !is_filler(word) && !word.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-fn stem(word: &str) -> String {
-    let singular = word.strip_suffix('s').filter(|rest| rest.len() > 2);
-    singular.unwrap_or(word).chars().take(STEM_CHARS).collect()
 }
 
 #[cfg(test)]
