@@ -111,7 +111,7 @@ impl<'a> LineFrame<'a> {
 pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
     match state {
         AnswerState::Writing => "The answer is being written.",
-        AnswerState::Slow => "The model is slow to answer. You can wait, or stop it and try again.",
+        AnswerState::Slow => "The answer is slow to come. You can wait, or stop it and try again.",
         AnswerState::Stopped => "You have stopped the answer.",
         AnswerState::BrokenOff => "The model broke off. Have it continue, or try again.",
         AnswerState::Refused => {

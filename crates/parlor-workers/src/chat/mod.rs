@@ -29,6 +29,7 @@ pub(crate) mod limits;
 pub(crate) mod off_thread;
 mod pace;
 mod parts;
+pub(crate) mod pieces;
 pub(crate) mod quota;
 pub mod responder;
 pub mod service;

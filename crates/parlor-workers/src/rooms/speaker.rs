@@ -6,19 +6,18 @@
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
 use crate::chat::completion::PreparedAnswer;
+use crate::chat::pieces::show_gathered;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::AnswerState;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::Utterance;
 use parlor_ports::rooms::{RoomError, RoomUpdate};
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
-/// Most pieces of a line waiting to be shown.
-const PIECES_MAX: usize = 64;
 /// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
 /// own.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -166,23 +165,18 @@ async fn speak(
     if prepared.model().is_none() {
         return prepared.speak(None).await;
     }
-    let (pieces, mut found) = mpsc::channel::<String>(PIECES_MAX);
-    let show = async {
-        while let Some(mut text) = found.recv().await {
-            while let Ok(more) = found.try_recv() {
-                text.push_str(&more);
-            }
-            send(match turn.rewrites {
-                Some(line) => RoomUpdate::RewritePiece(line, text),
-                None => RoomUpdate::Piece {
-                    speaker: (turn.speaker, name.clone()),
-                    answers: turn.cause,
-                    text,
-                },
-            });
-        }
+    let show = |text| {
+        send(match turn.rewrites {
+            Some(line) => RoomUpdate::RewritePiece(line, text),
+            None => RoomUpdate::Piece {
+                speaker: (turn.speaker, name.clone()),
+                answers: turn.cause,
+                text,
+            },
+        });
+        ready(())
     };
-    tokio::join!(prepared.speak(Some(pieces)), show).0
+    show_gathered(|pieces| prepared.speak(Some(pieces)), show).await
 }
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {

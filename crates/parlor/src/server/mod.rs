@@ -11,6 +11,7 @@ pub(crate) mod gauges;
 pub(crate) mod lifecycle;
 pub(crate) mod model_slot;
 pub(crate) mod models;
+mod open_files;
 pub(crate) mod opened_file;
 pub(crate) mod opening;
 pub(crate) mod ownership;

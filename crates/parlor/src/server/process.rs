@@ -4,6 +4,7 @@ use crate::ExitStatus;
 use crate::ids::random_id;
 use crate::server::gauges;
 use crate::server::lifecycle::Lifecycle;
+use crate::server::open_files;
 use crate::server::presence::{self, RoleScope};
 use crate::server::wiring::ServerParts;
 use parlor_ports::presence::RoleReport;
@@ -36,6 +37,7 @@ impl Server {
         place: Option<Uuid>,
         deliveries: Option<String>,
     ) {
+        open_files::raise_limit();
         gauges::expose_info(role);
         let worlds = &self.parts.worlds;
         let report = RoleReport {

@@ -3,17 +3,17 @@
 use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
 use crate::chat::parts::ChatParts;
+use crate::chat::pieces::show_gathered;
 use parking_lot::Mutex;
 use parlor_model::{SessionEvent, SpeakerRole};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{SessionNotice, SessionPush};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::Utterance;
-use std::time::Duration;
-use tokio::sync::mpsc;
+use std::time::{Duration, Instant};
 
-/// Most pieces of a line waiting to be shown.
-const PIECES_MAX: usize = 64;
+/// How long it is taken as known which processes hold the session. The person may reconnect to another one.
+const HOLDERS_KNOWN_FOR: Duration = Duration::from_secs(1);
 /// How often the store is polled for the person's actions, which may happen in any process.
 const POLL_EVERY: Duration = Duration::from_millis(250);
 
@@ -37,9 +37,10 @@ pub(super) async fn stream_answer(
         said,
         history,
         shown: Mutex::default(),
+        holders: Mutex::default(),
     };
-    let (pieces, found) = mpsc::channel(PIECES_MAX);
-    let writing = async { tokio::join!(prepared.speak(Some(pieces)), streamer.show(found)).0 };
+    let speak = |pieces| prepared.speak(Some(pieces));
+    let writing = show_gathered(speak, |text| streamer.show(text));
     tokio::select! {
         answer = writing => Ok(answer),
         interruption = streamer.interruption() => Err(interruption),
@@ -52,31 +53,41 @@ struct AnswerStreamer<'a> {
     said: &'a SessionEvent,
     history: &'a SessionHistory,
     shown: Mutex<String>,
+    /// The processes that hold the session, and when that was looked up.
+    holders: Mutex<Option<(Vec<SessionHolder>, Instant)>>,
 }
 
 impl AnswerStreamer<'_> {
-    async fn show(&self, mut pieces: mpsc::Receiver<String>) {
+    async fn show(&self, text: String) {
         let (session, line) = (self.said.session_id, self.said.message_id);
-        let mut holders: Option<Vec<SessionHolder>> = None;
-        while let Some(mut text) = pieces.recv().await {
-            while let Ok(more) = pieces.try_recv() {
-                text.push_str(&more);
-            }
-            self.shown.lock().push_str(&text);
-            if holders.is_none() {
-                let found = self.parts.cache.holders(&[session]).await;
-                holders = Some(found.unwrap_or_default().pop().unwrap_or_default());
-            }
-            let push = if self.history.is_rewritten {
-                SessionPush::Notice(session, SessionNotice::RewritePiece { line, text })
-            } else {
-                SessionPush::Piece(session, line, text)
-            };
-            for holder in holders.iter().flatten() {
-                // A lost piece doesn't matter: the whole line is delivered anyway.
-                let _ = self.parts.courier.hand(holder, vec![push.clone()]).await;
-            }
+        self.shown.lock().push_str(&text);
+        let push = if self.history.is_rewritten {
+            SessionPush::Notice(session, SessionNotice::RewritePiece { line, text })
+        } else {
+            SessionPush::Piece(session, line, text)
+        };
+        for holder in self.holders().await {
+            // A lost piece doesn't matter: the whole line is delivered anyway.
+            let _ = self.parts.courier.hand(&holder, vec![push.clone()]).await;
         }
+    }
+
+    async fn holders(&self) -> Vec<SessionHolder> {
+        if let Some((holders, at)) = &*self.holders.lock()
+            && at.elapsed() < HOLDERS_KNOWN_FOR
+        {
+            return holders.clone();
+        }
+        let found = self.parts.cache.holders(&[self.said.session_id]).await;
+        let mut known = self.holders.lock();
+        // While the cache is unavailable, those who held the session are taken to hold it still.
+        let holders = match found {
+            Ok(mut found) => found.pop(),
+            Err(_) => known.take().map(|(holders, _)| holders),
+        };
+        let holders = holders.unwrap_or_default();
+        *known = Some((holders.clone(), Instant::now()));
+        holders
     }
 
     async fn interruption(&self) -> Interruption {
