@@ -7,7 +7,7 @@
 use crate::people::{AT_ONCE, Person, Socket, many};
 use crate::processors::{Shares, Ticks, other_work};
 use crate::raw::amqp::RawBroker;
-use crate::raw::echo::Echo;
+use crate::raw::echo;
 use crate::raw::postgres::RawPostgres;
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{Servers, Setting, Stageplay, up_args};
@@ -268,7 +268,7 @@ fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
 
 /// Memory per connection in kB, and echo latency on a quiet machine and on a busy one.
 async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>, Vec<Duration>)> {
-    let echo = Echo::start().await?;
+    let echo = echo::start().await?;
     let request =
         || -> anyhow::Result<_> { Ok(format!("ws://{}/", echo.address).into_client_request()?) };
     let connect = |_| async { Socket::connect(echo.address, request()?).await };

@@ -12,6 +12,7 @@ mod generation;
 mod hop;
 mod journeys;
 mod llm;
+mod part;
 mod peers;
 mod people;
 mod processors;
@@ -23,6 +24,7 @@ mod scale;
 mod setting;
 mod speakers;
 mod start;
+mod streaming;
 mod stub;
 mod throughput;
 mod witness;
@@ -51,6 +53,8 @@ enum Item {
     Dialects,
     /// What a line of a language model costs beside the model, and very many calls at once
     Llm,
+    /// What a long streamed answer costs, and how far the text of many people is behind the model
+    Streaming,
     /// A run in which everybody's companions talk, into PostgreSQL and SQLite
     Generation,
     /// One for ten times as many people; only when it is named
@@ -100,6 +104,9 @@ struct Options {
     /// Sessions that people have open at once
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1_000..=50_000))]
     sessions: u32,
+    /// People who get a streamed answer at once
+    #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u16).range(4..=5_000))]
+    streams: u16,
     /// Moves of one run of journeys
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(100..=100_000))]
     moves: u32,
@@ -122,12 +129,15 @@ struct Options {
 /// What a benchmark starts besides.
 #[derive(Debug, Subcommand)]
 enum Part {
-    /// A language model that only waits
+    /// A language model that waits, or streams what was ordered
     #[command(hide = true)]
     Stub(stub::StubOptions),
     /// A bare WebSocket server
     #[command(hide = true)]
     Echo,
+    /// A bare relay to the language model at this URL
+    #[command(hide = true)]
+    Relay { model: String },
     /// Keeps a processor busy until standard input is closed
     #[command(hide = true)]
     Busy,
@@ -140,6 +150,7 @@ async fn main() -> anyhow::Result<()> {
     match options.part {
         Some(Part::Stub(options)) => return stub::run(options).await,
         Some(Part::Echo) => return raw::echo::run().await,
+        Some(Part::Relay { model }) => return raw::relay::run(&model).await,
         Some(Part::Busy) => return processors::keep_busy(),
         None => {}
     }
@@ -164,6 +175,9 @@ async fn main() -> anyhow::Result<()> {
     }
     if wanted(Item::Llm) {
         llm::measure(&setting, &mut report).await?;
+    }
+    if wanted(Item::Streaming) {
+        streaming::measure(&setting, &mut report, options.streams.into()).await?;
     }
     if wanted(Item::Hop) {
         hop::measure(&setting, &mut report).await?;

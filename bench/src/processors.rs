@@ -1,7 +1,10 @@
 //! How busy the machine is, as the kernel counts it, and other work to keep it busy.
 
 use anyhow::Context;
+use std::collections::HashMap;
+use std::ffi::OsString;
 use std::process::Stdio;
+use std::time::Duration;
 use tokio::process::{Child, Command};
 
 /// One busy-looping process per processor, at this `nice` value. They stop when this is dropped.
@@ -79,6 +82,33 @@ impl Ticks {
             idle: percent(self.idle, before.idle),
             stolen: percent(self.stolen, before.stolen),
         }
+    }
+}
+
+/// How long each thread of a process has run, in nanoseconds. The sum in `/proc/PID/stat` goes in steps of 10 ms.
+pub(crate) struct ProcessTime(HashMap<OsString, u64>);
+
+impl ProcessTime {
+    pub(crate) fn of(pid: u32) -> anyhow::Result<Self> {
+        let threads = std::fs::read_dir(format!("/proc/{pid}/task"));
+        let threads = threads.with_context(|| format!("process {pid} has ended"))?;
+        let times = threads.flatten().filter_map(|thread| {
+            let stat = std::fs::read_to_string(thread.path().join("schedstat")).ok()?;
+            Some((thread.file_name(), stat.split(' ').next()?.parse().ok()?))
+        });
+        let times: HashMap<_, _> = times.collect();
+        anyhow::ensure!(!times.is_empty(), "this kernel has no /proc/PID/schedstat");
+        Ok(Self(times))
+    }
+
+    /// The processor time since then. A thread that has ended meanwhile is missing; Tokio's end after ten idle seconds.
+    pub(crate) fn since(&self, before: &Self) -> Duration {
+        let then = |thread| before.0.get(thread).copied().unwrap_or_default();
+        let each = self
+            .0
+            .iter()
+            .map(|(thread, now)| now.saturating_sub(then(thread)));
+        Duration::from_nanos(each.sum())
     }
 }
 

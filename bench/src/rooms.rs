@@ -4,7 +4,7 @@
 
 use crate::people::{Person, Socket, many};
 use crate::processors::Ticks;
-use crate::raw::echo::Echo;
+use crate::raw::echo;
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{Setting, Stageplay, up_args};
 use anyhow::{Context, ensure};
@@ -101,7 +101,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
 }
 
 async fn on_bare_echo() -> anyhow::Result<RoomTimes> {
-    let echo = Echo::start().await?;
+    let echo = echo::start().await?;
     let connect = async || {
         Socket::connect(
             echo.address,

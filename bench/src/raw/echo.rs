@@ -1,26 +1,14 @@
 //! A bare WebSocket server on axum that echoes what it receives, in a process of its own.
 
-use anyhow::Context;
+use crate::part::{self, RunningPart};
 use axum::Router;
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::response::Response;
 use axum::routing::get;
-use axum::serve::ListenerExt as _;
-use std::net::SocketAddr;
-use std::process::Stdio;
-use tokio::io::{AsyncBufReadExt, BufReader};
-use tokio::process::{Child, Command};
 
-/// Runs it until it is killed; prints its address first.
+/// Runs it until it is killed.
 pub(crate) async fn run() -> anyhow::Result<()> {
-    let app = Router::new().route("/", get(enter));
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
-    println!("{}", listener.local_addr()?);
-    let listener = listener.tap_io(|stream| {
-        // If this can't be set, lines just arrive later.
-        let _ = stream.set_nodelay(true);
-    });
-    Ok(axum::serve(listener, app).await?)
+    part::serve(Router::new().route("/", get(enter))).await
 }
 
 async fn enter(upgrade: WebSocketUpgrade) -> Response {
@@ -39,30 +27,6 @@ async fn serve(mut socket: WebSocket) {
     }
 }
 
-/// The running server. Killed when dropped.
-pub(crate) struct Echo {
-    pub(crate) address: SocketAddr,
-    child: Child,
-}
-
-impl Echo {
-    /// Starts it.
-    pub(crate) async fn start() -> anyhow::Result<Self> {
-        let program = std::env::current_exe()?;
-        let mut child = Command::new(program)
-            .arg("echo")
-            .stdin(Stdio::null())
-            .stdout(Stdio::piped())
-            .kill_on_drop(true)
-            .spawn()?;
-        let out = child.stdout.take().context("its output is piped")?;
-        let line = BufReader::new(out).lines().next_line().await?;
-        let address = line.context("the echo ended at once")?.parse()?;
-        Ok(Self { address, child })
-    }
-
-    /// Its process id.
-    pub(crate) fn pid(&self) -> anyhow::Result<u32> {
-        self.child.id().context("the echo has ended")
-    }
+pub(crate) async fn start() -> anyhow::Result<RunningPart> {
+    RunningPart::start(&["echo"]).await
 }

@@ -4,4 +4,5 @@ pub(crate) mod amqp;
 pub(crate) mod echo;
 pub(crate) mod kafka;
 pub(crate) mod postgres;
+pub(crate) mod relay;
 pub(crate) mod sqlite;

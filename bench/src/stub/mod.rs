@@ -1,19 +1,28 @@
-//! A stub language model: it waits, then reports how long it took. Runs as a process of its own, so
-//! that it shares nothing with what is measured.
+//! A stub language model: it waits, then reports how long it took; or it streams the long answer that was ordered.
 
-use anyhow::Context;
+mod events;
+mod order;
+
+pub(crate) use self::order::AnswerOrder;
+
+use crate::part::{self, RunningPart};
 use axum::extract::State;
+use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
-use parlor_model::Dice;
+use chrono::{DateTime, Utc};
+use parking_lot::Mutex;
+use parlor_model::{Clock, Dice, SystemClock};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use std::process::Stdio;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use tokio::io::{AsyncBufReadExt, BufReader};
-use tokio::process::{Child, Command};
 use uuid::Uuid;
+
+/// When the stub began each ordered answer, by its number.
+type BegunAnswers = BTreeMap<usize, DateTime<Utc>>;
 
 /// What a reply begins with; microseconds follow.
 const TOOK: &str = "It took ";
@@ -34,26 +43,38 @@ struct Shared {
     asked: AtomicU64,
     running: AtomicU64,
     running_max: AtomicU64,
+    begun: Mutex<BegunAnswers>,
 }
 
-/// Runs the stub until it is killed; prints its address first.
+/// Runs the stub until it is killed.
 pub(crate) async fn run(options: StubOptions) -> anyhow::Result<()> {
     let shared = Arc::new(Shared {
         options,
         asked: AtomicU64::new(0),
         running: AtomicU64::new(0),
         running_max: AtomicU64::new(0),
+        begun: Mutex::default(),
     });
     let app = Router::new()
         .route("/v1/chat/completions", post(complete))
         .route("/running-max", get(running_max))
+        .route("/begun", get(begun))
         .with_state(shared);
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
-    println!("http://{}", listener.local_addr()?);
-    Ok(axum::serve(listener, app).await?)
+    part::serve(app).await
 }
 
-async fn complete(State(shared): State<Arc<Shared>>, Json(_): Json<Value>) -> Json<Value> {
+/// The order in a request's last message.
+fn order_in(request: &Value) -> Option<AnswerOrder> {
+    let last = request["messages"].as_array()?.last()?;
+    AnswerOrder::find_in(last["content"].as_str()?)
+}
+
+async fn complete(State(shared): State<Arc<Shared>>, Json(request): Json<Value>) -> Response {
+    if let Some(order) = order_in(&request) {
+        let now = SystemClock.now();
+        shared.begun.lock().entry(order.number).or_insert(now);
+        return events::streamed(order.text(), order.piece_chars, order.pause);
+    }
     let started = Instant::now();
     let number = shared.asked.fetch_add(1, Ordering::Relaxed);
     let running = shared.running.fetch_add(1, Ordering::Relaxed) + 1;
@@ -74,10 +95,15 @@ async fn complete(State(shared): State<Arc<Shared>>, Json(_): Json<Value>) -> Js
         }],
         "usage": { "prompt_tokens": 100, "completion_tokens": 10, "total_tokens": 110 },
     }))
+    .into_response()
 }
 
 async fn running_max(State(shared): State<Arc<Shared>>) -> String {
     shared.running_max.load(Ordering::Relaxed).to_string()
+}
+
+async fn begun(State(shared): State<Arc<Shared>>) -> Json<BegunAnswers> {
+    Json(shared.begun.lock().clone())
 }
 
 /// The duration that the stub reported.
@@ -89,7 +115,7 @@ pub(crate) fn took(reply: &str) -> Option<Duration> {
 
 /// A stub in a process of its own; killed when dropped.
 pub(crate) struct Stub {
-    _child: Child,
+    _part: RunningPart,
     /// Its URL, without a trailing slash.
     pub(crate) url: String,
 }
@@ -97,26 +123,27 @@ pub(crate) struct Stub {
 impl Stub {
     /// Starts one that takes from `least` to `most`, evenly spread.
     pub(crate) async fn start(least: Duration, most: Duration) -> anyhow::Result<Self> {
-        let program = std::env::current_exe()?;
-        let mut child = Command::new(program)
-            .args(["stub", "--least-ms", &least.as_millis().to_string()])
-            .args(["--most-ms", &most.as_millis().to_string()])
-            .stdin(Stdio::null())
-            .stdout(Stdio::piped())
-            .kill_on_drop(true)
-            .spawn()?;
-        let out = child.stdout.take().context("its output is piped")?;
-        let line = BufReader::new(out).lines().next_line().await?;
+        let least = format!("--least-ms={}", least.as_millis());
+        let most = format!("--most-ms={}", most.as_millis());
+        let part = RunningPart::start(&["stub", &least, &most]).await?;
         Ok(Self {
-            url: line.context("the stub ended at once")?,
-            _child: child,
+            url: format!("http://{}", part.address),
+            _part: part,
         })
     }
 
     /// The peak number of concurrent requests.
     pub(crate) async fn running_max(&self) -> anyhow::Result<u64> {
-        let url = format!("{}/running-max", self.url);
+        self.get("running-max").await
+    }
+
+    pub(crate) async fn begun(&self) -> anyhow::Result<BegunAnswers> {
+        self.get("begun").await
+    }
+
+    async fn get<T: DeserializeOwned>(&self, path: &str) -> anyhow::Result<T> {
+        let url = format!("{}/{path}", self.url);
         let client = reqwest::Client::builder().no_proxy().build()?;
-        Ok(client.get(url).send().await?.text().await?.parse()?)
+        Ok(client.get(url).send().await?.json().await?)
     }
 }

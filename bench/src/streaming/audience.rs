@@ -1,0 +1,194 @@
+//! Many people who are answered at once, at the pace of a model: how far their text is behind it.
+
+use super::door::{Asker, Door, SeenAnswer};
+use crate::processors::{ProcessTime, Ticks};
+use crate::report::{Figure, Report, Target, spread};
+use crate::stub::Stub;
+use anyhow::{Context, ensure};
+use chrono::{DateTime, Utc};
+use parlor_model::{Clock, SystemClock};
+use parlor_sandbox::Samples;
+use std::time::Duration;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+/// 1,000 tokens, 50 a second.
+const CHARS: usize = 4_000;
+const TOKEN_CHARS: usize = 4;
+const TOKENS_APART: Duration = Duration::from_millis(20);
+/// Everybody asks within this time.
+const ASKING: Duration = Duration::from_secs(1);
+/// The model is done after 21 s. Who waits longer than this gives up.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+/// What the people at one door saw.
+pub(super) struct AudienceResult {
+    door: Door,
+    people: usize,
+    whole: usize,
+    /// For every token: from when the model had it until the person had it, or gave up.
+    behind: Samples,
+    /// For every person: from their line to the first words, or until they gave up.
+    first_words: Samples,
+    /// The server's processor time.
+    pub(super) took: Duration,
+    idle_percent: f64,
+}
+
+pub(super) async fn listen(
+    door: Door,
+    stub: &Stub,
+    people: usize,
+) -> anyhow::Result<AudienceResult> {
+    let askers = door.let_in(people).await?;
+    let before = ProcessTime::of(door.pid)?;
+    let ticks = Ticks::now()?;
+    let began = Instant::now();
+    let mut asking = JoinSet::new();
+    for (n, asker) in askers.into_iter().enumerate() {
+        let at = began + ASKING.mul_f64(n as f64 / people as f64);
+        asking.spawn(one(asker, at, began + PATIENCE));
+    }
+    let mut answers = Vec::with_capacity(people);
+    // Nobody leaves until all are done, since that would affect the measurement.
+    let mut staying = Vec::with_capacity(people);
+    let mut whole = 0;
+    while let Some(done) = asking.join_next().await {
+        let (asker, seen, is_whole) = done?.with_context(|| door.name)?;
+        whole += usize::from(is_whole);
+        answers.push(seen);
+        staying.push(asker);
+    }
+    let ended = SystemClock.now();
+    let took = ProcessTime::of(door.pid)?.since(&before);
+    let idle_percent = Ticks::now()?.since(ticks).idle;
+    let begun = stub.begun().await?;
+    let behind = answers.iter().flat_map(|seen| {
+        let begun = begun.get(&seen.order.number);
+        begun.map_or_else(Vec::new, |begun| delays(seen, *begun, ended))
+    });
+    let behind: Samples = behind.collect();
+    ensure!(!behind.is_empty(), "{} never asked the model", door.name);
+    let first_words = answers.iter().map(|seen| {
+        let first = seen.arrivals.first().map_or(ended, |(at, _)| *at);
+        between(seen.asked_at, first)
+    });
+    Ok(AudienceResult {
+        door,
+        people,
+        whole,
+        behind,
+        first_words: first_words.collect(),
+        took,
+        idle_percent,
+    })
+}
+
+/// The person, what they saw, and whether that was all before they gave up.
+async fn one(
+    mut asker: Asker,
+    at: Instant,
+    until: Instant,
+) -> anyhow::Result<(Asker, SeenAnswer, bool)> {
+    sleep_until(at).await;
+    let mut seen = SeenAnswer::new(CHARS, TOKEN_CHARS, TOKENS_APART);
+    let ended = timeout_at(until, asker.ask(&mut seen)).await.ok();
+    Ok((asker, seen, ended.transpose()?.is_some()))
+}
+
+/// How late each piece was, of an answer that the model began at `begun`.
+fn delays(seen: &SeenAnswer, begun: DateTime<Utc>, ended: DateTime<Utc>) -> Vec<Duration> {
+    let order = seen.order;
+    let starts = (0..order.chars).step_by(order.piece_chars);
+    let delay = |(start, n): (usize, u32)| {
+        let end = order.chars.min(start + order.piece_chars);
+        let arrival = seen.arrivals.partition_point(|(_, chars)| *chars < end);
+        let arrived = seen.arrivals.get(arrival).map_or(ended, |(at, _)| *at);
+        between(begun + order.pause * n, arrived)
+    };
+    starts.zip(0..).map(delay).collect()
+}
+
+fn between(from: DateTime<Utc>, to: DateTime<Utc>) -> Duration {
+    (to - from).to_std().unwrap_or_default()
+}
+
+impl AudienceResult {
+    /// What the figures are about.
+    pub(super) fn title(&self) -> String {
+        let people = self.people;
+        let setting = match self.door.is_parlor() {
+            true => format!(" with llm_concurrency_max = {people}"),
+            false => String::new(),
+        };
+        format!(
+            "{people} people at 50 tokens/s, {}{setting}",
+            self.door.name
+        )
+    }
+
+    pub(super) fn p99_ms(&self) -> f64 {
+        self.behind.quantile(0.99)
+    }
+
+    pub(super) fn is_whole(&self) -> bool {
+        self.whole == self.people
+    }
+
+    pub(super) fn tell(&self, report: &mut Report) {
+        let mut add = |what: &str, unit, value: f64, target: Option<Target>| {
+            let figure = Figure::new(format!("{}: {what}", self.title()), unit, spread(&[value]));
+            report.add(match target.filter(|_| self.door.is_parlor()) {
+                Some(target) => figure.target(target),
+                None => figure,
+            });
+        };
+        let whole = 100.0 * self.whole as f64 / self.people as f64;
+        add(
+            &format!("texts whole within {PATIENCE:?}"),
+            "%",
+            whole,
+            Some(Target::AtLeast(100.0)),
+        );
+        add(
+            "behind the model, p50",
+            "ms",
+            self.behind.quantile(0.5),
+            None,
+        );
+        add(
+            "behind the model, p99",
+            "ms",
+            self.p99_ms(),
+            Some(Target::AtMost(250.0)),
+        );
+        add(
+            "behind the model, most",
+            "ms",
+            self.behind.quantile(1.0),
+            None,
+        );
+        add(
+            "line to first words, p99",
+            "ms",
+            self.first_words.quantile(0.99),
+            None,
+        );
+        add("processor time", "s", self.took.as_secs_f64(), None);
+        add("processors idle", "%", self.idle_percent, None);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_piece_is_behind_until_all_of_it_has_come_or_the_person_gives_up() {
+        let at = |ms| DateTime::UNIX_EPOCH + Duration::from_millis(ms);
+        let mut seen = SeenAnswer::new(16, 4, Duration::from_millis(20));
+        seen.arrivals = vec![(at(5), 6), (at(70), 12)];
+        let expected = [5, 50, 30, 940].map(Duration::from_millis);
+        assert_eq!(delays(&seen, at(0), at(1_000)), expected);
+    }
+}
