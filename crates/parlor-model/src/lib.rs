@@ -27,6 +27,7 @@ pub mod injected_fault;
 pub mod json_schema;
 pub mod latency;
 pub mod likeness;
+pub mod markdown;
 pub mod name;
 pub mod nameless;
 mod pace;

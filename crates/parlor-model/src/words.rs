@@ -129,7 +129,7 @@ impl WordCutter {
 }
 
 /// Scripts whose words are not separated by spaces, and Hangul.
-fn is_dense(c: char) -> bool {
+pub fn is_dense(c: char) -> bool {
     matches!(u32::from(c),
         0x0E00..=0x0EFF // Thai, Lao
         | 0x1000..=0x109F // Myanmar

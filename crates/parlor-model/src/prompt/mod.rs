@@ -181,7 +181,7 @@ impl Prompt {
         }
     }
 
-    /// True if the line keeps its paragraphs and actions, which never happens between characters.
+    /// True if the model may write as the character's author wants, which never happens between characters.
     pub fn is_roleplay(&self) -> bool {
         self.chat.is_some() && self.speaker.style == Style::Roleplay
     }

@@ -1,6 +1,7 @@
 //! Changes that a person makes to a line of their session afterwards. The line keeps its id and order.
 
 use super::SessionLine;
+use super::continuation::joined;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of versions kept of a line; the oldest are dropped.
@@ -124,15 +125,6 @@ impl SessionLine {
     }
 }
 
-/// Joins a line and its continuation. Models may start by repeating what they wrote before.
-fn joined(text: &str, more: &str) -> String {
-    let text = text.trim_end_matches('…').trim_end();
-    let more = more.strip_prefix(text).unwrap_or(more);
-    let more = more.trim_start_matches(['…', ' ']);
-    let is_tight = more.starts_with(['\n', '.', ',', '!', '?']) || more.is_empty();
-    format!("{text}{}{more}", if is_tight { "" } else { " " })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -202,11 +194,5 @@ mod tests {
         let deleted = after(line("One.", false), &edits).unwrap();
         assert!(deleted.text.is_empty() && deleted.changes.versions.is_empty());
         assert_eq!(deleted.edited(&LineEdit::Add("Three.".into())), None);
-    }
-
-    #[test]
-    fn a_line_goes_on_where_it_stopped() {
-        assert_eq!(joined("The lamp is…", "lit."), "The lamp is lit.");
-        assert_eq!(joined("The lamp", "The lamp, I said."), "The lamp, I said.");
     }
 }

@@ -1,5 +1,6 @@
 //! A person's conversation with a character: the session, and the lines said in it.
 
+mod continuation;
 mod line_changes;
 
 pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};

@@ -1,0 +1,138 @@
+//! Tells code from prose in Markdown, one character at a time.
+
+/// The fewest signs that make a fence.
+const FENCE_SIGNS_MIN: usize = 3;
+
+/// Backticks or tildes in a row.
+#[derive(Debug, Clone, Copy)]
+struct Run {
+    sign: char,
+    length: usize,
+    begins_row: bool,
+}
+
+/// Knows whether the text so far ends inside code. Code in single backticks ends with its row at the latest.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct CodeTracker {
+    fence: Option<Run>,
+    /// The fence was opened in this row.
+    is_fence_new: bool,
+    /// How many backticks opened the code within this row; 0 if none is open.
+    span: usize,
+    /// The run that is being read.
+    run: Option<Run>,
+    /// The row has more than blanks and the marks of lists and quotations.
+    has_text: bool,
+}
+
+impl CodeTracker {
+    pub fn after(text: &str) -> Self {
+        let mut tracker = Self::default();
+        text.chars().for_each(|c| tracker.push(c));
+        tracker
+    }
+
+    pub fn push(&mut self, c: char) {
+        match &mut self.run {
+            Some(run) if run.sign == c => return run.length += 1,
+            Some(_) => self.end_run(c),
+            None => {}
+        }
+        match c {
+            '`' | '~' => {
+                self.run = Some(Run {
+                    sign: c,
+                    length: 1,
+                    begins_row: !self.has_text,
+                });
+                self.has_text = true;
+            }
+            '\n' => self.end_row(),
+            ' ' | '\t' | '\r' | '>' => {}
+            '-' | '*' | '.' | '0'..='9' if self.fence.is_none() => {}
+            _ => self.has_text = true,
+        }
+    }
+
+    /// True in a fenced block, and between backticks.
+    pub fn is_in_code(mut self) -> bool {
+        self.end_run(' ');
+        self.fence.is_some() || self.span > 0
+    }
+
+    pub fn is_in_fence(mut self) -> bool {
+        self.end_run(' ');
+        self.fence.is_some()
+    }
+
+    fn end_run(&mut self, next: char) {
+        let Some(run) = self.run.take() else { return };
+        match self.fence {
+            Some(open) => {
+                // With a language after it, a fence opens a block that this one only shows.
+                let closes = self.is_fence_new || run.begins_row && !next.is_alphanumeric();
+                if closes && run.sign == open.sign && run.length >= open.length {
+                    self.fence = None;
+                }
+            }
+            None if run.begins_row && run.length >= FENCE_SIGNS_MIN => {
+                self.fence = Some(run);
+                self.is_fence_new = true;
+            }
+            None if run.sign != '`' => {}
+            None if self.span == 0 => self.span = run.length,
+            None if self.span == run.length => self.span = 0,
+            None => {}
+        }
+    }
+
+    fn end_row(&mut self) {
+        // People open a block at the end of a sentence, too.
+        if self.span >= FENCE_SIGNS_MIN {
+            self.fence = Some(Run {
+                sign: '`',
+                length: self.span,
+                begins_row: false,
+            });
+        }
+        self.span = 0;
+        self.has_text = false;
+        self.is_fence_new = false;
+    }
+}
+
+/// True for a row of a list, a table, a quotation or a fence.
+pub fn is_block_row(row: &str) -> bool {
+    let row = row.trim_start();
+    let after_number = row.trim_start_matches(|c: char| c.is_ascii_digit());
+    let marks: &[&str] = if after_number.len() < row.len() {
+        &[". ", ") "]
+    } else {
+        &["- ", "* ", "+ ", "• ", "|", ">", "```", "~~~"]
+    };
+    marks.iter().any(|mark| after_number.starts_with(mark))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn code_ends_where_it_is_closed() {
+        for inside in [
+            "a `b",
+            "a ``b ` c",
+            "```\nb",
+            "1. ```rust\n   b\n",
+            "````\n```\nb\n```\n",
+            "```md\n```py\nb\n",
+            "See: ```py\nb",
+            "~~~\n```\n",
+        ] {
+            assert!(CodeTracker::after(inside).is_in_code(), "{inside:?}");
+        }
+        for outside in ["a `b`", "a `b\nc", "```\nb\n```", "```b``` c", "a ~~~ b"] {
+            assert!(!CodeTracker::after(outside).is_in_code(), "{outside:?}");
+        }
+    }
+}
