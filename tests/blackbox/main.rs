@@ -64,6 +64,7 @@ mod routing;
 mod runs;
 mod scene;
 mod service;
+mod shapes;
 mod stored;
 mod talks;
 mod teaching;

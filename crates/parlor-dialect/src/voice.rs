@@ -69,7 +69,7 @@ impl DialectWithFallback {
             Ok(said) => {
                 let text = match &self.first {
                     FirstChoice::Scripted(_) => said_to(&prompt.to, tidy(said.text)),
-                    FirstChoice::Llm(_) if prompt.is_roleplay() => said.text,
+                    FirstChoice::Llm(_) if prompt.chat.is_some() => said.text,
                     // No `said_to`: the model was told not to use the placeholder name, and pieces may already be
                     // shown.
                     FirstChoice::Llm(_) => tidy(said.text),

@@ -11,9 +11,9 @@ use super::tokens::head;
 pub use super::trial::try_out;
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::Name;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
+use parlor_model::{ChatTask, Name};
 use parlor_ports::dialect::{ChatModel, Dialect, PersonaOverflow, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
@@ -23,8 +23,8 @@ use tokio::sync::mpsc;
 /// How many characters with a truncated persona are remembered, so that each is warned about once.
 const WARNED_MAX: usize = 1_000;
 
-/// Maximum length of a role-play reply, in characters. `reply_tokens_max` usually ends it sooner.
-const ROLEPLAY_CHARS_MAX: usize = 12_000;
+/// Maximum length of an answer to a person, in characters. `reply_tokens_max` ends it sooner.
+const ANSWER_CHARS_MAX: usize = 256 << 10;
 
 /// Which model speaks for a character.
 #[derive(Clone)]
@@ -203,16 +203,23 @@ impl LlmDialect {
         let heard = prompt.memory.iter().map(|line| line.from.as_str());
         let present = prompt.present.iter().chain(&prompt.to).map(Name::as_str);
         let speakers = Speakers::new(&prompt.speaker.name, &self.cast, present.chain(heard));
-        if prompt.is_roleplay() {
+        let Some(chat) = &prompt.chat else {
+            return speakers;
+        };
+        let speakers = if prompt.is_roleplay() {
             speakers.in_roleplay()
         } else {
-            speakers
+            speakers.with_person()
+        };
+        match prompt.memory.last() {
+            Some(line) if chat.task == ChatTask::Continue => speakers.continuing(&line.text),
+            _ => speakers,
         }
     }
 
     fn line_chars_max(&self, prompt: &Prompt) -> usize {
-        if prompt.is_roleplay() {
-            ROLEPLAY_CHARS_MAX
+        if prompt.chat.is_some() {
+            ANSWER_CHARS_MAX
         } else {
             self.limits.line_chars_max as usize
         }

@@ -3,7 +3,7 @@
 
 use super::clean::Stream;
 use super::model::{Completion, ReplySink};
-use super::repeats::SaidBefore;
+use super::repeats::{RepeatWatch, SaidBefore};
 use std::ops::ControlFlow;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
@@ -11,6 +11,7 @@ use tokio::sync::mpsc::error::TrySendError;
 /// Builds a line from a streaming reply.
 pub(super) struct LineDraft<'a> {
     before: &'a SaidBefore,
+    repeats: RepeatWatch<'a>,
     stream: Stream<'a>,
     /// The watcher, and the text that did not fit in its channel yet. A slow watcher gets larger pieces.
     watcher: Option<&'a mpsc::Sender<String>>,
@@ -26,6 +27,7 @@ impl<'a> LineDraft<'a> {
     ) -> Self {
         Self {
             before,
+            repeats: before.watch(),
             stream,
             watcher,
             unsent: String::new(),
@@ -36,14 +38,7 @@ impl<'a> LineDraft<'a> {
     /// Returns the line of the complete reply, or `None` if it has none.
     pub(super) fn finish(mut self, reply: &Completion) -> Option<String> {
         let line = self.line.take();
-        let line = line.or_else(|| {
-            let line = self.stream.clean(&reply.text)?;
-            Some(if reply.is_cut {
-                self.stream.broken_off(&line)
-            } else {
-                line
-            })
-        })?;
+        let line = line.or_else(|| self.stream.finish(&reply.text, reply.is_cut))?;
         if !self.before.has(&line) {
             // The text that was held back can be sent now.
             let shown = self.stream.shown();
@@ -58,8 +53,7 @@ impl<'a> LineDraft<'a> {
 
     /// The part of a failed reply that the watcher has seen, as a truncated line.
     pub(super) fn seen(&self) -> Option<String> {
-        let shown = self.stream.shown();
-        self.is_seen().then(|| self.stream.broken_off(shown))
+        self.is_seen().then(|| self.stream.broken_off())
     }
 
     fn is_seen(&self) -> bool {
@@ -79,9 +73,12 @@ impl<'a> LineDraft<'a> {
 
 impl ReplySink for LineDraft<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
-        self.unsent.extend(self.stream.feed(piece));
+        if let Some(more) = self.stream.feed(piece) {
+            self.repeats.add(&more);
+            self.unsent.push_str(&more);
+        }
         // Hold the text back while the line may still turn out to be a repeat.
-        if !self.before.may_become(self.stream.shown()) {
+        if !self.repeats.may_become_one() {
             self.send();
         }
         self.line = self.stream.ended();
@@ -96,6 +93,7 @@ impl ReplySink for LineDraft<'_> {
             return false;
         }
         self.stream.restart();
+        self.repeats = self.before.watch();
         self.unsent.clear();
         true
     }

@@ -96,7 +96,9 @@ pub enum ThinksAloud {
     No,
     /// One or a few replies had no reasoning: enough to stream the next one, but not to end it early.
     Hardly,
-    /// It does, or it is unknown. Nothing is shown until the reasoning or the reply ends.
+    /// Nothing is known, or it has stopped doing so. A reply is shown once its beginning doesn't read like reasoning.
+    Unknown,
+    /// Its chat template opens the reasoning. Nothing is shown until the reasoning or the reply ends.
     #[default]
     Perhaps,
 }

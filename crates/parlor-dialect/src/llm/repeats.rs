@@ -9,6 +9,9 @@ const DISTINCTIVE_WORDS_MIN: usize = 3;
 /// In a chat with a person, only this many recent lines are checked for repeats.
 const CHAT_LINES_MAX: usize = 30;
 
+/// A longer answer to a person, or one with code, is worth having again, and differs by signs that [`key`] drops.
+const CHAT_LINE_BYTES_MAX: usize = 1_000;
+
 /// The lines that a new one must not repeat.
 #[derive(Debug, Default)]
 pub(super) struct SaidBefore {
@@ -29,6 +32,8 @@ impl SaidBefore {
         let looked_at = prompt.chat.as_ref().map_or(usize::MAX, |_| CHAT_LINES_MAX);
         let lines = prompt.memory.iter().rev().take(looked_at);
         let lines = lines.filter(|line| is_among_characters || line.from == own);
+        let is_document = |text: &str| text.len() > CHAT_LINE_BYTES_MAX || text.contains('`');
+        let lines = lines.filter(|line| !(speakers.is_with_person() && is_document(&line.text)));
         Self {
             lines: lines.map(|line| key(&line.text)).collect(),
             is_among_characters,
@@ -43,10 +48,11 @@ impl SaidBefore {
         times > usize::from(!is_distinctive)
     }
 
-    /// True while the partial line is a prefix of an earlier one.
-    pub(super) fn may_become(&self, begun: &str) -> bool {
-        let begun = key(begun);
-        self.lines.iter().any(|said| said.starts_with(&begun))
+    pub(super) fn watch(&self) -> RepeatWatch<'_> {
+        RepeatWatch {
+            rests: self.lines.iter().map(String::as_str).collect(),
+            words: KeyWriter::default(),
+        }
     }
 
     /// True if no person is listening who could break a loop.
@@ -55,11 +61,60 @@ impl SaidBefore {
     }
 }
 
+/// Follows a line as it grows.
+pub(super) struct RepeatWatch<'b> {
+    /// What remains of each earlier line that has begun as this one does.
+    rests: Vec<&'b str>,
+    words: KeyWriter,
+}
+
+impl RepeatWatch<'_> {
+    pub(super) fn add(&mut self, more: &str) {
+        if self.rests.is_empty() {
+            return;
+        }
+        let more = self.words.write(more);
+        let rests = self
+            .rests
+            .iter()
+            .filter_map(|rest| rest.strip_prefix(&more));
+        self.rests = rests.collect();
+    }
+
+    /// True while the line is the beginning of an earlier one.
+    pub(super) fn may_become_one(&self) -> bool {
+        !self.rests.is_empty()
+    }
+}
+
+/// Writes the [`key`] of a line that comes in pieces.
+#[derive(Default)]
+struct KeyWriter {
+    has_word: bool,
+    has_gap: bool,
+}
+
+impl KeyWriter {
+    fn write(&mut self, piece: &str) -> String {
+        let mut key = String::with_capacity(piece.len());
+        for c in piece.chars() {
+            if !c.is_alphanumeric() {
+                self.has_gap = self.has_word;
+                continue;
+            }
+            if std::mem::take(&mut self.has_gap) {
+                key.push(' ');
+            }
+            self.has_word = true;
+            key.extend(c.to_lowercase());
+        }
+        key
+    }
+}
+
 /// Normalizes a line for comparison: only its words, in lower case.
 fn key(line: &str) -> String {
-    let words = line.split(|c: char| !c.is_alphanumeric());
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-    words.join(" ").to_lowercase()
+    KeyWriter::default().write(line)
 }
 
 #[cfg(test)]
@@ -77,7 +132,12 @@ mod tests {
         assert!(!before.has("We were on a boat."));
         assert!(!before.has("Yes!"));
         assert!(said(&["Yes.", "Yes!"]).has("yes"));
-        assert!(before.may_become("We were on"));
-        assert!(!before.may_become("We went"));
+        let mut watch = before.watch();
+        for piece in ["We w", "ere, ", " on"] {
+            watch.add(piece);
+            assert!(watch.may_become_one(), "{piece}");
+        }
+        watch.add(" time");
+        assert!(!watch.may_become_one());
     }
 }

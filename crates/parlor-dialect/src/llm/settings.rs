@@ -155,6 +155,7 @@ pub(super) struct AcceptedSettings {
     unread_streams: u32,
     /// The strongest evidence of reasoning in its replies so far.
     thoughts: Thoughts,
+    /// Replies since the last whose reasoning had only an end marker.
     replies: u32,
 }
 
@@ -241,23 +242,28 @@ impl AcceptedSettings {
     /// Learns from a reply's text how the model marks its reasoning.
     pub(super) fn wrote(&mut self, thoughts: Thoughts) {
         self.thoughts = self.thoughts.max(thoughts);
-        self.replies = self.replies.saturating_add(1);
+        self.replies = match thoughts {
+            Thoughts::EndAlone => 0,
+            Thoughts::None | Thoughts::Marked => self.replies.saturating_add(1),
+        };
     }
 
     /// Whether its replies may start with reasoning. Official endpoints keep it out of the text.
     fn thinks_aloud(&self, is_official: bool) -> ThinksAloud {
         match (self.thoughts, self.replies) {
-            (Thoughts::Marked | Thoughts::EndAlone, _) => ThinksAloud::Perhaps,
+            (Thoughts::EndAlone, 0) => ThinksAloud::Perhaps,
+            (Thoughts::EndAlone, 1..PLAIN_REPLIES) => ThinksAloud::Unknown,
+            (Thoughts::EndAlone, _) => ThinksAloud::Hardly,
             _ if is_official => ThinksAloud::No,
-            (Thoughts::None, 0) => ThinksAloud::Perhaps,
-            (Thoughts::None, 1..PLAIN_REPLIES) => ThinksAloud::Hardly,
-            (Thoughts::None, _) => ThinksAloud::No,
+            (_, 0) => ThinksAloud::Unknown,
+            (_, 1..PLAIN_REPLIES) => ThinksAloud::Hardly,
+            (_, _) => ThinksAloud::No,
         }
     }
 
     /// True if its replies start with reasoning that has only an end marker.
     pub(super) fn begins_with_thoughts(&self) -> bool {
-        self.thoughts == Thoughts::EndAlone
+        self.thoughts == Thoughts::EndAlone && self.replies == 0
     }
 
     /// Records that the tokens ran out before anything was said. Returns true if the next request gets more.

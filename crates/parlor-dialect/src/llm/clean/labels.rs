@@ -1,28 +1,41 @@
 //! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
-use crate::llm::prompt::data::is_colon;
-use std::collections::HashSet;
+use super::shape::is_colon;
+use parlor_model::markdown::CodeTracker;
+use std::collections::BTreeSet;
+use std::ops::Bound;
 use std::sync::Arc;
 
 /// A cast's names, normalized for comparison.
 #[derive(Debug, Clone, Default)]
 pub struct CastNames {
-    names: HashSet<String>,
+    names: BTreeSet<String>,
+    first_names: BTreeSet<String>,
     longest_chars: usize,
 }
 
 impl CastNames {
     pub fn new<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
-        let names: HashSet<String> = names
-            .into_iter()
-            .map(key)
-            .filter(|name| !name.is_empty())
-            .collect();
-        let longest = names.iter().map(|name| name.chars().count()).max();
-        Self {
-            longest_chars: longest.unwrap_or(0),
-            names,
+        let mut cast = Self::default();
+        names.into_iter().for_each(|name| cast.add(name));
+        cast
+    }
+
+    fn add(&mut self, name: &str) {
+        let name = key(name);
+        if name.is_empty() {
+            return;
         }
+        self.longest_chars = self.longest_chars.max(name.chars().count());
+        self.first_names
+            .extend(name.split_once(' ').map(|(first, _)| first.to_owned()));
+        self.names.insert(name);
+    }
+
+    fn has_one_beginning(&self, begun: &str) -> bool {
+        let from = (Bound::Included(begun), Bound::Unbounded);
+        let next = self.names.range::<str, _>(from).next();
+        next.is_some_and(|name| name.starts_with(begun))
     }
 }
 
@@ -33,15 +46,17 @@ const ASSISTANT: &str = "assistant";
 /// What a model may call the person.
 const USER: &str = "user";
 
-/// The names that can appear as a label before a line.
+/// The names that can appear as a label before a line, and to whom the line is said.
 #[derive(Debug, Clone)]
 pub struct Speakers {
     own: String,
     /// The first word of a longer name.
     own_short: Option<String>,
     cast: Arc<CastNames>,
-    present: HashSet<String>,
-    is_roleplay: bool,
+    present: CastNames,
+    is_with_person: bool,
+    /// Where in its code the line ends that this one continues.
+    continued: Option<CodeTracker>,
 }
 
 /// Whose line a label announces.
@@ -60,36 +75,52 @@ impl Speakers {
     ) -> Self {
         let own = key(speaker);
         let short = own.split_whitespace().next().filter(|short| **short != own);
-        let present = present.into_iter().map(key).filter(|name| !name.is_empty());
         Self {
             own_short: short.map(str::to_owned),
-            present: present.collect(),
+            present: CastNames::new(present),
             cast: cast.clone(),
             own,
-            is_roleplay: false,
+            is_with_person: false,
+            continued: None,
         }
     }
 
-    /// Switches to role-play, where a reply keeps its formatting and may quote anyone who is not present.
+    /// For an answer that a person reads, which keeps its shape.
     #[must_use]
-    pub fn in_roleplay(mut self) -> Self {
-        self.present.insert(USER.to_owned());
+    pub fn with_person(mut self) -> Self {
+        self.present.add(USER);
+        self.is_with_person = true;
+        self
+    }
+
+    /// For such an answer in role-play, which may quote anyone who is not present.
+    #[must_use]
+    pub fn in_roleplay(self) -> Self {
         Self {
             cast: Arc::default(),
-            is_roleplay: true,
-            ..self
+            ..self.with_person()
         }
     }
 
-    pub(super) fn is_roleplay(&self) -> bool {
-        self.is_roleplay
+    /// For an answer that goes on where `line` stopped, and so keeps the white space that it begins with.
+    #[must_use]
+    pub fn continuing(mut self, line: &str) -> Self {
+        self.continued = Some(CodeTracker::after(line));
+        self
+    }
+
+    pub(in crate::llm) fn is_with_person(&self) -> bool {
+        self.is_with_person
+    }
+
+    pub(super) fn continued(&self) -> Option<CodeTracker> {
+        self.continued
     }
 
     /// The length of the longest known name, in characters.
     pub(super) fn longest_chars(&self) -> usize {
-        let present = self.present.iter().chain([&self.own]);
-        let longest = present.map(|name| name.chars().count()).max().unwrap_or(0);
-        longest.max(self.cast.longest_chars)
+        let others = self.present.longest_chars.max(self.cast.longest_chars);
+        others.max(self.own.chars().count())
     }
 
     pub(in crate::llm) fn is_cast(&self, name: &str) -> bool {
@@ -126,16 +157,41 @@ impl Speakers {
     }
 
     fn of(&self, name: &str) -> Option<Whose> {
-        let is_other = || self.cast.names.contains(name) || self.present.contains(name);
+        let others = [&self.present, &*self.cast];
         if name.is_empty() {
             None
         } else if name == self.own || name == ASSISTANT {
             Some(Whose::Own)
-        } else if is_other() {
+        } else if others.iter().any(|all| all.names.contains(name)) {
             Some(Whose::Others)
+        } else if self.own_short.as_deref() == Some(name) {
+            Some(Whose::Own)
         } else {
-            (self.own_short.as_deref() == Some(name)).then_some(Whose::Own)
+            let is_other = others.iter().any(|all| all.first_names.contains(name));
+            is_other.then_some(Whose::Others)
         }
+    }
+
+    /// True if more characters can make a label of `begun`: `**In`, `Ines (laughi`.
+    pub(super) fn may_begin_label(&self, begun: &str) -> bool {
+        if begun.len() > LABEL_CHARS_MAX || begun.contains(is_colon) {
+            return false;
+        }
+        let heading = begun.strip_prefix('#');
+        let bare = heading.map_or(begun, |rest| rest.trim_start_matches(['#', ' ']));
+        let small = bare.trim_start_matches(['*', '_', '[']).to_lowercase();
+        let is_begun = self.own.starts_with(&small)
+            || ASSISTANT.starts_with(&small)
+            || self.present.has_one_beginning(&small)
+            || self.cast.has_one_beginning(&small);
+        let remarks = ['(', '（', '[', '*'];
+        let name = small.split(remarks).next().unwrap_or_default();
+        let name = name.trim_end_matches([' ', '_']);
+        // `**Ines** takes` is a sentence, `**Ines** (laughing)` may get its colon.
+        let after = small[name.len()..]
+            .trim_start_matches('*')
+            .trim_start_matches([' ', '_']);
+        is_begun || self.of(name).is_some() && (after.is_empty() || after.starts_with(remarks))
     }
 
     /// Splits off the label at the start of a line. Returns whose it is, and the rest of the line.

@@ -100,9 +100,16 @@ pub(super) fn read(text: &str) -> MarkerMatch {
         Some((_, '◁')) => ('◁', '▷'),
         _ => return MarkerMatch::Words,
     };
+    // `<thinking effort="low">`
+    let mut name_end = None;
     for (at, c) in chars {
         if c == close {
-            let name = &text[open.len_utf8()..at];
+            let has_attributes = name_end.is_some_and(|end| text[end..at].contains('='));
+            let end = name_end.filter(|_| has_attributes).unwrap_or(at);
+            let name = &text[open.len_utf8()..end];
+            if name_end.is_some() && !has_attributes {
+                return MarkerMatch::Words;
+            }
             let marker = match open {
                 '[' => in_square(name),
                 '◁' => triangle(name),
@@ -112,11 +119,19 @@ pub(super) fn read(text: &str) -> MarkerMatch {
                 MarkerMatch::Whole(marker, at + c.len_utf8())
             });
         }
-        if at > MARKER_BYTES_MAX || !belongs(open, c) {
+        if c == ' ' && open == '<' && is_thought(&text[1..at]) {
+            name_end = Some(at);
+        }
+        let is_attribute = name_end.is_some() && matches!(c, ' ' | '=' | '"' | '\'');
+        if at > MARKER_BYTES_MAX || !(belongs(open, c) || is_attribute) {
             return MarkerMatch::Words;
         }
     }
     MarkerMatch::Open
+}
+
+fn is_thought(name: &str) -> bool {
+    THOUGHTS.iter().any(|word| name.eq_ignore_ascii_case(word))
 }
 
 /// True if the end of a reply is a truncated marker rather than plain text.
@@ -140,14 +155,15 @@ fn belongs(open: char, c: char) -> bool {
 /// stage directions, so only these known names are markers.
 fn in_square(name: &str) -> Option<Marker> {
     match name {
-        "THINK" => return Some(Marker::Thought(THINK)),
-        "/THINK" => return Some(Marker::ThoughtEnd(THINK)),
+        "THINKING" | "THOUGHT" | "REASONING" => return Some(Marker::Thought(THINK)),
         "INST" | "/INST" | "SYSTEM_PROMPT" | "TOOL_CALLS" => return Some(Marker::TurnEnd),
         _ => {}
     }
     match name.to_ascii_lowercase().as_str() {
-        "start thinking" | "begin thinking" => Some(Marker::Thought(THINK)),
-        "end thinking" => Some(Marker::ThoughtEnd(THINK)),
+        "think" | "start thinking" | "begin thinking" => Some(Marker::Thought(THINK)),
+        "/think" | "/thinking" | "/thought" | "/reasoning" | "end thinking" => {
+            Some(Marker::ThoughtEnd(THINK))
+        }
         "begin final response" => Some(Marker::Answer),
         "end final response" => Some(Marker::AnswerEnd),
         _ => None,
@@ -156,7 +172,7 @@ fn in_square(name: &str) -> Option<Marker> {
 
 /// Kimi's `◁think▷`.
 fn triangle(name: &str) -> Option<Marker> {
-    match name {
+    match name.to_ascii_lowercase().as_str() {
         "think" => Some(Marker::Thought(THINK)),
         "/think" => Some(Marker::ThoughtEnd(THINK)),
         _ => None,
@@ -210,10 +226,12 @@ fn framing(name: &str) -> Option<Marker> {
             Marker::Head(HeadEnd::Body)
         }
         "|close|" => Marker::Head(HeadEnd::Closing),
-        "|channel" | "|turn" | "|im_start|" | "start_of_turn" => Marker::Head(HeadEnd::Line),
+        "|channel" | "|turn" | "|im_start|" | "start_of_turn" | "unused94" => {
+            Marker::Head(HeadEnd::Line)
+        }
         "|message|" | "|content|" | "|sep|" | "|end_header_id|" | "|im_middle|" => Marker::Body,
         // Gemma's channels have their own end marker.
-        "channel|" => Marker::ThoughtEnd(""),
+        "channel|" | "unused95" => Marker::ThoughtEnd(""),
         "|end|" | "|eom|" | "|eom_id|" => Marker::MessageEnd,
         "/s" | "eos" | "seed:eos" | "end_of_turn" | "turn|" => Marker::TurnEnd,
         _ => return None,
@@ -247,7 +265,10 @@ mod tests {
             ("<|START_THINKING|>", "<|END_THINKING|>"),
             ("<|begin_of_thought|>", "<|end_of_thought|>"),
             ("<|think:start|>", "<|think:end|>"),
+            ("<thinking effort=\"low\">", "</thinking>"),
             ("[THINK]", "[/THINK]"),
+            ("[think]", "[/think]"),
+            ("[REASONING]", "[/REASONING]"),
             ("[Start thinking]", "[End thinking]"),
             ("◁think▷", "◁/think▷"),
         ] {

@@ -1,6 +1,7 @@
 //! Markup around words: stage directions, emphasis, quotation marks.
 
 use super::shape::{QUOTES, ends_sentence, has_words, is_quote};
+use std::borrow::Cow;
 
 /// Maximum length of a stage direction, in bytes. Longer bracketed text counts as speech.
 const DIRECTION_BYTES_MAX: usize = 400;
@@ -26,6 +27,24 @@ const NOT_ACTIONS: [&str; 10] = [
     "sometimes",
     "yes",
 ];
+
+/// Strips code fences, and keeps what is in them.
+pub(super) fn without_fences(text: &str) -> Cow<'_, str> {
+    if !text.contains("```") && !text.contains("~~~") {
+        return Cow::Borrowed(text);
+    }
+    let lines = text.lines().filter(|line| !is_fence(line));
+    Cow::Owned(lines.collect::<Vec<_>>().join("\n").replace("```", " "))
+}
+
+fn is_fence(line: &str) -> bool {
+    let line = line.trim();
+    ["```", "~~~"].iter().any(|fence| {
+        line.strip_prefix(fence).is_some_and(|language| {
+            !language.contains(char::is_whitespace) && !language.contains('`')
+        })
+    })
+}
 
 /// Strips the Markdown for bold, strikethrough and code from `line`.
 pub(super) fn without_emphasis(mut line: String) -> String {

@@ -1,44 +1,41 @@
-//! Turns a model's raw output into one line of speech.
+//! Turns a model's raw output into what a character says.
 //!
-//! Models put names before lines, quotation marks around them and stage directions between them, and go on to write
-//! other speakers' lines. All of that is removed here, leaving one line within the requested length, or nothing. In
-//! role-play the formatting is kept ([`roleplay`]).
+//! ```text
+//! pieces ── thoughts ──┬── answer   to a person: as it was written, up to another's turn
+//!                      └── spoken   among characters: one short line of speech
+//! ```
 //!
 //! # What to notice
-//! - Cleaning a clean line changes nothing: the steps are repeated until the line is stable.
+//! - There is one machine, [`Stream`]. Cleaning a whole reply is feeding it once.
+//! - Its work grows with the reply's length and no faster: whatever waits for later text has a bounded length.
 //! - Nothing here decides what happens. Even a line that could not be cleaned is only text.
 
+mod answer;
+mod doubt;
 mod labels;
 mod markers;
 mod marks;
+mod mentions;
 mod narration;
-mod roleplay;
 mod shape;
+mod spoken;
 mod stream;
+mod surroundings;
 mod thoughts;
+mod turns;
 
 pub use labels::{CastNames, Speakers};
+pub(in crate::llm) use shape::{is_colon, is_hidden, is_shaped};
 pub use stream::Stream;
+pub(in crate::llm) use surroundings::INDENT_MIN;
 pub(in crate::llm) use thoughts::Thoughts;
+pub(in crate::llm) use turns::{NOTE_BEGINS, begins_with_figure, sounds_spoken};
 
-/// How many bytes of the answer are processed. A line is far shorter.
-const REPLY_BYTES_MAX: usize = 64 << 10;
-/// Maximum number of cleaning passes. A reply that is still changing after that is rejected.
-const PASSES_MAX: usize = 12;
+use super::model::ThinksAloud;
 
-/// Returns one line of speech of at most `chars_max` characters, or `None` if the reply contains no speech by this
-/// speaker.
+/// Returns what the speaker says in a reply, in at most `chars_max` characters, or `None` if they say nothing.
 pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<String> {
-    let said = thoughts::without(reply);
-    let mut line = once(shape::prefix(&said, REPLY_BYTES_MAX), speakers, chars_max);
-    for _ in 0..PASSES_MAX {
-        let next = once(&line, speakers, chars_max);
-        if next == line {
-            return shape::has_words(&line).then_some(line);
-        }
-        line = next;
-    }
-    None
+    Stream::new(speakers, chars_max, ThinksAloud::default()).finish(reply, false)
 }
 
 /// Gives an ending to the line of a truncated reply: its last complete sentence if that keeps half of it, otherwise
@@ -55,43 +52,25 @@ pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
 }
 
 /// True if a truncated reply contains only reasoning, closed or not. A reply without markers counts as unfinished
-/// reasoning if the model starts reasoning implicitly (`begins`) or the text talks about its task.
+/// reasoning if the model starts reasoning implicitly (`begins`) or the text begins with talk about its task.
 pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     let splitter = thoughts::split(reply);
-    let said = splitter.said();
-    let is_unclosed = || !splitter.has_markers() && (begins || thoughts::speaks_of_task(said));
-    said.trim().is_empty() || is_unclosed()
+    let is_unclosed = || begins || doubt::begins_with_task(splitter.said());
+    !splitter.has_words() || !splitter.has_markers() && is_unclosed()
 }
 
-/// The reply without its reasoning. Nothing else is changed.
+/// The reply without its reasoning, and without the white space that sets the answer apart from it. Nothing else is
+/// changed.
 pub fn without_reasoning(reply: &str) -> String {
-    thoughts::without(reply).into_owned()
+    thoughts::without(reply)
 }
 
 /// The reply without its reasoning, as one line.
 pub(super) fn plain(reply: &str) -> String {
-    shape::visible(&thoughts::without(reply))
+    shape::visible(&marks::without_fences(&thoughts::without(reply)))
 }
 
 /// The reasoning markers found in a reply.
 pub(super) fn thoughts_of(reply: &str) -> Thoughts {
     thoughts::split(reply).thoughts()
-}
-
-/// Runs every cleaning step once.
-fn once(text: &str, speakers: &Speakers, chars_max: usize) -> String {
-    let text = thoughts::without(text);
-    let text = roleplay::until_note(&text);
-    if speakers.is_roleplay() {
-        return shape::limited(&roleplay::own_paragraphs(text, speakers), chars_max);
-    }
-    let line = labels::own_lines(text, speakers);
-    let line = shape::visible(&line);
-    let line = labels::until_others(&line, speakers);
-    let line = marks::without_emphasis(line);
-    let line = narration::quoted_speech(&line, speakers).unwrap_or(line);
-    let is_narration = |sentence: &str| narration::narrates_speaker(sentence, speakers);
-    let line = marks::without_directions(&line, &is_narration);
-    let line = marks::unwrapped(&line);
-    shape::limited(line.trim(), chars_max)
 }

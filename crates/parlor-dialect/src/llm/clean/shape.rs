@@ -4,7 +4,7 @@ use parlor_model::text::is_invisible;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Replaces the part that was cut off.
-const CUT: char = '…';
+pub(super) const CUT: char = '…';
 
 /// Pairs of quotation marks from many languages.
 pub(super) const QUOTES: [(char, char); 12] = [
@@ -24,6 +24,10 @@ pub(super) const QUOTES: [(char, char); 12] = [
 
 pub(super) fn is_quote(c: char) -> bool {
     QUOTES.iter().any(|(open, close)| c == *open || c == *close)
+}
+
+pub(in crate::llm) fn is_colon(c: char) -> bool {
+    matches!(c, ':' | '：')
 }
 
 /// The first `bytes_max` bytes of `text`, cut at a character boundary.
@@ -55,7 +59,7 @@ pub(super) fn visible(text: &str) -> String {
     line
 }
 
-fn is_hidden(c: char) -> bool {
+pub(in crate::llm) fn is_hidden(c: char) -> bool {
     is_invisible(c) && !c.is_whitespace()
         || matches!(c,
             '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{180e}' | '\u{200b}'..='\u{200f}'
@@ -64,14 +68,17 @@ fn is_hidden(c: char) -> bool {
 }
 
 /// Whether `c` can take a joiner: letters of joining scripts, and emoji.
-fn is_shaped(c: char) -> bool {
+pub(in crate::llm) fn is_shaped(c: char) -> bool {
     !c.is_ascii() && !c.is_whitespace() && !is_hidden(c)
 }
 
 /// True if the line contains a letter, a digit or a symbol.
 pub(super) fn has_words(line: &str) -> bool {
-    let is_symbol = |c: char| matches!(c, '\u{2600}'..='\u{27bf}' | '\u{1f000}'..);
-    line.chars().any(|c| c.is_alphanumeric() || is_symbol(c))
+    line.contains(is_word_sign)
+}
+
+pub(super) fn is_word_sign(c: char) -> bool {
+    c.is_alphanumeric() || matches!(c, '\u{2600}'..='\u{27bf}' | '\u{1f000}'..)
 }
 
 /// Whether `c` ends a sentence in one of the most widely used scripts.

@@ -1,25 +1,21 @@
-//! Separates a model's answer from what it writes for itself: reasoning, message headers, code fences.
+//! Separates a model's answer from what it writes for itself: reasoning and message headers.
 
 use super::markers::{self, HeadEnd, Marker, MarkerMatch, OPENERS};
-use std::borrow::Cow;
+use super::mentions::{Found, Mentions};
+use parlor_model::markdown::CodeTracker;
 
-/// Phrases typical of a model's reasoning, one per line. Weaker hints are prefixed with `? `.
-const PHRASES: &str = include_str!("thoughts.txt");
-/// How reasoning starts if the server strips the markers or the model has none: gpt-oss, Granite, Apriel.
-const BEGINNINGS: [&str; 4] = [
-    "analysis",
+/// How gpt-oss begins its reasoning and its answer if the server strips the markers.
+const BARE_ANALYSIS: &str = "analysis";
+const BARE_FINAL: &str = "assistantfinal";
+/// How a model without markers begins its reasoning (Granite, Apriel), and its answer after that.
+const BEGINNINGS: [&str; 3] = [
     "here is my thought process:",
     "here's my thought process:",
     "here are my reasoning steps:",
 ];
-/// How the answer starts in that case.
-const ANSWERS: [&str; 3] = [
-    "assistantfinal",
-    "here is my response:",
-    "here's my response:",
-];
-/// An upper bound on the length of these phrases, in bytes.
-const PHRASE_BYTES_MAX: usize = 32;
+const ANSWERS: [&str; 3] = [BARE_FINAL, "here is my response:", "here's my response:"];
+/// HTML's tag for struck text, whose end is also a marker.
+const STRUCK: &str = "<s>";
 /// The section name for reasoning without markers.
 const UNMARKED: &str = "unmarked";
 /// The section name for reasoning that is a separate message.
@@ -63,70 +59,80 @@ enum ReplySection {
     Over,
 }
 
-/// Splits a reply as it streams in. The final answer does not depend on how the reply is chunked.
+/// Splits a reply one character at a time, so it can't matter how the reply was cut.
 #[derive(Debug, Default)]
 pub(super) struct Splitter {
     section: ReplySection,
-    /// Buffered text that may be the start of a marker.
+    /// What may be a marker, with the characters after it that tell whether it is meant as one.
     held: String,
+    mentions: Mentions,
     said: String,
-    /// A message header, or the tail of unmarked reasoning, in which the answer may start.
+    /// Where the first word of `said` begins.
+    first_word: Option<usize>,
+    /// A message header, or unmarked reasoning, in which the answer may start.
     unspoken: String,
     /// The answer was marked explicitly, so later text can't turn it into reasoning.
     is_answer: bool,
     thoughts: Thoughts,
     /// The first words have been checked against [`BEGINNINGS`].
     has_begun: bool,
+    /// How often the text so far has turned out not to be the answer.
+    pub(super) discarded: usize,
+    /// How many bytes were read a further time.
+    pub(super) bytes_reread: usize,
 }
 
 impl Splitter {
-    pub(super) fn feed(&mut self, piece: &str) {
-        if self.section == ReplySection::Over {
-            return;
+    /// For a reply that goes on where a line stopped, which may be in its code.
+    pub(super) fn within(code: CodeTracker) -> Self {
+        Self {
+            mentions: Mentions::within(code),
+            ..Self::default()
         }
-        let whole = (!self.held.is_empty()).then(|| std::mem::take(&mut self.held) + piece);
-        let mut rest = whole.as_deref().unwrap_or(piece);
-        // How many leading bytes of `rest` are known to be plain text.
-        let mut words = 0;
-        while let Some(at) = rest[words..].find(OPENERS) {
-            let at = words + at;
-            match markers::read(&rest[at..]) {
-                MarkerMatch::Whole(marker, length) => {
-                    self.words(&rest[..at]);
-                    self.marker(marker);
-                    rest = &rest[at + length..];
-                    words = 0;
-                }
-                MarkerMatch::Words => {
-                    let first = rest[at..].chars().next();
-                    words = at + first.map_or(0, char::len_utf8);
-                }
-                MarkerMatch::Open => {
-                    self.words(&rest[..at]);
-                    rest[at..].clone_into(&mut self.held);
-                    return;
-                }
-            }
-        }
-        self.words(rest);
     }
 
-    /// The answer so far. It only grows, unless it turns out to be reasoning.
+    pub(super) fn feed(&mut self, piece: &str) {
+        for c in piece.chars() {
+            if self.held.is_empty() && !OPENERS.contains(&c) {
+                self.word(c);
+            } else {
+                self.held.push(c);
+                self.resolve(false);
+            }
+        }
+    }
+
+    /// Ends the reply.
+    pub(super) fn finish(&mut self) {
+        self.resolve(true);
+        // Without an answer after them, those words began the answer itself.
+        if self.section == ReplySection::Thought(UNMARKED)
+            && !self.unspoken.starts_with(BARE_ANALYSIS)
+        {
+            self.said = std::mem::take(&mut self.unspoken);
+            self.first_word = Some(0);
+        }
+        self.has_begun = true;
+        self.section = ReplySection::Over;
+    }
+
+    /// The answer so far. It only grows, unless it is discarded.
     pub(super) fn said(&self) -> &str {
-        &self.said
+        if self.has_begun && self.first_word.is_some() {
+            &self.said
+        } else {
+            ""
+        }
+    }
+
+    /// True if it has words that are neither reasoning nor a header.
+    pub(super) fn has_words(&self) -> bool {
+        self.first_word.is_some()
     }
 
     /// True once the answer is complete.
     pub(super) fn is_over(&self) -> bool {
         self.section == ReplySection::Over
-    }
-
-    /// True while the model is writing reasoning or a message header.
-    pub(super) fn is_thinking(&self) -> bool {
-        matches!(
-            self.section,
-            ReplySection::Thought(_) | ReplySection::Head(_)
-        )
     }
 
     /// True once a marker has separated reasoning from the answer.
@@ -139,83 +145,122 @@ impl Splitter {
         self.thoughts
     }
 
-    /// Ends the reply and returns its answer.
-    fn finish(mut self) -> String {
-        let held = std::mem::take(&mut self.held);
-        if !markers::is_torn(&held) {
-            self.words(&held);
+    /// Takes from what is held all that is known to be a marker or text.
+    fn resolve(&mut self, is_last: bool) {
+        let mut held = std::mem::take(&mut self.held);
+        while let Some(length) = self.take_first(&held, is_last) {
+            held.drain(..length);
         }
-        self.said
+        self.held = held;
     }
 
-    fn words(&mut self, words: &str) {
-        if words.is_empty() {
-            return;
-        }
+    /// Takes a marker or some text from the start of `held`, and returns its length.
+    fn take_first(&mut self, held: &str, is_last: bool) -> Option<usize> {
+        let first = held.chars().next()?;
+        self.bytes_reread += held.len();
+        let text = match markers::read(held) {
+            MarkerMatch::Open if !is_last => return None,
+            MarkerMatch::Open if markers::is_torn(held) && !self.mentions.around.is_code() => {
+                return Some(held.len());
+            }
+            MarkerMatch::Whole(marker, length) => {
+                let (written, after) = held.split_at(length);
+                let found = Found {
+                    marker,
+                    written,
+                    after,
+                    is_last,
+                };
+                if !self.is_mention(&found)? {
+                    self.marker(marker);
+                    return Some(length);
+                }
+                self.mentions.keep(written);
+                written
+            }
+            MarkerMatch::Open | MarkerMatch::Words => {
+                if held.starts_with(STRUCK) {
+                    self.mentions.keep(STRUCK);
+                }
+                &held[..first.len_utf8()]
+            }
+        };
+        text.chars().for_each(|c| self.word(c));
+        Some(text.len())
+    }
+
+    /// `None` until enough has arrived to tell.
+    fn is_mention(&self, found: &Found<'_>) -> Option<bool> {
         match self.section {
-            ReplySection::Said => {
-                let from = self.said.len();
-                self.said.push_str(words);
-                self.look(from);
-            }
+            ReplySection::Said if self.first_word.is_some() => self.mentions.in_answer(found),
+            ReplySection::Thought(_) => self.mentions.in_reasoning(found),
+            _ => Some(false),
+        }
+    }
+
+    fn word(&mut self, c: char) {
+        self.mentions.push(c);
+        match self.section {
+            ReplySection::Said => self.say(c),
             ReplySection::Thought(UNMARKED) => {
-                self.unspoken.push_str(words);
-                if let Some(end) = last_of(&ANSWERS, &self.unspoken) {
-                    let answer = self.unspoken.split_off(end);
+                self.unspoken.push(c);
+                if ANSWERS.iter().any(|words| ends_with(&self.unspoken, words)) {
                     self.answer();
-                    self.said = answer;
-                } else {
-                    let from = self.unspoken.len().saturating_sub(PHRASE_BYTES_MAX);
-                    let from = self.unspoken.floor_char_boundary(from);
-                    self.unspoken.replace_range(..from, "");
                 }
             }
-            ReplySection::Head(HeadEnd::Line) => match words.split_once('\n') {
-                Some((head, body)) => {
-                    self.unspoken.push_str(head);
-                    self.enter(HeadEnd::Line);
-                    self.words(body);
-                }
-                None => self.unspoken.push_str(words),
-            },
-            ReplySection::Head(_) => self.unspoken.push_str(words),
+            ReplySection::Head(HeadEnd::Line) if c == '\n' => self.enter(HeadEnd::Line),
+            ReplySection::Head(_) => self.unspoken.push(c),
             ReplySection::Thought(_) | ReplySection::Between | ReplySection::Over => {}
         }
     }
 
-    /// Looks for unmarked reasoning in the text added after `from`.
-    fn look(&mut self, from: usize) {
-        if !self.has_begun {
-            let start = self.said.trim_start();
-            let head = &start[..start.floor_char_boundary(PHRASE_BYTES_MAX)];
-            let head = head.to_ascii_lowercase();
-            if let Some(phrase) = BEGINNINGS.iter().find(|phrase| head.starts_with(**phrase)) {
-                let after = head[phrase.len()..].chars().next();
-                // "analysisWe must ..": in ordinary speech the word would be followed by a space.
-                if after.is_none() {
-                    return;
-                }
-                if phrase.ends_with(':') || after.is_some_and(char::is_alphanumeric) {
-                    let thought = start[phrase.len()..].to_owned();
-                    self.said.clear();
-                    self.section = ReplySection::Thought(UNMARKED);
-                    self.has_begun = true;
-                    self.words(&thought);
-                    return;
-                }
-            } else if BEGINNINGS.iter().any(|phrase| phrase.starts_with(&head)) {
-                return;
+    fn say(&mut self, c: char) {
+        if self.first_word.is_none() {
+            if c == '\n' && self.has_markers() {
+                // These rows only set the answer apart from the reasoning.
+                return self.said.clear();
             }
-            self.has_begun = true;
+            self.first_word = (!c.is_whitespace()).then_some(self.said.len());
         }
-        let from = self
-            .said
-            .floor_char_boundary(from.saturating_sub(PHRASE_BYTES_MAX));
-        if let Some(end) = last_of(&ANSWERS, &self.said[from..]) {
-            let answer = self.said.split_off(from + end);
+        self.said.push(c);
+        if !self.has_begun {
+            self.look_at_beginning(c);
+        }
+        let around = &self.mentions.around;
+        if c == 'l' && self.said.ends_with(BARE_FINAL) && !around.is_code() && !around.is_quoting()
+        {
             self.answer();
-            self.said = answer;
         }
+    }
+
+    /// Looks whether the first words, which end with `last`, begin reasoning or an answer that has no marker.
+    fn look_at_beginning(&mut self, last: char) {
+        let Some(first_word) = self.first_word else {
+            return;
+        };
+        let begun = &self.said[first_word..];
+        let is = |words: &&str| begun.eq_ignore_ascii_case(words);
+        // "analysisWe must ..": in ordinary speech the word would be followed by a space.
+        let is_bare = begun.strip_suffix(last) == Some(BARE_ANALYSIS) && last.is_alphanumeric();
+        if is_bare || BEGINNINGS.iter().any(is) {
+            self.unspoken = begun.to_owned();
+            self.discard();
+            self.section = ReplySection::Thought(UNMARKED);
+            self.has_begun = true;
+        } else if ANSWERS.iter().any(is) {
+            self.discard();
+            self.answer();
+        } else {
+            let mut all = BEGINNINGS.iter().chain(&ANSWERS).chain([&BARE_ANALYSIS]);
+            self.has_begun = !all.any(|words| words.get(..begun.len()).is_some_and(|w| is(&w)));
+        }
+    }
+
+    /// The text so far is not the answer.
+    fn discard(&mut self) -> String {
+        self.discarded += usize::from(self.first_word.is_some());
+        self.first_word = None;
+        std::mem::take(&mut self.said)
     }
 
     fn marker(&mut self, marker: Marker) {
@@ -229,6 +274,8 @@ impl Splitter {
                 if name != UNMARKED => {}
             (ReplySection::Thought(name), Marker::ThoughtEnd(of)) => {
                 if of == name || of.is_empty() || matches!(name, UNMARKED | MESSAGE) {
+                    self.thoughts = self.thoughts.max(Thoughts::Marked);
+                    self.mentions = Mentions::default();
                     self.section = ReplySection::Said;
                 }
             }
@@ -238,12 +285,7 @@ impl Splitter {
             }
             (ReplySection::Said, Marker::ThoughtEnd(_)) if self.is_answer => {}
             // The text so far was reasoning that has only an end marker.
-            (_, Marker::ThoughtEnd(_)) => {
-                if !self.has_markers() && !self.said.trim().is_empty() {
-                    self.thoughts = Thoughts::EndAlone;
-                }
-                self.answer();
-            }
+            (_, Marker::ThoughtEnd(_)) => self.answer(),
             (_, Marker::Answer) => {
                 self.answer();
                 self.is_answer = true;
@@ -259,7 +301,7 @@ impl Splitter {
             (_, Marker::Head(end)) => self.head(end),
             // The template opened the header, and the model closes it.
             (ReplySection::Said, Marker::Body) => {
-                self.unspoken = std::mem::take(&mut self.said);
+                self.unspoken = self.discard();
                 self.enter(HeadEnd::Body);
             }
             (ReplySection::Head(end), Marker::Body) => self.enter(end),
@@ -269,15 +311,19 @@ impl Splitter {
 
     /// Starts the answer here, discarding the text so far.
     fn answer(&mut self) {
+        if !self.has_markers() && self.first_word.is_some() {
+            self.thoughts = Thoughts::EndAlone;
+        }
         self.thoughts = self.thoughts.max(Thoughts::Marked);
         self.has_begun = true;
-        self.said.clear();
+        self.discard();
+        self.mentions = Mentions::default();
         self.unspoken.clear();
         self.section = ReplySection::Said;
     }
 
     fn head(&mut self, end: HeadEnd) {
-        let has_spoken = !self.said.trim().is_empty();
+        let has_spoken = self.first_word.is_some();
         match self.section {
             // `<|start|>assistant<|channel|>final` is a single header.
             ReplySection::Head(_) => self.unspoken.push(' '),
@@ -299,7 +345,7 @@ impl Splitter {
         let is_silent = has(&SILENT);
         if end == HeadEnd::Closing {
             if is_silent && !self.is_answer {
-                self.said.clear();
+                self.answer();
             }
             self.section = ReplySection::Between;
         } else if is_silent {
@@ -314,73 +360,25 @@ impl Splitter {
     }
 }
 
-/// The end offset of the last match of any of `phrases` in `text`, ignoring case.
-fn last_of(phrases: &[&str], text: &str) -> Option<usize> {
-    let bytes = text.as_bytes();
-    let ends = phrases.iter().filter_map(|phrase| {
-        let mut windows = bytes.windows(phrase.len());
-        let at = windows.rposition(|window| window.eq_ignore_ascii_case(phrase.as_bytes()))?;
-        Some(at + phrase.len())
-    });
-    ends.max()
+fn ends_with(text: &str, words: &str) -> bool {
+    let end = text.get(text.len().saturating_sub(words.len())..);
+    end.is_some_and(|end| end.eq_ignore_ascii_case(words))
 }
 
-/// Returns `text` without reasoning and code fences. Unclosed reasoning extends to the end of the text. If there is
-/// only an end marker, everything before it is dropped.
-pub(super) fn without(text: &str) -> Cow<'_, str> {
-    let mut text = if may_have_thoughts(text) {
-        Cow::Owned(split(text).finish())
-    } else {
-        Cow::Borrowed(text)
-    };
-    if text.contains("```") || text.contains("~~~") {
-        let lines = text.lines().filter(|line| !is_fence(line));
-        text = Cow::Owned(lines.collect::<Vec<_>>().join("\n").replace("```", " "));
+/// Returns `text` without reasoning. Unclosed reasoning extends to the end of the text. If there is only an end
+/// marker, everything before it is dropped.
+pub(super) fn without(text: &str) -> String {
+    let mut splitter = split(text);
+    splitter.finish();
+    if splitter.has_markers() {
+        return splitter.said.trim().to_owned();
     }
-    text
+    splitter.said
 }
 
+/// Reads a reply that may be unfinished.
 pub(super) fn split(text: &str) -> Splitter {
     let mut splitter = Splitter::default();
     splitter.feed(text);
     splitter
-}
-
-/// A quick check that rules out most lines, which are processed more than once.
-fn may_have_thoughts(text: &str) -> bool {
-    let start = text.trim_start();
-    let begins = |phrase: &&str| {
-        let head = start.as_bytes().get(..phrase.len());
-        head.is_some_and(|head| head.eq_ignore_ascii_case(phrase.as_bytes()))
-    };
-    text.contains(OPENERS) || BEGINNINGS.iter().any(begins) || last_of(&ANSWERS, text).is_some()
-}
-
-fn is_fence(line: &str) -> bool {
-    let line = line.trim();
-    ["```", "~~~"].iter().any(|fence| {
-        line.strip_prefix(fence).is_some_and(|language| {
-            !language.contains(char::is_whitespace) && !language.contains('`')
-        })
-    })
-}
-
-/// True if the model talks about its task, which indicates reasoning opened by the chat template.
-pub(super) fn speaks_of_task(text: &str) -> bool {
-    let text = text.to_lowercase();
-    let mut sure = phrases().filter(|line| !line.starts_with("? "));
-    sure.any(|phrase| text.contains(phrase))
-}
-
-/// True if `text` may be such reasoning. Only the end marker, which may still come, would confirm it.
-pub(super) fn may_be_thought(text: &str) -> bool {
-    let text = text.to_lowercase();
-    phrases().any(|line| text.contains(line.strip_prefix("? ").unwrap_or(line)))
-}
-
-/// Maximum length of a phrase, in bytes.
-pub(super) const HINT_BYTES_MAX: usize = 32;
-
-fn phrases() -> impl Iterator<Item = &'static str> {
-    PHRASES.lines().filter(|line| !line.starts_with('#'))
 }

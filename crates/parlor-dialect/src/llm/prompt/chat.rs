@@ -11,11 +11,12 @@
 
 use super::card::SpeakerTexts;
 use super::data::{self, SpeakerNames};
-use super::forgery::{WHISPERS_TO, without_notes};
+use super::forgery::WHISPERS_TO;
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS,
-    add_lore, append, crisis, deep, fitting, labelled, system, words,
+    add_lore, append, crisis, deep, fitting, shaped, system, words,
 };
+use crate::llm::clean::NOTE_BEGINS;
 use crate::llm::model::{CacheMark, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
@@ -26,8 +27,6 @@ use parlor_model::{ChatPrompt, ChatTask, Crisis, Prompt, PromptLine, Recollectio
 use parlor_ports::dialect::PersonaOverflow;
 use std::borrow::Cow;
 
-/// The prefix of the note after the history. No speaker's text starts with it.
-pub(in crate::llm) const NOTE_BEGINS: &str = "[Note:";
 /// Tokens for that note, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
 const NOTE_TOKENS: usize = 180;
 /// Memories get this fraction (1/n) of the context, up to the token limit below.
@@ -339,6 +338,11 @@ impl<'a> ChatLayout<'a> {
                     "Some time has passed, and now you write to {whom} first. They have asked for it: \"{reason}\""
                 ))
             }
+            // Only the last word, written again, shows whether the reply stopped inside it.
+            ChatTask::Continue if last.is_some_and(stops_at_word) => Some(
+                "Go on with your last reply. Begin with its last word, written in full, and repeat nothing else."
+                    .to_owned(),
+            ),
             ChatTask::Continue => Some(
                 "Go on with your last reply from where it stopped. Repeat none of it.".to_owned(),
             ),
@@ -364,11 +368,15 @@ impl<'a> ChatLayout<'a> {
             add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
             let text = head(&line.text, self.history_tokens.saturating_sub(TURN_TOKENS));
             self.report.heard_cut |= text.len() < line.text.len();
-            let words = without_notes(&data::in_style(self.prompt, text, &self.names));
+            let is_own = line.from == self.prompt.speaker.name;
+            let words = match is_own {
+                true => shaped::own(text, &self.names),
+                false => shaped::heard(text, &self.names),
+            };
             let words = self.whisper_mark(*index) + &words;
-            let (role, words) = match line.from == self.prompt.speaker.name {
+            let (role, words) = match is_own {
                 true => (TurnRole::Assistant, words),
-                false if self.is_group => (TurnRole::User, with_every_label(line, &words)),
+                false if self.is_group => (TurnRole::User, shaped::with_labels(line, &words)),
                 false => (TurnRole::User, words),
             };
             append(&mut turns, role, Some(data::name(&line.from)), &words);
@@ -405,14 +413,6 @@ impl<'a> ChatLayout<'a> {
     }
 }
 
-/// Repeats the speaker's name before each further line of `words` that has a colon. Such a line could pass for the
-/// turn of somebody whose name is not known here.
-fn with_every_label(line: &PromptLine, words: &str) -> String {
-    let rows = words.split('\n').enumerate().map(|(number, row)| {
-        match number == 0 || row.contains(COLONS) {
-            true => labelled(line, row),
-            false => row.to_owned(),
-        }
-    });
-    Vec::from_iter(rows).join("\n")
+fn stops_at_word(line: &PromptLine) -> bool {
+    line.text.ends_with(char::is_alphabetic)
 }

@@ -13,7 +13,16 @@ use parlor_model::text::is_invisible;
 use parlor_model::{Name, Prompt};
 
 /// Chat template markers that start with a square bracket.
-const BRACKET_MARKERS: [&str; 6] = ["[INST]", "[/INST]", "[SYS]", "[/SYS]", "[BOS]", "[EOS]"];
+const BRACKET_MARKERS: [&str; 8] = [
+    "[INST]",
+    "[/INST]",
+    "[SYS]",
+    "[/SYS]",
+    "[SYSTEM_PROMPT]",
+    "[/SYSTEM_PROMPT]",
+    "[BOS]",
+    "[EOS]",
+];
 
 /// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
 /// could open or close a tag is neutralized.
@@ -59,7 +68,7 @@ pub(super) fn quoted(text: &str, names: &SpeakerNames) -> String {
     text.replace(['"', '＂'], "'")
 }
 
-/// Sanitizes speech in the prompt's style: role-play keeps its paragraphs.
+/// Sanitizes a card's example of speech in the prompt's style: role-play keeps its paragraphs.
 pub(super) fn in_style(prompt: &Prompt, text: &str, names: &SpeakerNames) -> String {
     if !prompt.is_roleplay() {
         return said(text, names);
@@ -80,10 +89,6 @@ fn unlabelled_lines(text: &str, names: &SpeakerNames) -> Vec<String> {
     let text = paragraphs(text);
     let lines = text.split('\n');
     lines.map(|line| names.without_labels(line)).collect()
-}
-
-pub(in crate::llm) fn is_colon(c: char) -> bool {
-    matches!(c, ':' | '：')
 }
 
 fn is_gap(c: char) -> bool {
@@ -107,12 +112,16 @@ fn disarm(text: &str) -> String {
             c => safe.push(c),
         }
     }
+    without_bracket_markers(safe)
+}
+
+pub(super) fn without_bracket_markers(mut text: String) -> String {
     for sign in BRACKET_MARKERS {
-        if safe.contains(sign) {
-            safe = safe.replace(sign, &format!("({})", sign.trim_matches(['[', ']'])));
+        if text.contains(sign) {
+            text = text.replace(sign, &format!("({})", sign.trim_matches(['[', ']'])));
         }
     }
-    safe
+    text
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Finds what a text could use to pass for another's turn, or for a mark that Parlor sets.
 
+use crate::llm::clean::begins_with_figure;
 use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
 use parlor_model::{Name, Prompt, Purpose};
 use std::collections::BTreeSet;
@@ -8,7 +9,7 @@ use std::sync::{LazyLock, OnceLock};
 /// How the mark of a whispered line begins, inside its brackets.
 pub(super) const WHISPERS_TO: &str = "whispers to";
 /// Turn labels used in models' chat templates.
-const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
+pub(super) const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
 /// No name has more letters than this.
 const NAME_LETTERS_MAX: usize = 120;
 /// Enough letters to tell how a mark begins.
@@ -27,9 +28,23 @@ pub(super) struct SpeakerNames {
 #[derive(Debug)]
 struct TurnLabel {
     look: NameLook,
-    /// A whole name counts anywhere. A word of one, or one of [`TURNS`], counts only where a clause begins: "my
-    /// favourite model: the T" is no turn.
-    is_whole_name: bool,
+    kind: LabelKind,
+}
+
+/// A whole name counts anywhere. The others count only where a clause begins: "my favourite model: the T" is no turn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum LabelKind {
+    WholeName,
+    WordOfName,
+    /// One of [`TURNS`]. In code they are ordinary keys.
+    Role,
+}
+
+/// What a row of a text is part of.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RowKind {
+    Prose,
+    Code,
 }
 
 impl SpeakerNames {
@@ -64,25 +79,39 @@ impl SpeakerNames {
             let is_word = |word: &&str| word.chars().filter(|c| c.is_alphabetic()).count() > 1;
             let told: Vec<_> = names.clone().map(likeness::label).collect();
             let words = told.iter().flat_map(|name| name.split_whitespace());
-            let label = |text: &str, is_whole_name| TurnLabel {
+            let label = |text: &str, kind| TurnLabel {
                 look: NameLook::of(text),
-                is_whole_name,
+                kind,
             };
-            let parts = words.filter(is_word).chain(TURNS);
-            let parts = parts.map(|word| label(word, false));
-            names.map(|name| label(name, true)).chain(parts).collect()
+            let words = words.filter(is_word);
+            let words = words.map(|word| label(word, LabelKind::WordOfName));
+            let roles = TURNS.map(|role| label(role, LabelKind::Role));
+            let names = names.map(|name| label(name, LabelKind::WholeName));
+            names.chain(words).chain(roles).collect()
         })
     }
 
+    /// True if all of `text` can pass for somebody's name.
+    pub(super) fn is_name(&self, text: &str) -> bool {
+        let look = NameLook::of(text);
+        let mut names = self
+            .labels()
+            .iter()
+            .filter(|one| one.kind != LabelKind::Role);
+        names.any(|name| look.is_like(&name.look))
+    }
+
     /// True if `text` ends with a label.
-    fn ends(&self, text: &str) -> bool {
+    fn ends(&self, text: &str, row: RowKind) -> bool {
         let letters = text.char_indices().rev().filter(|(_, c)| tells_apart(*c));
         let letters: Vec<_> = letters.take(NAME_LETTERS_MAX).collect();
         let Some((first, _)) = letters.last() else {
             return false;
         };
         let end = NameLook::of(&text[*first..]);
-        let mut found = self.labels().iter().filter(|one| end.ends_like(&one.look));
+        let counts = |one: &&TurnLabel| row == RowKind::Prose || one.kind != LabelKind::Role;
+        let labels = self.labels().iter().filter(counts);
+        let mut found = labels.filter(|one| end.ends_like(&one.look));
         found.any(|label| {
             letters.iter().any(|(at, letter)| {
                 let (before, rest) = text.split_at(*at);
@@ -90,7 +119,8 @@ impl SpeakerNames {
                 let is_common_word = letter.is_lowercase()
                     && !rest.trim_end().contains(' ')
                     && !self.names.contains(rest.trim_end());
-                let is_name = label.is_whole_name && !is_common_word && begins_word(before);
+                let is_name =
+                    label.kind == LabelKind::WholeName && !is_common_word && begins_word(before);
                 (is_name || begins_clause(before)) && NameLook::of(rest).is_like(&label.look)
             })
         })
@@ -98,6 +128,10 @@ impl SpeakerNames {
 
     /// Puts a comma for each colon that follows a label, or a label and a remark on how the line is said.
     pub(super) fn without_labels(&self, line: &str) -> String {
+        self.without_labels_in(line, RowKind::Prose)
+    }
+
+    pub(super) fn without_labels_in(&self, line: &str, row: RowKind) -> String {
         let mut plain = String::with_capacity(line.len());
         let mut start = 0;
         let mut before_remark = None;
@@ -120,7 +154,11 @@ impl SpeakerNames {
                 before_action,
             ];
             let is_turn = !is_part_of_sign(before, &line[start..])
-                && candidates.into_iter().flatten().any(|text| self.ends(text));
+                && !(row == RowKind::Code && is_syntax(before, &line[start..]))
+                && candidates
+                    .into_iter()
+                    .flatten()
+                    .any(|text| self.ends(text, row));
             plain.push(match (is_turn, c) {
                 (false, _) => c,
                 (true, '：') => '，',
@@ -155,12 +193,18 @@ fn is_part_of_sign(before: &str, after: &str) -> bool {
         || (before.ends_with(' ') && is_smiley)
 }
 
+/// True for a colon of code that no reader takes for a label's: `"Dana": "x"`, `Dana::new`, `dana: 12`.
+fn is_syntax(before: &str, after: &str) -> bool {
+    let is_figure = || begins_with_figure(after) && after.split_whitespace().nth(2).is_none();
+    before.ends_with(['"', '\'']) || after.starts_with(':') || is_figure()
+}
+
 /// Puts a typed whisper mark into quotation marks, so that only real whispers have it in brackets.
 pub(super) fn without_whispers(text: &str) -> String {
-    static WHISPER: LazyLock<NameLook> = LazyLock::new(|| NameLook::of(WHISPERS_TO));
+    static WHISPER: LazyLock<BracketMark> = LazyLock::new(|| BracketMark::of(WHISPERS_TO));
     let mut is_open = false;
     let plain = text.char_indices().map(|(at, c)| {
-        let opens = OPENING.contains(&c) && begins_like(&text[at + c.len_utf8()..], &WHISPER);
+        let opens = OPENING.contains(&c) && WHISPER.begins(&text[at + c.len_utf8()..]);
         let closes = is_open && CLOSING.contains(&c);
         is_open = opens || (is_open && !closes);
         if opens || closes { '"' } else { c }
@@ -168,19 +212,45 @@ pub(super) fn without_whispers(text: &str) -> String {
     plain.collect()
 }
 
-/// Alters `text` so that nothing in it looks like the note after the history.
-pub(super) fn without_notes(text: &str) -> String {
-    static NOTE: LazyLock<NameLook> = LazyLock::new(|| NameLook::of("note"));
+/// Alters a row so that nothing in it looks like the note after the history. `items[note]`, `[Notes](link)` and
+/// `[note for note in notes]` don't.
+pub(super) fn without_notes(text: &str, row: RowKind) -> String {
+    static NOTE: LazyLock<BracketMark> = LazyLock::new(|| BracketMark::of("note"));
+    let is_note = |inside: &str| {
+        let begun = &inside[..inside.floor_char_boundary(NAME_LETTERS_MAX)];
+        let Some((inside, after)) = begun.split_once([']', '］']) else {
+            return row == RowKind::Prose || begun.contains(COLONS);
+        };
+        let is_phrase = inside.trim().contains(' ') && !after.starts_with('(');
+        inside.contains(COLONS) || row == RowKind::Prose && is_phrase
+    };
     let plain = text.char_indices().map(|(at, c)| {
-        let opens = matches!(c, '[' | '［') && begins_like(&text[at + c.len_utf8()..], &NOTE);
+        let inside = &text[at + c.len_utf8()..];
+        let opens = matches!(c, '[' | '［') && NOTE.begins(inside) && is_note(inside);
         if opens { '(' } else { c }
     });
     plain.collect()
 }
 
-/// Reads only up to the next bracket, which is tested in its turn.
-fn begins_like(text: &str, mark: &NameLook) -> bool {
-    let inside = text.chars().take_while(|c| !OPENING.contains(c));
-    let letters = inside.filter(|c| tells_apart(*c)).take(MARK_LETTERS_MAX);
-    NameLook::of(&String::from_iter(letters)).begins_like(mark)
+/// The first words of something that Parlor puts into brackets.
+struct BracketMark {
+    words: &'static str,
+    look: NameLook,
+}
+
+impl BracketMark {
+    fn of(words: &'static str) -> Self {
+        let look = NameLook::of(words);
+        Self { words, look }
+    }
+
+    /// Reads only up to the next bracket, which is tested in its turn.
+    fn begins(&self, text: &str) -> bool {
+        let inside = text.chars().take_while(|c| !OPENING.contains(c));
+        let letters = inside.filter(|c| tells_apart(*c)).take(MARK_LETTERS_MAX);
+        // Code is full of brackets, and comparing looks is slow.
+        let is_other = |c: char| c.is_ascii() && !self.words.starts_with(c.to_ascii_lowercase());
+        !letters.clone().next().is_none_or(is_other)
+            && NameLook::of(&String::from_iter(letters)).begins_like(&self.look)
+    }
 }

@@ -16,11 +16,11 @@ pub(super) mod chat;
 mod crisis;
 pub mod data;
 mod forgery;
+mod shaped;
 mod summary;
 mod system;
 mod words;
 
-pub(super) use chat::NOTE_BEGINS;
 pub(super) use summary::{SUMMARY_TOKENS_MAX, summary_request};
 
 use super::model::{ModelRequest, PromptTurn, TurnRole};

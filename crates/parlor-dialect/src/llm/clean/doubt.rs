@@ -1,0 +1,108 @@
+//! Reasoning that the chat template has opened looks like an answer until its end marker comes. This decides how long
+//! such a reply is kept from the person who waits for it.
+
+use super::shape::prefix;
+use crate::llm::model::ThinksAloud;
+
+/// Phrases typical of a model's reasoning, one per line. Weaker hints are prefixed with `? `.
+const PHRASES: &str = include_str!("thoughts.txt");
+/// How reasoning usually begins.
+const OPENINGS: [&str; 16] = [
+    "okay,",
+    "ok,",
+    "alright,",
+    "hmm,",
+    "so,",
+    "first,",
+    "let me",
+    "let's",
+    "we need",
+    "we must",
+    "i need",
+    "i should",
+    "the user",
+    "thinking process",
+    "好的，",
+    "嗯，",
+];
+/// How many bytes of a reply are read for hints before it is shown, by what is known of the model.
+const UNKNOWN_BYTES: usize = 480;
+const HARDLY_BYTES: usize = 160;
+/// For a model that does not think aloud, and only after one of [`OPENINGS`].
+const OPENING_BYTES: usize = 64;
+/// A weak hint makes that so many times longer.
+const HINTED_TIMES: usize = 4;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Doubt {
+    /// Only if it begins as reasoning does.
+    ByOpening,
+    /// Until it has so many bytes, and longer after a weak hint.
+    ByHints(usize),
+    /// Until it has so many bytes, unless it talks about its task.
+    ByTask(usize),
+    /// Until a marker comes, or the reply ends.
+    Lasting,
+    Over,
+}
+
+impl Doubt {
+    pub(super) fn of(thinks: ThinksAloud) -> Self {
+        match thinks {
+            ThinksAloud::No => Self::ByOpening,
+            ThinksAloud::Hardly => Self::ByHints(HARDLY_BYTES),
+            ThinksAloud::Unknown => Self::ByHints(UNKNOWN_BYTES),
+            ThinksAloud::Perhaps => Self::Lasting,
+        }
+    }
+
+    /// What is left of it once the reply is `said`.
+    pub(super) fn after(self, said: &str) -> Self {
+        let next = match self {
+            Self::ByOpening => Self::by_opening(said.trim_start()),
+            Self::ByHints(bytes) | Self::ByTask(bytes) if said.len() < bytes => self,
+            Self::ByHints(bytes) | Self::ByTask(bytes) if speaks_of_task(prefix(said, bytes)) => {
+                Self::Lasting
+            }
+            Self::ByHints(bytes) if may_be_thought(prefix(said, bytes)) => {
+                Self::ByTask(bytes * HINTED_TIMES)
+            }
+            Self::ByHints(_) | Self::ByTask(_) => Self::Over,
+            Self::Lasting | Self::Over => self,
+        };
+        if next == self { self } else { next.after(said) }
+    }
+
+    fn by_opening(said: &str) -> Self {
+        let begun = prefix(said, OPENING_BYTES).to_ascii_lowercase();
+        if OPENINGS.iter().any(|words| begun.starts_with(words)) {
+            Self::ByTask(OPENING_BYTES)
+        } else if OPENINGS.iter().any(|words| words.starts_with(&begun)) {
+            Self::ByOpening
+        } else {
+            Self::Over
+        }
+    }
+}
+
+/// Reasoning names its task early, while a long answer may well mention "the user" further on.
+pub(super) fn begins_with_task(said: &str) -> bool {
+    speaks_of_task(prefix(said, UNKNOWN_BYTES))
+}
+
+/// True if the model talks about its task, which indicates reasoning opened by the chat template.
+fn speaks_of_task(text: &str) -> bool {
+    let text = text.to_lowercase();
+    let mut sure = phrases().filter(|line| !line.starts_with("? "));
+    sure.any(|phrase| text.contains(phrase))
+}
+
+/// True if `text` may be such reasoning. Only the end marker, which may still come, would confirm it.
+pub(super) fn may_be_thought(text: &str) -> bool {
+    let text = text.to_lowercase();
+    phrases().any(|line| text.contains(line.strip_prefix("? ").unwrap_or(line)))
+}
+
+fn phrases() -> impl Iterator<Item = &'static str> {
+    PHRASES.lines().filter(|line| !line.starts_with('#'))
+}

@@ -1,0 +1,117 @@
+//! Tells a marker that a model uses from one that it only writes about: in code, in a quotation, as a word of a
+//! sentence, or as a tag of HTML or XML.
+
+use super::markers::Marker;
+use super::surroundings::Surroundings;
+use parlor_model::markdown::CodeTracker;
+
+/// How many characters after a marker show whether its sentence goes on.
+const AFTER_CHARS: usize = 2;
+
+/// A marker as it was written, and what has arrived after it.
+pub(super) struct Found<'t> {
+    pub(super) marker: Marker,
+    pub(super) written: &'t str,
+    pub(super) after: &'t str,
+    /// Nothing more will arrive.
+    pub(super) is_last: bool,
+}
+
+impl Found<'_> {
+    /// `None` until enough has arrived.
+    fn next(&self) -> Option<[Option<char>; AFTER_CHARS]> {
+        let mut after = self.after.chars();
+        let next = [after.next(), after.next()];
+        (self.is_last || next[0] == Some('\n') || next[1].is_some()).then_some(next)
+    }
+
+    fn sentence_goes_on(&self) -> Option<bool> {
+        Some(match self.next()? {
+            [Some(' '), Some(letter)] => letter.is_lowercase() || letter == '(',
+            [Some('*'), Some(second)] => !second.is_alphanumeric(),
+            [Some(sign), _] => ".,;:?)'’".contains(sign),
+            [None, _] => false,
+        })
+    }
+
+    /// True for what could be any document's tag, unlike `<|END_RESPONSE|>` and `[THINK]`.
+    fn is_ordinary(&self) -> bool {
+        self.written.starts_with('<') && !self.written.contains(['|', '｜'])
+    }
+}
+
+/// Follows one section of a reply.
+#[derive(Debug, Default)]
+pub(super) struct Mentions {
+    pub(super) around: Surroundings,
+    /// Tags that were opened as text in this row, so that their ends are text too.
+    open_in_row: usize,
+    has_any: bool,
+}
+
+impl Mentions {
+    pub(super) fn within(code: CodeTracker) -> Self {
+        Self {
+            around: Surroundings::within(code),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn push(&mut self, c: char) {
+        self.around.push(c);
+        if c == '\n' {
+            self.open_in_row = 0;
+        }
+    }
+
+    /// Records a tag that stays as text.
+    pub(super) fn keep(&mut self, written: &str) {
+        self.has_any = true;
+        self.open_in_row = match written.contains('/') {
+            true => self.open_in_row.saturating_sub(1),
+            false => self.open_in_row + 1,
+        };
+    }
+
+    /// Whether a marker after the first words of an answer is text. `None` until enough has arrived.
+    pub(super) fn in_answer(&self, found: &Found<'_>) -> Option<bool> {
+        let around = &self.around;
+        if around.is_code() {
+            return Some(true);
+        }
+        if around.is_quoting() && !matches!(found.next()?[0], None | Some('\n' | '<')) {
+            return Some(true);
+        }
+        let is_tag = found.is_ordinary();
+        match found.marker {
+            Marker::Answer if is_tag && !found.written.eq_ignore_ascii_case("<answer>") => {
+                Some(true)
+            }
+            Marker::Thought(_) | Marker::Answer | Marker::Head(_) | Marker::Empty => {
+                // `Vec<Thought>`
+                let is_type = around.last().is_some_and(char::is_alphanumeric)
+                    && found.written.chars().nth(1).is_some_and(char::is_uppercase);
+                let is_placed =
+                    around.follows_word() || is_tag && (around.is_indented() || is_type);
+                Some(is_placed || found.sentence_goes_on()?)
+            }
+            Marker::AnswerEnd if is_tag && self.has_any => Some(true),
+            Marker::ThoughtEnd(_) if is_tag && around.is_indented() => Some(true),
+            _ if self.open_in_row > 0 && found.written.contains('/') => Some(true),
+            _ => {
+                let is_wrapped = around.last().is_some_and(|c| "(*'‘".contains(c));
+                Some((around.follows_word() || is_wrapped) && found.sentence_goes_on()?)
+            }
+        }
+    }
+
+    /// The same within reasoning, whose code and quotations may never be closed: only signs right around it count.
+    pub(super) fn in_reasoning(&self, found: &Found<'_>) -> Option<bool> {
+        let is_opened = match self.around.last() {
+            Some('`') => self.around.is_code(),
+            Some('"') => self.around.is_quoting(),
+            _ => false,
+        };
+        Some(is_opened && found.next()?[0] == self.around.last())
+    }
+}
