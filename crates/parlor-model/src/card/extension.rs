@@ -22,7 +22,7 @@ pub const TRAITS: [&str; 5] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Style {
-    /// One line of spoken words.
+    /// Asked to be brief, in spoken words.
     Line,
     /// As the character's author wants it: paragraphs, *actions*, any length.
     Roleplay,

@@ -281,7 +281,7 @@ pub struct CharacterTable {
     /// dialect's.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub model: Option<String>,
-    /// How a language model writes their lines to people: "line" (spoken words, in one line) or "roleplay" (with
+    /// How a language model writes their lines to people: "line" (asked to be brief, in spoken words) or "roleplay" (with
     /// paragraphs and *actions*). Default: "roleplay" with a card, otherwise "line".
     #[schemars(with = "Style")]
     pub style: Option<Style>,

@@ -6388,7 +6388,7 @@ export interface components {
             /** @description Display name, at most 60 characters. It can't be changed later. */
             name?: string | null;
             /**
-             * @description How a language model writes for them: `roleplay` (paragraphs and *actions* stay) or `line` (spoken words, in one
+             * @description How a language model writes for them: `roleplay` (with paragraphs and *actions*) or `line` (about one spoken
              *     line). Defaults to `roleplay`.
              * @example roleplay
              */

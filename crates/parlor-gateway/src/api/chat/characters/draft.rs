@@ -49,7 +49,7 @@ pub(crate) struct CharacterDraft {
     /// Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
     #[schema(value_type = Option<String>, example = "private")]
     visibility: Option<Visibility>,
-    /// How a language model writes for them: `roleplay` (paragraphs and *actions* stay) or `line` (spoken words, in one
+    /// How a language model writes for them: `roleplay` (with paragraphs and *actions*) or `line` (about one spoken
     /// line). Defaults to `roleplay`.
     #[schema(value_type = Option<String>, example = "roleplay")]
     style: Option<Style>,
