@@ -68,6 +68,7 @@ impl Rule {
         let (may, refusal) = match self {
             Self::Public => (true, Told::Yes),
             Self::Look => (is_open || is_admin, Told::Forbidden),
+            Self::Costs => (is_open || operates, Told::Forbidden),
             Self::Meet => (is_open || has_signed_in, Told::SignIn),
             Self::Listen => (is_open || is_admin, Told::Nothing),
             Self::Operate => (is_admin || is_open && operates, Told::Forbidden),
@@ -82,7 +83,7 @@ impl Rule {
         };
         // An operation that is for everybody in an open world is simply refused; signing in is no way round that.
         let asks_for_name = match self {
-            Self::Look | Self::Operate => !is_open,
+            Self::Look | Self::Costs | Self::Operate => !is_open,
             Self::Owner | Self::Administrator => true,
             _ => false,
         };

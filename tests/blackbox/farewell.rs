@@ -35,7 +35,15 @@ const EXPORTED: [(&str, &str); 18] = [
     ("sessions", "sessions"),
 ];
 /// Tables that name people and hold nothing of theirs. Whoever adds one says here why.
-const NOT_EXPORTED: [(&str, &str); 3] = [
+const NOT_EXPORTED: [(&str, &str); 5] = [
+    (
+        "person_token_parts",
+        "exported within the rows of person_usage",
+    ),
+    (
+        "conversation_payers",
+        "whose budget pays for a public conversation; what it cost is in the usage",
+    ),
     (
         "person_reservations",
         "the most that a call under way can cost, until it is in the usage",

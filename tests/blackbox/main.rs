@@ -4,6 +4,7 @@
 #![expect(clippy::unwrap_used, reason = "in a test a panic is the report")]
 
 mod access;
+mod accounting;
 mod accounts;
 mod answers;
 mod apart;

@@ -3,7 +3,7 @@
 use crate::ross_to_rachel;
 use futures::StreamExt;
 use futures::stream;
-use parlor_blackbox::{Api, Scratch, Server, Setting, command, repeats, until, within};
+use parlor_blackbox::{Api, Scratch, Server, Setting, Signed, command, repeats, until, within};
 use parlor_dialect::llm::Provider;
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
 use reqwest::Method;
@@ -314,4 +314,36 @@ async fn a_play_ends_with_its_reader_and_after_so_many_calls() {
     .await;
     drop(play.stdout.take());
     ended(play).await;
+}
+
+#[tokio::test]
+async fn a_conversation_and_its_gossip_are_paid_by_who_starts_it_and_never_wait_for_their_budget() {
+    for (budget, is_enough) in [(1_000_000, true), (5, false)] {
+        let settings = format!("[limits]\ntokens_per_person_day = {budget}");
+        let stage = Stage::new(&settings, "on_failure = \"wait\"").await;
+        let file = &stage.scratch.world.source;
+        let world = std::fs::read_to_string(file).unwrap();
+        let gossipy = "[mechanics.gossip]\nprobability = 0.3";
+        let world = world.replace("[mechanics.gossip]\nprobability = 0.0", gossipy);
+        assert!(world.contains(gossipy));
+        std::fs::write(file, world).unwrap();
+        let server = stage.up().await;
+        let api = server.api().await;
+        let ann = Signed::up(&api, "ann").await;
+        let path = format!("/api/worlds/{}/conversations", stage.scratch.world.name);
+
+        let start = api.request(Method::POST, &path).json(&ross_to_rachel());
+        Api::send(start.bearer_auth(&ann.token)).await.expect(202);
+        stage.until_over("the conversation ends").await;
+
+        let requests = stage.provider.requests().into_iter();
+        let calls = requests
+            .filter(|asked| asked.body["messages"].is_array())
+            .count();
+        assert_eq!(calls > 1, is_enough, "{calls} calls");
+        until("she has paid every call", || async {
+            ann.get(&api, "/me/usage").await.expect(200)["items"][0]["calls"] == calls
+        })
+        .await;
+    }
 }

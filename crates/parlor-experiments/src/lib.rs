@@ -36,7 +36,6 @@ mod timeline;
 pub use cascade::Sharer;
 pub use check::{load, schema};
 pub use comparison::Comparison;
-pub use file::ThinkingPrice;
 pub use outcome::{CrowdEvent, CrowdEventKind, FinishedRun, RunOutcome, SurveyAnswer};
 pub use plan::{Experiment, Study};
 pub use span::millis;

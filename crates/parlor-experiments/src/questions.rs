@@ -1,8 +1,9 @@
 //! The questions that a run puts to language models and people, and their answers. The wording of a question and who
 //! is paid for it are up to the [`Respondents`].
 
-use crate::file::{AccountState, ThinkingPrice};
+use crate::file::AccountState;
 use parlor_engine::settings::feed::Reaction;
+use parlor_model::TokenPrice;
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -61,7 +62,7 @@ pub struct Thinking {
     pub setting: String,
     /// The delay from reading to acting, in simulated milliseconds. Also applies to people.
     pub takes_ms: u64,
-    pub price: Option<ThinkingPrice>,
+    pub price: Option<TokenPrice>,
     pub calls_max: Option<u64>,
     pub tokens_max: Option<u64>,
     pub cost_max: Option<f64>,

@@ -244,6 +244,12 @@ impl Viewer {
             }
     }
 
+    /// True if they may see what language models cost in every world, and why they failed. These figures name
+    /// nobody, and whoever chooses the model must know its bill.
+    pub(crate) fn may_see_all_usage(&self) -> bool {
+        self.is_admin() || self.operates.is_ok()
+    }
+
     /// True if they may ask a world's characters for a line. In a chat world, anybody signed in may.
     pub(crate) fn may_talk_in(&self, world: &World) -> bool {
         self.may_enter(world) || (self.account().is_some() && world.has_chat())

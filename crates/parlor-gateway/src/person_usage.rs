@@ -39,12 +39,18 @@ pub struct PersonDayUsage {
     pub username: String,
     /// Provider and model.
     pub model: String,
-    /// Requests made, including those for summaries.
+    /// Requests made, including failed ones and those for summaries.
     pub calls: u64,
     /// Tokens read.
     pub tokens_in: u64,
     /// Tokens written.
     pub tokens_out: u64,
+    /// Of the tokens read, those that came from the provider's cache.
+    pub tokens_cached: u64,
+    /// Of the tokens read, those that the provider put into its cache.
+    pub tokens_cache_written: u64,
+    /// Of the tokens written, those that were reasoning.
+    pub tokens_reasoning: u64,
     /// What they cost, by the setting `prices` as it was then.
     pub cost: f64,
 }
@@ -57,8 +63,11 @@ impl PersonDayUsage {
             username: username.to_owned(),
             model: usage.model,
             calls: usage.spent.calls,
-            tokens_in: usage.spent.tokens_in,
-            tokens_out: usage.spent.tokens_out,
+            tokens_in: usage.spent.tokens.read,
+            tokens_out: usage.spent.tokens.written,
+            tokens_cached: usage.spent.tokens.cached,
+            tokens_cache_written: usage.spent.tokens.cache_written,
+            tokens_reasoning: usage.spent.tokens.reasoning,
             cost: money(usage.spent.cost_micros),
         }
     }

@@ -1,9 +1,9 @@
 //! Language model usage and remaining budgets, for display: the API's response, and what `parlor usage` prints.
 
-use chrono::{NaiveDate, TimeDelta};
+use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
 use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
-use parlor_ports::usage::{BudgetDay, DailyLimits, UsageEntry, UsageStore};
+use parlor_ports::usage::{BudgetDay, DailyLimits, ModelFailure, UsageEntry, UsageStore};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -19,6 +19,40 @@ pub struct UsageReport {
     /// How often help was shown to people who speak of killing or harming themselves, by day (newest first)
     /// and world.
     pub crisis_help: Vec<CrisisHelpShown>,
+    /// Why each model last failed in these days, in whichever world; newest first. Empty unless the caller is an
+    /// operator or an administrator.
+    pub latest_failures: Vec<LatestFailure>,
+    /// Worlds are left out, because only operators and administrators may see their figures.
+    pub hides_worlds: bool,
+}
+
+/// The latest call to a model that failed. It holds no keys and no text of people.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LatestFailure {
+    /// Provider and model.
+    pub model: String,
+    /// When it ended.
+    pub at: DateTime<Utc>,
+    /// The kind of failure, such as `rate_limited`.
+    pub kind: String,
+    /// What happened, and the remedy.
+    pub message: String,
+    /// The provider's own words; null if there were none.
+    #[schema(required = true)]
+    pub provider_said: Option<String>,
+}
+
+impl LatestFailure {
+    fn of(failure: ModelFailure) -> Self {
+        Self {
+            model: failure.model,
+            at: failure.at,
+            kind: failure.kind,
+            message: failure.message,
+            provider_said: failure.provider_said,
+        }
+    }
 }
 
 /// How often help was shown in one world on one day. Who saw it is not recorded.
@@ -48,10 +82,16 @@ pub struct DayUsage {
     pub calls: u64,
     /// Replies that came.
     pub replies: u64,
-    /// Tokens read, as the provider counts them.
+    /// Tokens read, as the provider counts them, in failed requests too.
     pub tokens_in: u64,
     /// Tokens written.
     pub tokens_out: u64,
+    /// Of the tokens read, those that came from the provider's cache.
+    pub tokens_cached: u64,
+    /// Of the tokens read, those that the provider put into its cache.
+    pub tokens_cache_written: u64,
+    /// Of the tokens written, those that were reasoning.
+    pub tokens_reasoning: u64,
     /// What they cost, by the setting `prices`.
     pub cost: f64,
     /// Lines that a fallback spoke instead.
@@ -137,7 +177,7 @@ pub(crate) fn money(micros: u64) -> f64 {
     micros as f64 / 1e6
 }
 
-/// Reads the usage, and today's budgets for `worlds`.
+/// Reads all of the usage, and today's budgets for `worlds`.
 pub async fn report(
     store: &(dyn UsageStore + '_),
     worlds: &[(Slug, DailyLimits)],
@@ -172,10 +212,15 @@ pub async fn report(
         world: entry.of.world.to_string(),
         times: entry.usage.crisis_help,
     });
+    let since = from.and_time(NaiveTime::MIN).and_utc();
+    let mut failures = store.latest_failures(since).await?;
+    failures.retain(|failure| models.iter().any(|entry| entry.model == failure.model));
     Ok(UsageReport {
         items: models.into_iter().map(DayUsage::of).collect(),
         budgets,
         crisis_help: help.collect(),
+        latest_failures: failures.into_iter().map(LatestFailure::of).collect(),
+        hides_worlds: false,
     })
 }
 
@@ -188,8 +233,11 @@ impl DayUsage {
             model: entry.model,
             calls: usage.calls,
             replies: usage.latency.count(),
-            tokens_in: usage.tokens_in,
-            tokens_out: usage.tokens_out,
+            tokens_in: usage.tokens.read,
+            tokens_out: usage.tokens.written,
+            tokens_cached: usage.tokens.cached,
+            tokens_cache_written: usage.tokens.cache_written,
+            tokens_reasoning: usage.tokens.reasoning,
             cost: money(usage.cost_micros),
             fallbacks: usage.fallbacks,
             failed: usage.failed(),

@@ -42,6 +42,7 @@ pub mod spelling;
 pub mod talk;
 pub mod text;
 mod token_count;
+mod token_price;
 pub mod trace;
 pub mod travel;
 mod utterance;
@@ -70,6 +71,7 @@ pub use session::{
 };
 pub use talk::{Cue, SpeechAct};
 pub use token_count::TokenCount;
+pub use token_price::TokenPrice;
 pub use travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
 pub use utterance::Utterance;
 pub use world::{Character, Origin, Place, Setting, World};

@@ -18,6 +18,8 @@ pub struct StartRequest {
     pub message: Option<String>,
     /// True if it must not use a language model.
     pub scripted: bool,
+    /// The account whose budget pays for its lines, and for the gossip that comes of it.
+    pub payer: Option<Uuid>,
     /// An idempotency key from which the ids are derived: the same key starts only one conversation. Random if the
     /// caller has none.
     pub key: Uuid,

@@ -61,6 +61,8 @@ declare_metrics! {
     MODEL_CALLS = "parlor_model_calls_total", describe_counter;
     /// Tokens that language models read and wrote (`provider`, `model`, `direction`: in, out).
     MODEL_TOKENS = "parlor_model_tokens_total", describe_counter;
+    /// Parts of those tokens (`provider`, `model`, `part`: `cached`, `cache_written`, `reasoning`).
+    MODEL_TOKEN_PARTS = "parlor_model_token_parts_total", describe_counter;
     /// Retries of calls to language models (`provider`, `model`, `fault`).
     MODEL_RETRIES = "parlor_model_retries_total", describe_counter;
     /// Duration of a call to a language model, attempts and waits included (`provider`, `model`).

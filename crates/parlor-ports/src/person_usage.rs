@@ -3,6 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
+use parlor_model::{ConversationId, TokenCount};
 use uuid::Uuid;
 
 /// An amount of language model usage.
@@ -10,8 +11,7 @@ use uuid::Uuid;
 pub struct Spending {
     /// Requests to a provider.
     pub calls: u64,
-    pub tokens_in: u64,
-    pub tokens_out: u64,
+    pub tokens: TokenCount,
     /// Their cost at the time of the request, in millionths of the prices' currency.
     pub cost_micros: u64,
 }
@@ -19,13 +19,11 @@ pub struct Spending {
 impl std::ops::Add for Spending {
     type Output = Self;
 
-    fn add(self, other: Self) -> Self {
-        Self {
-            calls: self.calls + other.calls,
-            tokens_in: self.tokens_in + other.tokens_in,
-            tokens_out: self.tokens_out + other.tokens_out,
-            cost_micros: self.cost_micros + other.cost_micros,
-        }
+    fn add(mut self, other: Self) -> Self {
+        self.calls += other.calls;
+        self.tokens += other.tokens;
+        self.cost_micros = self.cost_micros.saturating_add(other.cost_micros);
+        self
     }
 }
 
@@ -50,7 +48,7 @@ impl PersonLimits {
 
     /// True if `spent` has reached a limit, so that no further call may begin.
     pub fn are_reached(self, spent: Spending) -> bool {
-        let tokens = spent.tokens_in + spent.tokens_out;
+        let tokens = spent.tokens.total();
         self.tokens_max.is_some_and(|max| tokens >= max)
             || self
                 .cost_micros_max
@@ -81,8 +79,12 @@ pub struct PersonReservation {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReserveResult {
-    /// The call may begin. Holds the reservation's id.
-    Reserved(Uuid),
+    /// The call may begin.
+    Reserved {
+        id: Uuid,
+        /// What was spent, or held for other calls, before. Only the totals of tokens, and the cost.
+        taken: Spending,
+    },
     /// Calls under way may need all that is left.
     HeldByOthers,
     /// Nothing is left for the day.
@@ -117,4 +119,11 @@ pub trait PersonUsageStore: Send + Sync {
         account: Option<Uuid>,
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>>;
+
+    /// Records who pays for a conversation among characters, which need not exist yet. Does nothing if it has a
+    /// payer, or if the account is gone.
+    async fn set_payer(&self, conversation: ConversationId, account: Uuid) -> PortResult<()>;
+
+    /// Who pays for a conversation among characters, if anybody does.
+    async fn payer(&self, conversation: ConversationId) -> PortResult<Option<Uuid>>;
 }

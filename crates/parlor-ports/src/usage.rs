@@ -9,8 +9,8 @@ use crate::error::PortResult;
 use crate::metric;
 use crate::person_usage::PersonUsageStore;
 use async_trait::async_trait;
-use chrono::NaiveDate;
-use parlor_model::Slug;
+use chrono::{DateTime, NaiveDate, Utc};
+use parlor_model::{Slug, TokenCount};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -137,8 +137,8 @@ impl Latency {
 pub struct Usage {
     /// Requests made, including retries.
     pub calls: u64,
-    pub tokens_in: u64,
-    pub tokens_out: u64,
+    /// Of all requests, failed ones too.
+    pub tokens: TokenCount,
     /// Their cost, in millionths of the currency the prices are in.
     pub cost_micros: u64,
     /// Lines that a fallback spoke instead.
@@ -154,8 +154,7 @@ pub struct Usage {
 impl Usage {
     pub fn add(&mut self, other: &Self) {
         self.calls += other.calls;
-        self.tokens_in += other.tokens_in;
-        self.tokens_out += other.tokens_out;
+        self.tokens += other.tokens;
         self.cost_micros += other.cost_micros;
         self.fallbacks += other.fallbacks;
         self.crisis_help += other.crisis_help;
@@ -174,8 +173,11 @@ impl Usage {
     pub fn counters(&self) -> Vec<(String, u64)> {
         let mut counters = vec![
             ("calls".to_owned(), self.calls),
-            ("tokens_in".to_owned(), self.tokens_in),
-            ("tokens_out".to_owned(), self.tokens_out),
+            ("tokens_in".to_owned(), self.tokens.read),
+            ("tokens_out".to_owned(), self.tokens.written),
+            ("tokens_cached".to_owned(), self.tokens.cached),
+            ("tokens_cache_written".to_owned(), self.tokens.cache_written),
+            ("tokens_reasoning".to_owned(), self.tokens.reasoning),
             ("cost_micros".to_owned(), self.cost_micros),
             ("fallbacks".to_owned(), self.fallbacks),
             ("crisis_help".to_owned(), self.crisis_help),
@@ -193,8 +195,11 @@ impl Usage {
     pub fn set_counter(&mut self, name: &str, value: u64) {
         match name {
             "calls" => self.calls = value,
-            "tokens_in" => self.tokens_in = value,
-            "tokens_out" => self.tokens_out = value,
+            "tokens_in" => self.tokens.read = value,
+            "tokens_out" => self.tokens.written = value,
+            "tokens_cached" => self.tokens.cached = value,
+            "tokens_cache_written" => self.tokens.cache_written = value,
+            "tokens_reasoning" => self.tokens.reasoning = value,
             "cost_micros" => self.cost_micros = value,
             "fallbacks" => self.fallbacks = value,
             "crisis_help" => self.crisis_help = value,
@@ -227,6 +232,20 @@ pub struct UsageEntry {
     pub usage: Usage,
 }
 
+/// Why a call to a model failed. For the operator only. It holds no keys and no text of people.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ModelFailure {
+    /// Provider and model.
+    pub model: String,
+    pub at: DateTime<Utc>,
+    /// As in [`Usage::failures`].
+    pub kind: String,
+    /// What happened, and the remedy.
+    pub message: String,
+    /// The provider's own words.
+    pub provider_said: Option<String>,
+}
+
 /// The maximum number of days that [`UsageStore::usage`] looks back.
 pub const DAYS_MAX: u32 = 366;
 
@@ -257,6 +276,12 @@ pub trait UsageStore: PersonUsageStore {
 
     /// The figures since the day `from`, for one world or for all. Newest day first, then by world and model.
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>>;
+
+    /// Keeps `failure` in place of the one of its model, unless that is later. Idempotent.
+    async fn note_failure(&self, failure: &ModelFailure) -> PortResult<()>;
+
+    /// Each model's latest failure, if it was at `since` or later. Newest first.
+    async fn latest_failures(&self, since: DateTime<Utc>) -> PortResult<Vec<ModelFailure>>;
 }
 
 /// Records that crisis help was shown to a person who mentioned suicide or self-harm: in the metrics and, per day,
@@ -328,8 +353,12 @@ mod tests {
     fn figures_survive_being_counters() {
         let mut usage = Usage {
             calls: 3,
-            tokens_in: 200,
-            tokens_out: 40,
+            tokens: TokenCount {
+                cached: 150,
+                cache_written: 30,
+                reasoning: 25,
+                ..TokenCount::new(200, 40)
+            },
             fallbacks: 1,
             crisis_help: 2,
             failures: BTreeMap::from([("timeout".to_owned(), 2)]),

@@ -43,6 +43,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0038_gossip"),
     migration!("0039_branches"),
     migration!("0042_reservations"),
+    migration!("0043_accounting"),
 ];
 
 /// In a new database nobody has deleted anything yet.

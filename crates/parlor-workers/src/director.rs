@@ -233,6 +233,11 @@ impl Director for WorldDirector {
         let opened = engine
             .open(opening, request.key, self.runner.clock().now())
             .map_err(|error| DirectorError::Refused(error.to_string()))?;
+        if let Some(account) = request.payer {
+            // Before the commit, which cues the first speaker.
+            let store = self.runner.store();
+            store.set_payer(opened.conversation.id, account).await?;
+        }
         let sends = opened.effects.sends.clone();
         let span = RootSpan::begin(&self.runner);
         let conversation = if self.commit(opened.effects).await? {

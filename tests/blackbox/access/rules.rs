@@ -1,8 +1,8 @@
 //! The rules: an operation of the document that has none here fails the test.
 
 use Rule::{
-    Administrator, BackendKey, BotKey, Close, Listen, Look, Meet, Operate, Operator, Owner, Public,
-    SignedIn,
+    Administrator, BackendKey, BotKey, Close, Costs, Listen, Look, Meet, Operate, Operator, Owner,
+    Public, SignedIn,
 };
 
 /// Who gets what they ask for.
@@ -11,6 +11,8 @@ pub(super) enum Rule {
     Public,
     /// Those who may enter the world: everybody for an open one, administrators for the others.
     Look,
+    /// As [`Rule::Look`], and whoever may operate the server.
+    Costs,
     /// Everybody in an open world; signed-in people in the others.
     Meet,
     /// Of those who may look, whoever may operate the server.
@@ -87,7 +89,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/sync", Look),
     ("GET /api/timeline/{name}", Look),
     ("GET /api/trends", Look),
-    ("GET /api/usage", Look),
+    ("GET /api/usage", Costs),
     ("GET /api/usage/people", Administrator),
     ("GET /api/worlds", Public),
     ("GET /api/worlds/{world}", Public),

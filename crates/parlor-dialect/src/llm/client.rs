@@ -117,10 +117,7 @@ impl Client {
         let spent = result
             .as_ref()
             .map_or_else(|error| error.spent, |reply| reply.spent);
-        for (direction, tokens) in [("in", spent.read), ("out", spent.written)] {
-            let labels = self.labels(&[("direction", direction)]);
-            counter!(metric::MODEL_TOKENS, labels).increment(tokens);
-        }
+        super::token_metrics::count(self.name(), spent);
     }
 
     /// Logs the provider's own words. They are not part of the error's message, which goes to many places.

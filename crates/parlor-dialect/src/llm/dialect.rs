@@ -227,7 +227,8 @@ impl LlmDialect {
 
     /// With `on_failure = "wait"`, the line waits out any failure that time or an operator can fix. A failure that
     /// would only recur always falls back: a model that keeps talking nonsense must not stall a conversation
-    /// forever. Nor does gossip about a person wait for a budget, because it would hold up their room.
+    /// forever. Nor does gossip about a person wait for a budget, because it would hold up their room, nor a
+    /// conversation among characters for the budget of whoever started it.
     fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
         use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
@@ -237,7 +238,8 @@ impl LlmDialect {
         };
         let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
         let is_paid_gossip = prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_));
-        let is_unpaid = is_paid_gossip && state == AnswerState::OutOfBudget;
+        let holds_up_others = is_paid_gossip || error.is_payers_budget && prompt.chat.is_none();
+        let is_unpaid = holds_up_others && state == AnswerState::OutOfBudget;
         let error = if self.on_failure == OnFailure::Wait && !recurs && !is_unpaid {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)

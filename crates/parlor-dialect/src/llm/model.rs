@@ -330,6 +330,8 @@ pub struct ModelError {
     pub spent: TokenCount,
     /// The provider's own words, without keys or people's text. For the operator only.
     pub provider_said: Option<String>,
+    /// The budget that is spent is the payer's own: others can still ask.
+    pub is_payers_budget: bool,
 }
 
 impl ModelError {
@@ -342,6 +344,7 @@ impl ModelError {
             requests: 0,
             spent: TokenCount::default(),
             provider_said: None,
+            is_payers_budget: false,
         }
     }
 

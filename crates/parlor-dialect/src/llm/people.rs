@@ -2,16 +2,16 @@
 //!
 //! Before a call, the most that it can cost is reserved in the store; afterwards its real cost is written and the
 //! reservation ends. A call may begin while usage and reservations together are under the budget, so calls at once, in
-//! any number of processes, get no further than calls in a row: only the last one can exceed it.
+//! any number of processes, get no further than calls in a row: only the last one can exceed it, and its
+//! reply is held to what is left.
 
 use super::model::{ModelError, ModelFault};
 use chrono::{NaiveDate, TimeDelta};
-use parlor_model::Clock;
+use parlor_model::{Clock, TokenCount, TokenPrice};
 use parlor_ports::person_usage::{
     PersonLimits, PersonReservation, PersonUsage, ReserveResult, Spending,
 };
 use parlor_ports::usage::UsageStore;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -27,18 +27,9 @@ const RENEW_EVERY: Duration = Duration::from_secs(5);
 /// asks.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 const ASK_EVERY: Duration = Duration::from_millis(200);
-
-/// A model's price per million tokens.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct TokenPrice {
-    /// For input tokens.
-    #[serde(rename = "in")]
-    pub read: f64,
-    /// For output tokens.
-    #[serde(rename = "out")]
-    pub written: f64,
-}
+/// The day's last reply may have this many tokens even if fewer are left: its prompt is paid for, and a shorter one
+/// would be of no use.
+const REPLY_TOKENS_MIN: u32 = 200;
 
 /// The operator's prices and spending limits.
 #[derive(Debug, Clone, Default)]
@@ -51,23 +42,37 @@ pub struct SpendingRules {
 
 impl SpendingRules {
     /// The usage and cost of these calls.
-    pub(super) fn spending(
-        &self,
-        model: &str,
-        calls: u64,
-        tokens_in: u64,
-        tokens_out: u64,
-    ) -> Spending {
-        // The casts are safe: tokens are far below 2^52, and prices are checked not to be negative.
-        let cost = |price: &TokenPrice| {
-            (tokens_in as f64 * price.read + tokens_out as f64 * price.written).round() as u64
-        };
-        Spending {
-            calls,
-            tokens_in,
-            tokens_out,
-            cost_micros: self.prices.get(model).map_or(0, cost),
-        }
+    pub(super) fn spending(&self, model: &str, calls: u64, tokens: TokenCount) -> Spending {
+        priced(self.prices.get(model).copied(), calls, tokens)
+    }
+
+    /// The most that a request for these tokens can cost.
+    pub(super) fn spending_max(&self, model: &str, tokens: TokenCount) -> Spending {
+        priced(self.prices.get(model).map(TokenPrice::at_most), 1, tokens)
+    }
+
+    /// The longest reply that a person can pay for, after `taken` and a prompt of `tokens_in`. Never less than
+    /// [`REPLY_TOKENS_MIN`].
+    pub(super) fn reply_tokens_max(&self, model: &str, taken: Spending, tokens_in: u64) -> u32 {
+        let before = taken + self.spending_max(model, TokenCount::new(tokens_in, 0));
+        let by_tokens =
+            (self.limits.tokens_max).map(|max| max.saturating_sub(before.tokens.total()));
+        let price = self.prices.get(model).filter(|price| price.written > 0.0);
+        let by_cost = (self.limits.cost_micros_max.zip(price)).map(|(max, price)| {
+            (max.saturating_sub(before.cost_micros) as f64 / price.written) as u64
+        });
+        let left = by_tokens.into_iter().chain(by_cost).min();
+        let left = left.and_then(|left| u32::try_from(left).ok());
+        left.unwrap_or(u32::MAX).max(REPLY_TOKENS_MIN)
+    }
+}
+
+fn priced(price: Option<TokenPrice>, calls: u64, tokens: TokenCount) -> Spending {
+    Spending {
+        calls,
+        tokens,
+        // Prices are checked not to be negative.
+        cost_micros: price.map_or(0, |price| price.micros(tokens).round() as u64),
     }
 }
 
@@ -85,6 +90,8 @@ pub(super) struct PersonCall {
     day: NaiveDate,
     /// `None` where people have no budget.
     reservation: Option<Uuid>,
+    /// What was spent or reserved when it was admitted.
+    pub(super) taken: Spending,
 }
 
 impl PersonLedger {
@@ -115,6 +122,7 @@ impl PersonLedger {
             account,
             day,
             reservation: None,
+            taken: Spending::default(),
         };
         if self.rules.limits == PersonLimits::default() {
             return Ok(call);
@@ -143,7 +151,8 @@ impl PersonCall {
                 .reserve_for_person(wanted, ledger.rules.limits, now)
                 .await;
             match result.map_err(|error| ModelError::new(ModelFault::Unreachable, error))? {
-                ReserveResult::Reserved(id) => {
+                ReserveResult::Reserved { id, taken } => {
+                    self.taken = taken;
                     self.reservation = Some(id);
                     return Ok(());
                 }
@@ -155,7 +164,10 @@ impl PersonCall {
         let why = format!(
             "this person's budget {why}: see limits.tokens_per_person_day and limits.cost_per_person_day"
         );
-        Err(ModelError::new(ModelFault::BudgetSpent, why))
+        Err(ModelError {
+            is_payers_budget: true,
+            ..ModelError::new(ModelFault::BudgetSpent, why)
+        })
     }
 
     /// Renews the reservation for as long as this is polled.
@@ -200,5 +212,36 @@ impl Drop for PersonCall {
 async fn release(store: Arc<dyn UsageStore>, id: Uuid) {
     if let Err(error) = store.release_reservation(id).await {
         tracing::debug!(%error, "a person's reservation is left to lapse");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reply_is_held_to_the_tighter_of_the_two_budgets() {
+        let price = TokenPrice {
+            read: 1.0,
+            written: 4.0,
+            cache_read: None,
+            cache_write: Some(2.0),
+        };
+        let reply_max = |tokens_max, cost_micros_max| {
+            let rules = SpendingRules {
+                prices: BTreeMap::from([("m".to_owned(), price)]),
+                limits: PersonLimits {
+                    tokens_max,
+                    cost_micros_max,
+                },
+            };
+            let taken = rules.spending("m", 1, TokenCount::new(600, 100));
+            rules.reply_tokens_max("m", taken, 500)
+        };
+
+        assert_eq!(reply_max(None, None), u32::MAX);
+        assert_eq!(reply_max(Some(2_000), Some(10_000)), 800);
+        assert_eq!(reply_max(Some(2_000), Some(4_000)), 500);
+        assert_eq!(reply_max(Some(701), None), REPLY_TOKENS_MIN);
     }
 }

@@ -5,7 +5,6 @@ mod behaviour;
 mod questions;
 
 pub(super) use behaviour::{Behaviour, OpinionRules, SharingRule};
-pub use questions::ThinkingPrice;
 pub(super) use questions::{
     AccountState, ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable,
 };

@@ -1,22 +1,9 @@
 //! `[thinking]`, `[participants]` and `[[survey]]`: who is asked, and what.
 
 use super::{ACCOUNTS_MAX, NAME};
+use parlor_model::TokenPrice;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-/// What a million tokens cost.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct ThinkingPrice {
-    /// The price of a million input tokens.
-    #[serde(rename = "in")]
-    #[schemars(range(min = 0.0, max = 1_000_000.0))]
-    pub read: f64,
-    /// The price of a million output tokens.
-    #[serde(rename = "out")]
-    #[schemars(range(min = 0.0, max = 1_000_000.0))]
-    pub written: f64,
-}
 
 /// [thinking]: for whom a language model decides and writes, which one, and how much it may cost.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
@@ -44,8 +31,8 @@ pub(crate) struct ThinkingTable {
     #[schemars(with = "String")]
     pub(crate) takes: Option<String>,
     /// What a million tokens cost: { in = 0.1, out = 0.4 }. Default: as the setting 'prices' says.
-    #[schemars(with = "ThinkingPrice")]
-    pub(crate) price: Option<ThinkingPrice>,
+    #[schemars(with = "TokenPrice")]
+    pub(crate) price: Option<TokenPrice>,
     /// Stop before asking for more replies than this, counting all runs and the replies that are kept.
     #[schemars(with = "u64")]
     pub(crate) calls_max: Option<u64>,

@@ -114,6 +114,7 @@ impl Aliases {
         }
         let request = StartRequest {
             from: self.from.clone(),
+            payer: viewer.account(),
             key: (self.ids)(),
             ..StartRequest::default()
         };

@@ -80,6 +80,7 @@ pub(crate) async fn start(
         topic: body.topic,
         message: body.message,
         scripted: false,
+        payer: viewer.account(),
         key,
     };
     let started = Started::of(app.director.start(&world.name, request).await?);

@@ -149,6 +149,14 @@ impl PersonUsageStore for House {
     async fn person_usage(&self, _: Option<Uuid>, _: NaiveDate) -> PortResult<Vec<PersonUsage>> {
         self.ask().map(|()| Vec::new())
     }
+
+    async fn set_payer(&self, _: parlor_model::ConversationId, _: Uuid) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn payer(&self, _: parlor_model::ConversationId) -> PortResult<Option<Uuid>> {
+        not_here()
+    }
 }
 
 #[async_trait]

@@ -1,12 +1,14 @@
 //! Language model usage, over HTTP.
 
-use crate::house::{House, app, get, noon, slug};
+use crate::house::{House, app, called_from, get, house, noon, slug};
 use async_trait::async_trait;
 use axum::http::StatusCode;
-use chrono::NaiveDate;
-use parlor_model::Slug;
+use chrono::{DateTime, NaiveDate, Utc};
+use parlor_gateway::Gateway;
+use parlor_model::{Slug, TokenCount};
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, Usage, UsageAmount, UsageCorrection, UsageEntry, UsageStore,
+    BudgetDay, DailyLimits, ModelFailure, Usage, UsageAmount, UsageCorrection, UsageEntry,
+    UsageStore,
 };
 use parlor_ports::{PortError, PortResult};
 use std::time::Duration;
@@ -15,8 +17,12 @@ use std::time::Duration;
 fn asked() -> UsageEntry {
     let mut usage = Usage {
         calls: 3,
-        tokens_in: 400,
-        tokens_out: 60,
+        tokens: TokenCount {
+            cached: 300,
+            cache_written: 50,
+            reasoning: 20,
+            ..TokenCount::new(400, 60)
+        },
         fallbacks: 1,
         ..Usage::default()
     };
@@ -82,6 +88,20 @@ impl UsageStore for House {
             Vec::new()
         })
     }
+
+    async fn note_failure(&self, _: &ModelFailure) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn latest_failures(&self, _: DateTime<Utc>) -> PortResult<Vec<ModelFailure>> {
+        Ok(vec![ModelFailure {
+            model: asked().model,
+            at: noon(),
+            kind: "timeout".to_owned(),
+            message: "it did not answer in time".to_owned(),
+            provider_said: Some("Deadline exceeded.".to_owned()),
+        }])
+    }
 }
 
 #[tokio::test]
@@ -94,13 +114,16 @@ async fn usage_shows_calls_tokens_latency_failures_fallbacks_and_what_is_left() 
 
 #[tokio::test]
 async fn usage_is_shown_of_one_world_and_of_open_worlds_only() {
-    let (_, app) = app();
+    let app = called_from(Gateway::new(house().1).router(), [203, 0, 113, 9]);
     let one = get(&app, "/api/usage?world=friends&days=1").await.json();
     assert_eq!(one["items"].as_array().unwrap().len(), 1);
     assert_eq!(one["budgets"].as_array().unwrap().len(), 1);
     let all = get(&app, "/api/usage").await.json();
     let budgets = all["budgets"].as_array().unwrap();
     assert!(budgets.iter().all(|budget| budget["world"] != "club"));
+    assert_eq!(all["hidesWorlds"], true);
+    assert_eq!(one["hidesWorlds"], false);
+    assert_eq!(all["latestFailures"], serde_json::json!([]));
     let closed = get(&app, "/api/usage?world=club").await;
     assert_eq!(closed.code(), "sign_in_required");
     let unknown = get(&app, "/api/usage?world=nobodys").await;

@@ -264,8 +264,7 @@ async fn calls_tokens_latency_failures_and_fallbacks_are_in_the_books() {
     let books = store.usage(Some(&world.name), from).await.unwrap();
     let mut expected = Usage {
         calls: 4,
-        tokens_in: 20,
-        tokens_out: 5,
+        tokens: TokenCount::new(20, 5),
         fallbacks: 1,
         ..Usage::default()
     };

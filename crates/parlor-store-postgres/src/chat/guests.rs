@@ -47,6 +47,12 @@ const HAND_OVER_SQL: &str = "WITH talks AS (UPDATE sessions SET owner = $2, user
          ON CONFLICT (account, day, model) DO UPDATE SET calls = u.calls + excluded.calls,
              tokens_in = u.tokens_in + excluded.tokens_in, tokens_out = u.tokens_out + excluded.tokens_out,
              cost_micros = u.cost_micros + excluded.cost_micros),
+     parts AS (DELETE FROM person_token_parts WHERE account = $1 RETURNING *),
+     parts_added AS (
+         INSERT INTO person_token_parts AS p SELECT $2, day, model, cached, cache_written, reasoning FROM parts
+         ON CONFLICT (account, day, model) DO UPDATE SET cached = p.cached + excluded.cached,
+             cache_written = p.cache_written + excluded.cache_written, reasoning = p.reasoning + excluded.reasoning),
+     started AS (UPDATE conversation_payers SET account = $2 WHERE account = $1),
      lines AS (UPDATE room_lines SET account = $2, line = jsonb_set(line, '{account}', to_jsonb($2::uuid)) WHERE account = $1)
      UPDATE room_members SET account = $2, member = jsonb_set(member, '{account}', to_jsonb($2::uuid)) WHERE account = $1";
 

@@ -5,11 +5,12 @@ use crate::parameter::{array, query};
 use crate::row::{bigint, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use chrono::NaiveDate;
+use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageEntry, UsageStore, entries_of,
+    BudgetDay, DailyLimits, ModelFailure, UsageAmount, UsageCorrection, UsageEntry, UsageStore,
+    entries_of,
 };
 
 /// $3 calls and $4 tokens to reserve, $5 and $6 the limits. Returns no row if a limit would be exceeded.
@@ -36,8 +37,16 @@ const LIST_SQL: &str = "
 SELECT world, day, model, counter, value FROM llm_usage
 WHERE day >= $1 AND ($2::text IS NULL OR world = $2)
 ORDER BY day DESC, world, model";
+const NOTE_FAILURE_SQL: &str = "
+INSERT INTO llm_failures AS f (model, failed_at, kind, message, provider_said) VALUES ($1, $2, $3, $4, $5)
+ON CONFLICT (model) DO UPDATE SET failed_at = $2, kind = $3, message = $4, provider_said = $5
+WHERE f.failed_at <= $2";
+const FAILURES_SQL: &str = "
+SELECT model, failed_at, kind, message, provider_said FROM llm_failures
+WHERE failed_at >= $1 ORDER BY failed_at DESC, model";
 
 decode_fields! {
+    ModelFailure: model, at, kind, message, provider_said;
     UsageAmount: calls, tokens;
     BudgetDay: world, day;
 }
@@ -100,6 +109,24 @@ impl UsageStore for PostgresStore {
         let list = query!(LIST_SQL, from, world);
         let counters = self.rows("can't list the usage of models", list, decode);
         Ok(entries_of(counters.await?))
+    }
+
+    async fn note_failure(&self, failure: &ModelFailure) -> PortResult<()> {
+        let note = query!(
+            NOTE_FAILURE_SQL,
+            &failure.model,
+            failure.at,
+            &failure.kind,
+            &failure.message,
+            failure.provider_said.as_ref(),
+        );
+        self.execute("can't note a model's failure", note).await
+    }
+
+    async fn latest_failures(&self, since: DateTime<Utc>) -> PortResult<Vec<ModelFailure>> {
+        let list = query!(FAILURES_SQL, since);
+        self.rows("can't list the failures of models", list, decode)
+            .await
     }
 }
 

@@ -31,7 +31,7 @@ const REGISTER: &str =
      WHERE id = (SELECT account FROM guests WHERE account = ?1)";
 const GIVE_SESSIONS: &str = "UPDATE sessions SET owner = ?2, username = ?3 WHERE owner = ?1";
 /// Moves data from account ?1 to account ?2.
-const HAND_OVER: [&str; 5] = [
+const HAND_OVER: [&str; 8] = [
     "UPDATE accounts SET gossip = 0 WHERE id = ?2 AND (SELECT NOT gossip FROM accounts WHERE id = ?1)",
     "UPDATE OR IGNORE memories SET owner = ?2 WHERE owner = ?1",
     "INSERT INTO person_usage
@@ -39,6 +39,12 @@ const HAND_OVER: [&str; 5] = [
      ON CONFLICT DO UPDATE SET calls = calls + excluded.calls, tokens_in = tokens_in + excluded.tokens_in,
          tokens_out = tokens_out + excluded.tokens_out, cost_micros = cost_micros + excluded.cost_micros",
     "DELETE FROM person_usage WHERE account = ?1 AND account <> ?2",
+    "INSERT INTO person_token_parts (account, day, model, cached, cache_written, reasoning)
+     SELECT ?2, day, model, cached, cache_written, reasoning FROM person_token_parts WHERE account = ?1
+     ON CONFLICT DO UPDATE SET cached = cached + excluded.cached,
+         cache_written = cache_written + excluded.cache_written, reasoning = reasoning + excluded.reasoning",
+    "DELETE FROM person_token_parts WHERE account = ?1 AND account <> ?2",
+    "UPDATE conversation_payers SET account = ?2 WHERE account = ?1",
     "UPDATE rooms SET revision = revision + 1, owner = iif(owner = ?1, ?2, owner)
      WHERE seq IN (SELECT room FROM room_members WHERE account = ?1)",
 ];

@@ -8,6 +8,7 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
+use parlor_model::{ConversationId, TokenCount};
 use parlor_ports::PortResult;
 use parlor_ports::person_usage::{
     PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult, Spending,
@@ -16,28 +17,46 @@ use rusqlite::Row;
 use uuid::Uuid;
 
 const ADD: &str =
-    "INSERT INTO person_usage SELECT id, ?2, ?3, ?4, ?5, ?6, ?7 FROM accounts WHERE id = ?1
+    "INSERT INTO person_usage (account, day, model, calls, tokens_in, tokens_out, cost_micros)
+     SELECT id, ?2, ?3, ?4, ?5, ?6, ?7 FROM accounts WHERE id = ?1
      ON CONFLICT (account, day, model) DO UPDATE SET calls = calls + ?4, tokens_in = tokens_in + ?5,
      tokens_out = tokens_out + ?6, cost_micros = cost_micros + ?7";
-const OF_ONE: &str =
-    "SELECT * FROM person_usage WHERE account = ?1 AND day >= ?2 ORDER BY day DESC, model";
-const OF_ALL: &str =
-    "SELECT * FROM person_usage WHERE ?1 IS NULL AND day >= ?2 ORDER BY day DESC, account, model";
+const ADD_PARTS: &str = "INSERT INTO person_token_parts (account, day, model, cached, cache_written, reasoning)
+     SELECT id, ?2, ?3, ?4, ?5, ?6 FROM accounts WHERE id = ?1 AND ?4 + ?5 + ?6 > 0
+     ON CONFLICT (account, day, model) DO UPDATE SET cached = cached + ?4, cache_written = cache_written + ?5,
+     reasoning = reasoning + ?6";
+
+macro_rules! usage_where {
+    ($rest:literal) => {
+        concat!(
+            "SELECT account, day, model, calls, tokens_in, tokens_out, coalesce(cached, 0),
+                 coalesce(cache_written, 0), coalesce(reasoning, 0), cost_micros
+             FROM person_usage LEFT JOIN person_token_parts USING (account, day, model) WHERE ",
+            $rest
+        )
+    };
+}
+
+const OF_ONE: &str = usage_where!("account = ?1 AND day >= ?2 ORDER BY day DESC, model");
+const OF_ALL: &str = usage_where!("?1 IS NULL AND day >= ?2 ORDER BY day DESC, account, model");
 const LAPSE: &str = "DELETE FROM person_reservations WHERE account = ?1 AND expires_at <= ?2";
 const SPENT: &str =
-    "SELECT 0, coalesce(sum(tokens_in), 0), coalesce(sum(tokens_out), 0), coalesce(sum(cost_micros), 0)
+    "SELECT 0, coalesce(sum(tokens_in), 0), coalesce(sum(tokens_out), 0), 0, 0, 0, coalesce(sum(cost_micros), 0)
      FROM person_usage WHERE account = ?1 AND day = ?2";
 const RESERVED: &str =
-    "SELECT 0, coalesce(sum(tokens_in), 0), coalesce(sum(tokens_out), 0), coalesce(sum(cost_micros), 0)
+    "SELECT 0, coalesce(sum(tokens_in), 0), coalesce(sum(tokens_out), 0), 0, 0, 0, coalesce(sum(cost_micros), 0)
      FROM person_reservations WHERE account = ?1 AND day = ?2";
 const RESERVE: &str =
     "INSERT INTO person_reservations SELECT randomblob(16), id, ?2, ?3, ?4, ?5, ?6 FROM accounts WHERE id = ?1
      RETURNING id";
 const RENEW: &str = "UPDATE person_reservations SET expires_at = ?2 WHERE id = ?1";
 const RELEASE: &str = "DELETE FROM person_reservations WHERE id = ?1";
+const SET_PAYER: &str = "INSERT OR IGNORE INTO conversation_payers (conversation, account) SELECT ?1, id FROM accounts WHERE id = ?2";
+const PAYER: &str = "SELECT account FROM conversation_payers WHERE conversation = ?1";
 
 decode_fields! {
-    Spending: calls, tokens_in, tokens_out, cost_micros;
+    TokenCount: read, written, cached, cache_written, reasoning;
+    Spending: calls, tokens, cost_micros;
 }
 
 #[async_trait]
@@ -59,13 +78,19 @@ impl PersonUsageStore for SqliteStore {
             let values = params![
                 account,
                 day,
-                wanted.amount.tokens_in.cast_signed(),
-                wanted.amount.tokens_out.cast_signed(),
+                wanted.amount.tokens.read.cast_signed(),
+                wanted.amount.tokens.written.cast_signed(),
                 wanted.amount.cost_micros.cast_signed(),
                 wanted.expires_at
             ];
             let id = tx.row(RESERVE, values, |row| codec::uuid(row, 0))?;
-            Ok(id.map_or(ReserveResult::Spent, ReserveResult::Reserved))
+            let taken = spent + reserved;
+            Ok(
+                id.map_or(ReserveResult::Spent, |id| ReserveResult::Reserved {
+                    id,
+                    taken,
+                }),
+            )
         })
         .await
     }
@@ -80,17 +105,36 @@ impl PersonUsageStore for SqliteStore {
     }
 
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()> {
-        let add = query!(
-            ADD,
-            usage.account,
-            usage.day.to_string(),
-            usage.model,
-            usage.spent.calls.cast_signed(),
-            usage.spent.tokens_in.cast_signed(),
-            usage.spent.tokens_out.cast_signed(),
-            usage.spent.cost_micros.cast_signed()
-        );
-        self.execute("record a person's model usage", add).await
+        let PersonUsage {
+            account,
+            day,
+            model,
+            spent,
+        } = usage.clone();
+        self.write("record a person's model usage", move |tx| {
+            let day = day.to_string();
+            let totals = params![
+                account,
+                day,
+                model,
+                spent.calls.cast_signed(),
+                spent.tokens.read.cast_signed(),
+                spent.tokens.written.cast_signed(),
+                spent.cost_micros.cast_signed()
+            ];
+            tx.run(ADD, totals)?;
+            let parts = params![
+                account,
+                day,
+                model,
+                spent.tokens.cached.cast_signed(),
+                spent.tokens.cache_written.cast_signed(),
+                spent.tokens.reasoning.cast_signed()
+            ];
+            tx.run(ADD_PARTS, parts)?;
+            Ok(())
+        })
+        .await
     }
 
     async fn person_usage(
@@ -101,6 +145,18 @@ impl PersonUsageStore for SqliteStore {
         let sql = account.map_or(OF_ALL, |_| OF_ONE);
         let list = query!(sql, account, from.to_string());
         self.rows("read people's model usage", list, usage).await
+    }
+
+    async fn set_payer(&self, conversation: ConversationId, account: Uuid) -> PortResult<()> {
+        let set = query!(SET_PAYER, conversation, account);
+        self.execute("record who pays for a conversation", set)
+            .await
+    }
+
+    async fn payer(&self, conversation: ConversationId) -> PortResult<Option<Uuid>> {
+        let find = query!(PAYER, conversation);
+        self.row("read who pays for a conversation", find, decode)
+            .await
     }
 }
 

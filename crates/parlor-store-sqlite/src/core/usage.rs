@@ -4,15 +4,17 @@ use crate::codec;
 use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
+use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
 use async_trait::async_trait;
-use chrono::NaiveDate;
+use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageEntry, UsageStore, entries_of,
+    BudgetDay, DailyLimits, ModelFailure, UsageAmount, UsageCorrection, UsageEntry, UsageStore,
+    entries_of,
 };
 use rusqlite::{Connection, Error};
 
@@ -33,8 +35,16 @@ const ADD: &str = "INSERT INTO llm_usage (world, day, model, counter, value)
 const LIST: &str = "SELECT w.name, u.day, u.model, u.counter, u.value
      FROM llm_usage AS u JOIN worlds AS w ON w.id = u.world
      WHERE u.day >= ?1 AND (?2 IS NULL OR w.name = ?2) ORDER BY u.day DESC, w.name, u.model";
+const NOTE_FAILURE: &str =
+    "INSERT INTO llm_failures (model, failed_at, kind, message, provider_said)
+     VALUES (?1, ?2, ?3, ?4, ?5)
+     ON CONFLICT (model) DO UPDATE SET failed_at = ?2, kind = ?3, message = ?4, provider_said = ?5
+     WHERE failed_at <= ?2";
+const FAILURES: &str = "SELECT model, failed_at, kind, message, provider_said FROM llm_failures
+     WHERE failed_at >= ?1 ORDER BY failed_at DESC, model";
 
 decode_fields! {
+    ModelFailure: model, at, kind, message, provider_said;
     UsageAmount: calls, tokens;
 }
 
@@ -103,6 +113,23 @@ impl UsageStore for SqliteStore {
             Ok(entries_of(rows))
         })
         .await
+    }
+
+    async fn note_failure(&self, failure: &ModelFailure) -> PortResult<()> {
+        let note = query!(
+            NOTE_FAILURE,
+            failure.model,
+            failure.at,
+            failure.kind,
+            failure.message,
+            failure.provider_said
+        );
+        self.execute("note a model's failure", note).await
+    }
+
+    async fn latest_failures(&self, since: DateTime<Utc>) -> PortResult<Vec<ModelFailure>> {
+        let list = query!(FAILURES, since);
+        self.rows("list the failures of models", list, decode).await
     }
 }
 

@@ -14,7 +14,7 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
-fn guest(id: Uuid) -> Account {
+pub(super) fn guest(id: Uuid) -> Account {
     Account {
         username: Username::of_guest(AccountId(id)),
         created_at: at(0),

@@ -215,6 +215,8 @@ macro_rules! store_conformance {
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
             reservations_at_once_stay_within_a_persons_budget
+            a_persons_tokens_add_up_with_their_parts
+            a_conversation_is_paid_by_who_started_it_first
             batches_are_claimed_once_until_the_claim_ends
             a_batch_is_written_once
             what_companions_said_goes_with_the_account
@@ -399,6 +401,7 @@ macro_rules! store_passing_conformance {
             budgets_of_days_and_worlds_are_apart
             what_is_given_back_can_be_spent_again
             usage_adds_up
+            each_model_keeps_its_latest_failure
             usage_is_listed_newest_day_first
             texts_that_hurt_are_kept
             a_nul_is_kept_or_refused

@@ -1,10 +1,12 @@
 //! Rules of budgets and usage figures for language models.
 
 use super::fixture::slug;
+use super::sessions::at;
 use chrono::NaiveDate;
+use parlor_model::TokenCount;
 use parlor_ports::store::Store;
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, Usage, UsageAmount, UsageCorrection, UsageEntry,
+    BudgetDay, DailyLimits, ModelFailure, Usage, UsageAmount, UsageCorrection, UsageEntry,
 };
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,8 +37,10 @@ fn limits(calls: u64, tokens: u64) -> DailyLimits {
 fn entry(world: &str, n: u32, model: &str, calls: u64) -> UsageEntry {
     let mut usage = Usage {
         calls,
-        tokens_in: 10 * calls,
-        tokens_out: calls,
+        tokens: TokenCount {
+            cached: 6 * calls,
+            ..TokenCount::new(10 * calls, calls)
+        },
         fallbacks: 1,
         ..Usage::default()
     };
@@ -171,4 +175,23 @@ pub async fn usage_is_listed_newest_day_first(store: Arc<dyn Store>) {
     assert_eq!(list(Some("others"), 1).await, Ok(vec![entries[1].clone()]));
     assert_eq!(list(Some("nobodys"), 1).await, Ok(Vec::new()));
     assert_eq!(list(None, 4).await, Ok(Vec::new()));
+}
+
+/// A failure that is noted late does not replace a later one.
+pub async fn each_model_keeps_its_latest_failure(store: Arc<dyn Store>) {
+    let failure = |model: &str, second, said: Option<&str>| ModelFailure {
+        model: model.to_owned(),
+        at: at(second),
+        kind: format!("kind {second}"),
+        message: format!("message {second}"),
+        provider_said: said.map(str::to_owned),
+    };
+    let (of_a, of_b) = (failure("a", 5, None), failure("b", 9, Some("No credit.")));
+    let (first, late) = (failure("a", 1, Some("Busy.")), failure("b", 7, None));
+    for noted in [&first, &of_a, &of_b, &late] {
+        assert_eq!(store.note_failure(noted).await, Ok(()));
+    }
+
+    assert_eq!(store.latest_failures(at(6)).await, Ok(vec![of_b.clone()]));
+    assert_eq!(store.latest_failures(at(0)).await, Ok(vec![of_b, of_a]));
 }

@@ -10,6 +10,7 @@ mod cover;
 mod decide;
 mod load;
 mod local_cast;
+mod payer;
 mod place_cache;
 mod requeue;
 mod reservations;
@@ -421,7 +422,7 @@ impl StepRunner {
     /// Generates the words of a step that [`StepRunner::take`] deferred; the result must then be written. Dropping
     /// the future abandons the step without side effects.
     pub async fn speak(&self, deferred: DeferredStep) -> PreparedStep {
-        let lines = match deferred.0 {
+        let mut lines = match deferred.0 {
             DeferredWork::Lines(lines) => lines,
             DeferredWork::Arrival(pending) => {
                 let arrival = self.ask_model(pending).await;
@@ -430,6 +431,7 @@ impl StepRunner {
                 return prepared;
             }
         };
+        payer::name_in(&mut lines.plan, &lines.scene.conversation, &**self.store()).await;
         let delivered = lines.delivered.clone();
         if lines.plan.lines.iter().any(|line| line.late) {
             return self.settle(self.find_words(lines).await);

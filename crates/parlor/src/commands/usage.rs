@@ -8,18 +8,44 @@ use crate::render::Terminal;
 use crate::{ExitStatus, known_world, worlds};
 use parlor_gateway::person_usage::{self, PersonDayUsage};
 use parlor_gateway::usage::{
-    self, Budget, CrisisHelpShown, DayUsage, Share, UsageFilter, UsageReport,
+    self, Budget, CrisisHelpShown, DayUsage, LatestFailure, Share, UsageFilter, UsageReport,
 };
 use parlor_model::text::grouped;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::usage::DailyLimits;
 use std::collections::BTreeMap;
 
-const HEADS: [&str; 12] = [
-    "day", "world", "model", "calls", "failed", "fallback", "in", "out", "mean", "p50", "p99",
+const HEADS: [&str; 15] = [
+    "day",
+    "world",
+    "model",
+    "calls",
+    "failed",
+    "fallback",
+    "in",
+    "cached",
+    "to cache",
+    "out",
+    "reasoning",
+    "mean",
+    "p50",
+    "p99",
     "cost",
 ];
-const PEOPLE_HEADS: [&str; 7] = ["day", "person", "model", "calls", "in", "out", "cost"];
+const PEOPLE_HEADS: [&str; 10] = [
+    "day",
+    "person",
+    "model",
+    "calls",
+    "in",
+    "cached",
+    "to cache",
+    "out",
+    "reasoning",
+    "cost",
+];
+/// Columns that are left out if they hold only zeros.
+const PARTS: [&str; 3] = ["cached", "to cache", "reasoning"];
 /// The first columns hold text, the others numbers.
 const TEXT_COLUMNS: usize = 3;
 
@@ -99,7 +125,10 @@ fn person_cells(item: &PersonDayUsage) -> Vec<String> {
         item.model.clone(),
         grouped(item.calls),
         grouped(item.tokens_in),
+        grouped(item.tokens_cached),
+        grouped(item.tokens_cache_written),
         grouped(item.tokens_out),
+        grouped(item.tokens_reasoning),
         format!("{:.4}", item.cost),
     ]
 }
@@ -132,6 +161,7 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
         let of = format!("{} {} {}", item.day, item.world, item.model);
         lines.push(terminal.dim(&format!("failed: {of}: {}", kinds.join(", "))));
     }
+    lines.extend(report.latest_failures.iter().flat_map(failure_lines));
     lines.extend(crisis_help_lines(&report.crisis_help));
     let limited = |b: &&Budget| {
         let has_limit = b.calls.max.is_some() || b.tokens.max.is_some();
@@ -145,6 +175,15 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
             share(&budget.tokens),
         ));
     }
+    lines
+}
+
+fn failure_lines(failure: &LatestFailure) -> Vec<String> {
+    let LatestFailure { model, message, .. } = failure;
+    let at = failure.at.format("%Y-%m-%d %H:%M:%S UTC");
+    let mut lines = vec![format!("latest failure of {model}, {at}: {message}")];
+    let said = failure.provider_said.iter();
+    lines.extend(said.map(|said| format!("  the provider said: {said}")));
     lines
 }
 
@@ -170,15 +209,18 @@ fn share(share: &Share) -> String {
 }
 
 fn table(heads: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String> {
-    let widths: Vec<usize> = (0..heads.len())
+    let is_shown = |i: &usize| !PARTS.contains(&heads[*i]) || rows.iter().any(|row| row[*i] != "0");
+    let widths: Vec<(usize, usize)> = (0..heads.len())
+        .filter(is_shown)
         .map(|i| {
             let cells = rows.iter().map(|row| row[i].chars().count());
-            cells.chain([heads[i].len()]).max().unwrap_or(0)
+            (i, cells.fold(heads[i].len(), usize::max))
         })
         .collect();
     let line = |cells: &[String]| {
         let mut line = String::new();
-        for (i, (cell, width)) in cells.iter().zip(&widths).enumerate() {
+        for &(i, width) in &widths {
+            let cell = &cells[i];
             line += &if i < TEXT_COLUMNS {
                 format!("{cell:<width$}  ")
             } else {
@@ -204,7 +246,10 @@ fn cells(item: &DayUsage) -> Vec<String> {
         grouped(item.failed),
         grouped(item.fallbacks),
         grouped(item.tokens_in),
+        grouped(item.tokens_cached),
+        grouped(item.tokens_cache_written),
         grouped(item.tokens_out),
+        grouped(item.tokens_reasoning),
         ms(item.latency_ms.mean),
         ms(item.latency_ms.p50),
         ms(item.latency_ms.p99),
@@ -227,6 +272,9 @@ mod tests {
             replies: calls,
             tokens_in: 1_234_567,
             tokens_out: 12,
+            tokens_cached: 0,
+            tokens_cache_written: 0,
+            tokens_reasoning: 0,
             fallbacks: 0,
             failed: 2,
             failures: BTreeMap::from([("timeout".to_owned(), 2)]),
@@ -264,6 +312,8 @@ mod tests {
                     times,
                 })
                 .into(),
+            latest_failures: Vec::new(),
+            hides_worlds: false,
         };
         let lines = lines(&report, Terminal { colours: false }, false);
         let expected = [

@@ -48,13 +48,12 @@ impl Settings {
     pub(crate) fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
         let (prices, cost_max) = (&self.prices, self.limits.cost_per_person_day);
         let is_money = |sum: f64| sum.is_finite() && sum >= 0.0;
-        if let Some((model, _)) = prices
-            .iter()
-            .find(|(_, price)| !is_money(price.read) || !is_money(price.written))
-        {
-            bail!(
-                "setting 'prices': 'in' and 'out' of '{model}' are what a million tokens cost: write 0 or more"
-            );
+        for (model, price) in prices {
+            if let Some(key) = price.invalid_key() {
+                bail!(
+                    "setting 'prices': '{key}' of '{model}' is what a million tokens cost: write 0 or more"
+                );
+            }
         }
         if cost_max.is_some_and(|sum| !is_money(sum)) {
             bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { describe } from '../../lib/api/client';
   import { questions, type UsageReport } from '../../lib/api/questions';
-  import { count, duration } from '../../lib/format';
+  import { count, duration, fullTime, moment } from '../../lib/format';
 
   const DAYS = 7;
   const ROWS_MAX = 100;
@@ -12,6 +12,9 @@
     report?.budgets.filter(({ calls, tokens }) => calls.max !== null || tokens.max !== null) ?? [],
   );
   const rows = $derived(report?.items.slice(0, ROWS_MAX) ?? []);
+  /** Without prices there is no column for money. */
+  const hasCost = $derived(rows.some(({ cost }) => cost > 0));
+  const total = $derived(report?.items.reduce((sum, { cost }) => sum + cost, 0) ?? 0);
 
   const EVERY_MS = 15_000;
 
@@ -28,6 +31,7 @@
   });
 
   const latency = (ms: number | null): string => (ms === null ? '–' : duration(ms * 1_000));
+  const money = (sum: number): string => sum.toFixed(4);
   const left = (share: { left: number | null }): string => (share.left === null ? 'no limit' : count(share.left));
 </script>
 
@@ -36,16 +40,24 @@
   {#if report === null}
     <p class="soft">{failure ? `Not to be had: ${failure}` : 'Asking …'}</p>
   {:else}
-    {#if rows.length === 0}
-      <p class="soft">No model was asked: scripted dialects speak for everybody.</p>
-    {:else}
+    {#if report.hidesWorlds}
+      <p class="soft">
+        The figures of some worlds are hidden from you. To see them, sign in as an administrator, or run
+        <code>parlor usage</code> on the server’s machine.
+      </p>
+    {:else if rows.length === 0}
+      <p class="soft">No model was asked in these days.</p>
+    {/if}
+    {#if rows.length > 0}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <div class="wide" tabindex="0" role="group" aria-label="Table of calls">
         <table>
           <thead>
             <tr>
               <th scope="col">Day</th><th scope="col">World</th><th scope="col">Model</th>
-              <th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens in</th><th scope="col" class="num">Tokens out</th>
+              <th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens in</th>
+              <th scope="col" class="num">Of those, cached</th><th scope="col" class="num">Tokens out</th>
+              {#if hasCost}<th scope="col" class="num">Cost</th>{/if}
               <th scope="col" class="num">Median time</th><th scope="col" class="num">Slowest 1%</th>
               <th scope="col" class="num">Failed</th><th scope="col" class="num">Fallbacks</th>
             </tr>
@@ -54,7 +66,9 @@
             {#each rows as row (`${row.day} ${row.world} ${row.model}`)}
               <tr>
                 <td class="figure">{row.day}</td><td>{row.world}</td><td>{row.model}</td>
-                <td class="num">{count(row.calls)}</td><td class="num">{count(row.tokensIn)}</td><td class="num">{count(row.tokensOut)}</td>
+                <td class="num">{count(row.calls)}</td><td class="num">{count(row.tokensIn)}</td>
+                <td class="num">{count(row.tokensCached)}</td><td class="num">{count(row.tokensOut)}</td>
+                {#if hasCost}<td class="num">{money(row.cost)}</td>{/if}
                 <td class="num">{latency(row.latencyMs.p50)}</td><td class="num">{latency(row.latencyMs.p99)}</td>
                 <td class="num">{count(row.failed)}</td><td class="num">{count(row.fallbacks)}</td>
               </tr>
@@ -62,6 +76,20 @@
           </tbody>
         </table>
       </div>
+      {#if report.items.length > rows.length}
+        <p class="soft">These are the newest {ROWS_MAX} rows. <code>parlor usage</code> prints them all.</p>
+      {/if}
+      {#if total > 0}<p>Together they cost {money(total)}, in the currency of the setting <code>prices</code>.</p>{/if}
+    {/if}
+    {#if report.latestFailures.length > 0}
+      <h3>The latest failure of each model</h3>
+      <dl>
+        {#each report.latestFailures as last (last.model)}
+          <dt>{last.model}, <time datetime={last.at} title={fullTime(last.at)}>{moment(last.at, Date.now())}</time></dt>
+          <dd>{last.message}</dd>
+          {#if last.providerSaid}<dd>The provider said: <q>{last.providerSaid}</q></dd>{/if}
+        {/each}
+      </dl>
     {/if}
     {#if budgets.length > 0}
       <h3>Left of today’s budgets</h3>
@@ -78,6 +106,17 @@
 </section>
 
 <style>
+  p {
+    margin-block: var(--s2);
+  }
+  dl {
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
+  }
+  dt {
+    margin-top: var(--s2);
+    color: var(--ink-soft);
+  }
   h3 {
     font-size: var(--text-m);
     margin: var(--s4) 0 var(--s2);

@@ -31,7 +31,7 @@ pub(crate) struct UsageQuery {
 /// Language model usage
 ///
 /// Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the worlds' budgets
-/// today. Days are in UTC.
+/// today. Days are in UTC. Operators and administrators see every world, others those that they may enter.
 #[utoipa::path(get, path = "/api/usage", tag = "operation",
     params(UsageQuery),
     responses((status = 200, body = UsageReport, description = "The last days, newest first."), WorldErrors))]
@@ -42,9 +42,17 @@ pub(crate) async fn model_usage(
 ) -> Result<Json<UsageReport>, Problem> {
     let days = days(query.days)?;
     let only = query.world.as_deref();
-    let only = only.map(|name| app.enter(&viewer, name)).transpose()?;
-    let entered = app.entered(&viewer);
-    let worlds: Vec<_> = entered
+    let sees_all = viewer.may_see_all_usage();
+    let find = |name| {
+        if sees_all {
+            app.world(name)
+        } else {
+            app.enter(&viewer, name)
+        }
+    };
+    let only = only.map(find).transpose()?;
+    let served = app.worlds.all();
+    let worlds: Vec<_> = served
         .iter()
         .map(|world| (world.name.clone(), usage::limits_of(world)))
         .collect();
@@ -54,11 +62,24 @@ pub(crate) async fn model_usage(
         today: app.clock.now().date_naive(),
     };
     let mut report = usage::report(&*app.store, &worlds, wanted).await?;
-    // The store may hold worlds that this server does not show.
-    let is_shown = |world: &str| worlds.iter().any(|(name, _)| name.as_str() == world);
-    report.items.retain(|item| is_shown(&item.world));
-    report.crisis_help.retain(|day| is_shown(&day.world));
+    let entered = app.entered(&viewer);
+    let is_entered = |name: &str| entered.iter().any(|world| world.name.as_str() == name);
+    // This tells of people, and not of models.
+    report.crisis_help.retain(|day| is_entered(&day.world));
+    if !sees_all {
+        keep_only(&mut report, is_entered);
+    }
     Ok(Json(report))
+}
+
+/// Takes out what is for operators, and says so. The store may also hold worlds that this server does not serve.
+fn keep_only(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
+    let rows = |report: &UsageReport| report.items.len() + report.budgets.len();
+    let before = rows(report);
+    report.items.retain(|item| is_shown(&item.world));
+    report.budgets.retain(|budget| is_shown(&budget.world));
+    report.hides_worlds = rows(report) < before;
+    report.latest_failures.clear();
 }
 
 fn days(wanted: Option<u32>) -> Result<u32, Problem> {

@@ -11,6 +11,7 @@ use parlor_experiments::Study;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed,
 };
+use parlor_model::TokenCount;
 use parlor_model::text::grouped;
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -46,9 +47,9 @@ impl StudyRespondents for StandIn {
                 (true, Some(_), _) => forecast.kept += 1,
                 (true, None, Some(_)) => forecast.for_people += 1,
                 (true, None, None) => {
-                    forecast.likely += model.spending(prompt.tokens_in(), estimate(&text) as u64);
-                    forecast.most +=
-                        model.spending(prompt.tokens_in(), prompt.tokens_out_max.into());
+                    let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
+                    forecast.likely += model.spending(tokens);
+                    forecast.most += model.spending_max(&prompt);
                 }
             }
             reply::read(question, &text)
@@ -116,9 +117,9 @@ pub(super) async fn print(
             "runs": runs,
             "models": choice.names(),
             "calls": likely.calls,
-            "tokens_in": likely.tokens_in,
-            "tokens_out": likely.tokens_out,
-            "tokens_out_max": most.tokens_out,
+            "tokens_in": likely.tokens.read,
+            "tokens_out": likely.tokens.written,
+            "tokens_out_max": most.tokens.written,
             "cost": is_priced.then_some(likely.cost),
             "cost_max": is_priced.then_some(most.cost),
             "kept": kept,
@@ -130,9 +131,10 @@ pub(super) async fn print(
     say(&format!(
         "{name}: an estimate for {runs} runs; nothing was asked"
     ))?;
-    let [calls, read, written] = [likely.calls, likely.tokens_in, likely.tokens_out].map(grouped);
-    let read_each = likely.tokens_in / likely.calls.max(1);
-    let written_max = grouped(most.tokens_out);
+    let [calls, read, written] =
+        [likely.calls, likely.tokens.read, likely.tokens.written].map(grouped);
+    let read_each = likely.tokens.read / likely.calls.max(1);
+    let written_max = grouped(most.tokens.written);
     say(&format!("calls       {calls}"))?;
     say(&format!("tokens in   {read} ({read_each} a call)"))?;
     say(&format!("tokens out  {written}, at most {written_max}"))?;

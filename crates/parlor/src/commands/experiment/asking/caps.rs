@@ -2,6 +2,7 @@
 
 use clap::Args;
 use parlor_experiments::Study;
+use parlor_model::{TokenCount, TokenPrice};
 use std::ops::{AddAssign, SubAssign};
 
 /// Caps on the use of language models. Replies that are already in the results count too.
@@ -42,9 +43,7 @@ impl CapArgs {
     /// Describes the cap that `whole` exceeds, if any, and how to raise it.
     pub(crate) fn exceeded_by(&self, whole: ModelSpending) -> Option<String> {
         let calls = self.max_calls.filter(|max| whole.calls > *max);
-        let tokens = self
-            .max_tokens
-            .filter(|max| whole.tokens_in + whole.tokens_out > *max);
+        let tokens = self.max_tokens.filter(|max| whole.tokens.total() > *max);
         let cost = self.max_cost.filter(|max| whole.cost > *max);
         let (cap, what) = (calls.map(|max| (format!("{max} calls"), "calls")))
             .or(tokens.map(|max| (format!("{max} tokens"), "tokens")))
@@ -59,38 +58,41 @@ impl CapArgs {
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct ModelSpending {
     pub(crate) calls: u64,
-    pub(crate) tokens_in: u64,
-    pub(crate) tokens_out: u64,
+    pub(crate) tokens: TokenCount,
     /// 0 where there is no price.
     pub(crate) cost: f64,
 }
 
 impl ModelSpending {
     /// One call, without a price.
-    pub(super) fn of_call(tokens_in: u64, tokens_out: u64) -> Self {
+    pub(super) fn of_call(tokens: TokenCount) -> Self {
         Self {
             calls: 1,
-            tokens_in,
-            tokens_out,
+            tokens,
             cost: 0.0,
         }
+    }
+
+    pub(super) fn priced(self, price: Option<TokenPrice>) -> Self {
+        let cost = price.map_or(0.0, |price| price.micros(self.tokens) / 1e6);
+        Self { cost, ..self }
     }
 }
 
 impl AddAssign for ModelSpending {
     fn add_assign(&mut self, more: Self) {
         self.calls += more.calls;
-        self.tokens_in = self.tokens_in.saturating_add(more.tokens_in);
-        self.tokens_out = self.tokens_out.saturating_add(more.tokens_out);
+        self.tokens += more.tokens;
         self.cost += more.cost;
     }
 }
 
+/// For reservations, whose tokens have no parts.
 impl SubAssign for ModelSpending {
     fn sub_assign(&mut self, less: Self) {
         self.calls -= less.calls;
-        self.tokens_in -= less.tokens_in;
-        self.tokens_out -= less.tokens_out;
+        self.tokens.read -= less.tokens.read;
+        self.tokens.written -= less.tokens.written;
         self.cost -= less.cost;
     }
 }

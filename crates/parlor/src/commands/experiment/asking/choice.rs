@@ -10,8 +10,8 @@ use anyhow::{Context, bail, ensure};
 use parlor_dialect::llm::model::Model;
 use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models};
 use parlor_experiments::questions::CrowdQuestion;
-use parlor_experiments::{Experiment, Study, ThinkingPrice};
-use parlor_model::SystemClock;
+use parlor_experiments::{Experiment, Study};
+use parlor_model::{SystemClock, TokenCount, TokenPrice};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ pub(crate) struct ChosenModel {
     pub(super) client: Result<Arc<dyn Model>, String>,
     pub(super) temperature: Option<f64>,
     is_asked: bool,
-    price: Option<ThinkingPrice>,
+    price: Option<TokenPrice>,
     setting: String,
 }
 
@@ -43,25 +43,22 @@ impl ChosenModel {
     }
 
     /// What one call costs.
-    pub(crate) fn spending(&self, tokens_in: u64, tokens_out: u64) -> ModelSpending {
-        priced(ModelSpending::of_call(tokens_in, tokens_out), self.price)
+    pub(crate) fn spending(&self, tokens: TokenCount) -> ModelSpending {
+        ModelSpending::of_call(tokens).priced(self.price)
     }
-}
 
-#[expect(clippy::cast_precision_loss, reason = "tokens are far below 2^52")]
-fn priced(mut spending: ModelSpending, price: Option<ThinkingPrice>) -> ModelSpending {
-    if let Some(ThinkingPrice { read, written }) = price {
-        spending.cost =
-            (spending.tokens_in as f64 * read + spending.tokens_out as f64 * written) / 1e6;
+    /// The most that a request with this prompt can cost.
+    pub(crate) fn spending_max(&self, prompt: &CrowdPrompt) -> ModelSpending {
+        let tokens = TokenCount::new(prompt.tokens_in(), prompt.tokens_out_max.into());
+        ModelSpending::of_call(tokens).priced(self.price.as_ref().map(TokenPrice::at_most))
     }
-    spending
 }
 
 pub(crate) struct StudyModels {
     /// One for each condition.
     models: Vec<ChosenModel>,
     /// The prices from the settings.
-    prices: BTreeMap<String, ThinkingPrice>,
+    prices: BTreeMap<String, TokenPrice>,
     pub(crate) caps: CapArgs,
     pub(super) concurrency_max: usize,
 }
@@ -86,10 +83,7 @@ impl StudyModels {
         let config = Config::load(flags)?;
         let default = models::spec(&config.settings, &config.keys()?)?;
         let clients = models::unmetered(&config, Arc::new(SystemClock));
-        for (name, price) in config.settings.spending_rules()?.prices {
-            let (read, written) = (price.read, price.written);
-            choice.prices.insert(name, ThinkingPrice { read, written });
-        }
+        choice.prices = config.settings.spending_rules()?.prices;
         choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
         for (model, plan) in choice.models.iter_mut().zip(study.plans()) {
             let may_choose = flags.llm.is_none() && !models::is_off(&config.settings);
@@ -147,7 +141,7 @@ impl StudyModels {
         for (name, spending) in journal.spent() {
             let model = self.asked().find(|model| model.name == *name);
             let own = model.and_then(|model| model.price);
-            whole += priced(*spending, own.or(self.prices.get(name).copied()));
+            whole += spending.priced(own.or(self.prices.get(name).copied()));
         }
         whole
     }

@@ -5,6 +5,7 @@ use super::caps::ModelSpending;
 use super::prompt::CrowdPrompt;
 use crate::output::{unreadable, unwritable};
 use anyhow::{Context, bail, ensure};
+use parlor_model::TokenCount;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::borrow::Cow;
@@ -49,6 +50,15 @@ struct StoredReply<'a> {
     reply: Cow<'a, str>,
     tokens_in: u64,
     tokens_out: u64,
+    /// Of `tokens_in`, those that came from the provider's cache, and those that went into it.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    tokens_cached: u64,
+    #[serde(default, skip_serializing_if = "is_zero")]
+    tokens_cache_written: u64,
+}
+
+fn is_zero(tokens: &u64) -> bool {
+    *tokens == 0
 }
 
 /// A reply, and where its line is in its file.
@@ -81,7 +91,11 @@ impl JournalFile {
                 && let Ok(key) = u128::from_str_radix(&kept.key, 16)
             {
                 if kept.model != PERSON {
-                    let spending = ModelSpending::of_call(kept.tokens_in, kept.tokens_out);
+                    let spending = ModelSpending::of_call(TokenCount {
+                        cached: kept.tokens_cached,
+                        cache_written: kept.tokens_cache_written,
+                        ..TokenCount::new(kept.tokens_in, kept.tokens_out)
+                    });
                     *spent.entry(kept.model.into_owned()).or_default() += spending;
                 }
                 let entry = JournalEntry {
@@ -214,8 +228,10 @@ impl ReplyJournal {
             system: prompt.system.as_str().into(),
             prompt: prompt.user.as_str().into(),
             reply: reply.into(),
-            tokens_in: spending.tokens_in,
-            tokens_out: spending.tokens_out,
+            tokens_in: spending.tokens.read,
+            tokens_out: spending.tokens.written,
+            tokens_cached: spending.tokens.cached,
+            tokens_cache_written: spending.tokens.cache_written,
         })?;
         line.push(b'\n');
         let own = self.own.as_mut().context("there is no file for replies")?;

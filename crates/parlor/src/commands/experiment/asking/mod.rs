@@ -135,7 +135,7 @@ impl AnswerService {
         }
         let most = match question.participant {
             Some(_) => ModelSpending::default(),
-            None => model.spending(prompt.tokens_in(), prompt.tokens_out_max.into()),
+            None => model.spending_max(&prompt),
         };
         loop {
             let call_ended = self.call_ended.notified();
@@ -231,7 +231,7 @@ impl AnswerService {
                 return None;
             }
         };
-        Some((text, model.spending(spent.read, spent.written)))
+        Some((text, model.spending(spent)))
     }
 
     /// Tells the participants that the experiment is over, and sorts the replies.
@@ -246,7 +246,7 @@ impl AnswerService {
     pub(super) fn asked(&self) -> Value {
         let CallLedger { asked, reused, .. } = *self.ledger.lock();
         let cost = self.choice.is_priced().then_some(asked.cost);
-        json!({ "calls": asked.calls, "tokens_in": asked.tokens_in, "tokens_out": asked.tokens_out, "cost": cost, "kept": reused })
+        json!({ "calls": asked.calls, "tokens_in": asked.tokens.read, "tokens_out": asked.tokens.written, "cost": cost, "kept": reused })
     }
 
     /// This process's model usage as one line, if a model takes part.
@@ -254,7 +254,7 @@ impl AnswerService {
         let CallLedger { asked, reused, .. } = *self.ledger.lock();
         let names = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
         let [calls, read, written, reused] =
-            [asked.calls, asked.tokens_in, asked.tokens_out, reused].map(grouped);
+            [asked.calls, asked.tokens.read, asked.tokens.written, reused].map(grouped);
         let cost = if self.choice.is_priced() {
             format!(", money {:.4}", asked.cost)
         } else {

@@ -1,0 +1,286 @@
+//! One call under the [`UsageMeter`]: admitted by the budgets of its world and its payer, and charged to both
+//! however it ends.
+
+use super::budget::{Ticket, WorldBudget};
+use super::meter::UsageMeter;
+use super::model::{Completion, Model, ModelError, ModelHabits, ModelRequest, ReplySink};
+use super::people::PersonCall;
+use super::token_metrics;
+use super::tokens::estimate;
+use async_trait::async_trait;
+use chrono::NaiveDate;
+use metrics::counter;
+use parlor_model::{Slug, TokenCount};
+use parlor_ports::metric;
+use parlor_ports::usage::{BudgetDay, Usage};
+use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::task::JoinHandle;
+
+/// Caps the tokens that one call is counted as reading or writing, whatever the provider reports.
+const TOKENS_MAX: u64 = 10_000_000;
+/// How long an answer waits for its person's usage to be written.
+const COUNTED_WITHIN: Duration = Duration::from_millis(500);
+
+/// A model whose calls are counted and limited by a budget.
+pub(super) struct MeteredModel {
+    pub(super) model: Arc<dyn Model>,
+    pub(super) world: Slug,
+    pub(super) budget: Arc<WorldBudget>,
+    pub(super) meter: Arc<UsageMeter>,
+}
+
+/// A call that the budgets allow.
+struct Admission {
+    /// Held to the attempts and the reply that can be paid for.
+    request: ModelRequest,
+    ticket: Ticket,
+    person: Option<PersonCall>,
+}
+
+impl MeteredModel {
+    fn today(&self) -> NaiveDate {
+        self.meter.clock.now().date_naive()
+    }
+
+    fn count(&self, day: NaiveDate, change: impl FnOnce(&mut Usage)) {
+        let of = BudgetDay {
+            world: self.world.clone(),
+            day,
+        };
+        self.meter.count(of, self.model.name(), change);
+    }
+
+    /// Admits a call if the person's and the world's budgets allow it.
+    async fn admit(&self, request: &ModelRequest, tokens_in: u64) -> Result<Admission, ModelError> {
+        let people = &self.meter.people;
+        let mut request = request.clone();
+        let most = TokenCount::new(tokens_in, request.tokens_out_max.into());
+        let most = people.rules.spending_max(self.name(), most);
+        let person = match request.payer {
+            Some(account) => Some(people.admit(account, self.today(), most).await?),
+            None => None,
+        };
+        // Half of a JSON object is worth nothing.
+        if let Some(person) = person.as_ref().filter(|_| request.schema.is_none()) {
+            let left = people
+                .rules
+                .reply_tokens_max(self.name(), person.taken, tokens_in);
+            request.tokens_out_max = request.tokens_out_max.min(left);
+        }
+        let own_max = self.model.attempts_max().max(1);
+        let calls = request.attempts_max.unwrap_or(own_max).clamp(1, own_max);
+        let tokens = tokens_in + u64::from(request.tokens_out_max);
+        let ticket = self.budget.admit(calls.into(), tokens).await?;
+        request.attempts_max = Some(u32::try_from(ticket.calls).unwrap_or(calls));
+        Ok(Admission {
+            request,
+            ticket,
+            person,
+        })
+    }
+
+    fn failed(&self, day: NaiveDate, kind: &str) {
+        self.count(day, |usage| {
+            *usage.failures.entry(kind.to_owned()).or_default() += 1;
+        });
+    }
+}
+
+#[async_trait]
+impl Model for MeteredModel {
+    fn name(&self) -> &str {
+        self.model.name()
+    }
+
+    fn attempts_max(&self) -> u32 {
+        self.model.attempts_max()
+    }
+
+    fn habits(&self) -> ModelHabits {
+        self.model.habits()
+    }
+
+    async fn context_tokens(&self) -> Option<u32> {
+        self.model.context_tokens().await
+    }
+
+    async fn complete(
+        &self,
+        request: &ModelRequest,
+        sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Completion, ModelError> {
+        let tokens_in = request.tokens() as u64;
+        let count_refusal = |error: &ModelError| self.failed(self.today(), error.kind.as_str());
+        let admitted = self.admit(request, tokens_in).await;
+        let Admission {
+            request,
+            ticket,
+            person,
+        } = admitted.inspect_err(count_refusal)?;
+        let progress = PartialReply::default();
+        let mut call = MeteredCall {
+            metered: self,
+            ticket: Some(ticket),
+            person,
+            counting: None,
+            tokens_in,
+            progress: sink.is_some().then_some(&progress),
+        };
+        let asking = async {
+            match sink {
+                Some(sink) => {
+                    let progress = &progress;
+                    let mut counting = CountingSink { sink, progress };
+                    self.model.complete(&request, Some(&mut counting)).await
+                }
+                None => self.model.complete(&request, None).await,
+            }
+        };
+        let result = match &call.person {
+            Some(person) => tokio::select! {
+                result = asking => result,
+                never = person.keep_reserved() => match never {},
+            },
+            None => asking.await,
+        };
+        call.settle(&result);
+        if let Some(counting) = call.counting.take() {
+            // Wait so that the person's usage includes this answer, but not long if the store is unavailable.
+            let _ = tokio::time::timeout(COUNTED_WITHIN, counting).await;
+        }
+        result
+    }
+
+    fn fell_back(&self) {
+        self.count(self.today(), |usage| usage.fallbacks += 1);
+        counter!(metric::MODEL_FALLBACKS, "world" => self.world.to_string()).increment(1);
+    }
+}
+
+/// A call's progress so far.
+#[derive(Default)]
+struct PartialReply {
+    /// Requests after the first.
+    retries: AtomicU64,
+    /// The estimated tokens received.
+    tokens: AtomicU64,
+}
+
+/// Counts the pieces that it forwards.
+struct CountingSink<'a> {
+    sink: &'a mut dyn ReplySink,
+    progress: &'a PartialReply,
+}
+
+impl ReplySink for CountingSink<'_> {
+    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+        let tokens = estimate(piece) as u64;
+        self.progress.tokens.fetch_add(tokens, Ordering::Relaxed);
+        self.sink.take(piece)
+    }
+
+    fn restart(&mut self) -> bool {
+        let goes_on = self.sink.restart();
+        self.progress
+            .retries
+            .fetch_add(goes_on.into(), Ordering::Relaxed);
+        goes_on
+    }
+}
+
+/// A call in progress. If it is abandoned, it is charged for what has arrived so far. Without a sink it is charged
+/// its full reservation, because the provider may have received every request.
+struct MeteredCall<'a> {
+    metered: &'a MeteredModel,
+    ticket: Option<Ticket>,
+    person: Option<PersonCall>,
+    /// The task that writes the person's usage.
+    counting: Option<JoinHandle<()>>,
+    tokens_in: u64,
+    progress: Option<&'a PartialReply>,
+}
+
+impl MeteredCall<'_> {
+    fn settle(&mut self, result: &Result<Completion, ModelError>) {
+        let Some(ticket) = self.ticket.take() else {
+            return;
+        };
+        let metered = self.metered;
+        let (calls, spent) = match result {
+            Ok(completion) => {
+                metered.count(ticket.day, |usage| usage.latency.record(completion.elapsed));
+                (u64::from(completion.attempts).max(1), completion.spent)
+            }
+            Err(error) => {
+                metered.failed(ticket.day, error.kind.as_str());
+                metered.meter.note_failure(metered.name(), error);
+                let calls = u64::from(error.requests).min(ticket.calls);
+                (calls, error.spent)
+            }
+        };
+        let spent = capped(spent);
+        self.charge(ticket.day, calls, spent);
+        metered.budget.settle(&ticket, calls, spent.total());
+    }
+
+    /// Records requests, tokens and cost, the same for the world and for the person.
+    fn charge(&mut self, day: NaiveDate, calls: u64, tokens: TokenCount) {
+        let model = self.metered.name();
+        let rules = &self.metered.meter.people.rules;
+        let spent = rules.spending(model, calls, tokens);
+        self.metered.count(day, |usage| {
+            usage.calls += spent.calls;
+            usage.tokens += spent.tokens;
+            usage.cost_micros += spent.cost_micros;
+        });
+        if let (Some(person), Ok(runtime)) = (self.person.take(), Handle::try_current())
+            && (calls > 0 || tokens.total() > 0)
+        {
+            self.counting = Some(runtime.spawn(person.count(model.to_owned(), spent)));
+        }
+    }
+}
+
+impl Drop for MeteredCall<'_> {
+    fn drop(&mut self) {
+        let Some(ticket) = self.ticket.take() else {
+            return;
+        };
+        let (calls, tokens_out) = self.progress.map_or((1, 0), |progress| {
+            let retries = progress.retries.load(Ordering::Relaxed);
+            (1 + retries, progress.tokens.load(Ordering::Relaxed))
+        });
+        let tokens = TokenCount::new(self.tokens_in * calls, tokens_out);
+        let (spent_calls, spent_tokens) = match self.progress {
+            Some(_) => (calls, tokens.total()),
+            None => (
+                ticket.reserved.calls.max(1),
+                ticket.reserved.tokens.max(tokens.total()),
+            ),
+        };
+        let budget = &self.metered.budget;
+        budget.settle(&ticket, spent_calls, spent_tokens);
+        self.charge(ticket.day, calls, tokens);
+        self.metered.failed(ticket.day, "given_up");
+        // The client counts only the calls that it sees end.
+        token_metrics::count(self.metered.name(), tokens);
+    }
+}
+
+/// No count above [`TOKENS_MAX`], and no part above its whole.
+fn capped(tokens: TokenCount) -> TokenCount {
+    let read = tokens.read.min(TOKENS_MAX);
+    let written = tokens.written.min(TOKENS_MAX);
+    let cached = tokens.cached.min(read);
+    TokenCount {
+        read,
+        cached,
+        cache_written: tokens.cache_written.min(read - cached),
+        written,
+        reasoning: tokens.reasoning.min(written),
+    }
+}

@@ -1,0 +1,34 @@
+//! Who pays for the lines of a conversation among characters: the person who started it, if anybody did.
+
+use parlor_engine::{Plan, WordSource};
+use parlor_model::Conversation;
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+use uuid::Uuid;
+
+/// Names the payer in the prompts of a step in `conversation`.
+pub(super) async fn name_in(plan: &mut Plan, conversation: &Conversation, store: &dyn Store) {
+    let payer = find(conversation, store).await.unwrap_or_else(|error| {
+        tracing::warn!(%error, "who pays for a line is unknown, so its world alone does");
+        None
+    });
+    for line in &mut plan.lines {
+        if let WordSource::Prompt(prompt) = &mut line.words {
+            prompt.payer = prompt.payer.or(payer);
+        }
+    }
+}
+
+/// Gossip, and gossip about that, is paid like the conversation that it all came of.
+async fn find(conversation: &Conversation, store: &dyn Store) -> PortResult<Option<Uuid>> {
+    let mut started = conversation.id;
+    let mut parent = conversation.parent_id;
+    while let Some(id) = parent {
+        started = id;
+        parent = store
+            .conversation(id)
+            .await?
+            .and_then(|found| found.parent_id);
+    }
+    store.payer(started).await
+}

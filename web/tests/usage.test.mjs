@@ -1,0 +1,51 @@
+// What language models cost, on the page of operations.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { test } from 'node:test';
+import { answered, newcomer, say, sitDown } from './guest.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
+
+const SAID = 'This <b>model</b> is not available in your region.';
+const REPLY = {
+  choices: [{ message: { content: 'Good evening.' }, finish_reason: 'stop' }],
+  usage: { prompt_tokens: 1000, completion_tokens: 100, prompt_tokens_details: { cached_tokens: 800 } },
+};
+
+/** A provider that answers once, and then refuses. */
+async function provider(t) {
+  let calls = 0;
+  const server = createServer((request, response) => {
+    const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    if (!request.url.endsWith('/chat/completions')) return send(404, {});
+    return calls++ === 0 ? send(200, REPLY) : send(400, { error: { message: SAID } });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `openai:wren@http://127.0.0.1:${server.address().port}/v1`;
+}
+
+test('the operator sees what a world for people costs, and others are told that it is hidden', async (t) => {
+  const prices = { PARLOR_PRICES: '{"openai:wren" = {in = 2.0, out = 10.0, cache_read = 0.5}}' };
+  const server = await Server.start(['companions'], ['--no-start', '--llm', await provider(t)], { ...QUIET, ...prices });
+  t.after(() => server.end());
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const talk = await newcomer(browser, server);
+  await sitDown(talk);
+  for (const line of [1, 2]) {
+    await say(talk, 'Hello.');
+    await answered(talk, line);
+  }
+  await until('the failure is written', async () => (await server.get('/api/usage')).latestFailures.length > 0);
+  const usage = (page) => page.getByRole('region', { name: 'Language models' });
+
+  const near = await visit(browser, `${server.url}/ops`);
+  for (const name of ['800', '0.0018']) await usage(near).getByRole('cell', { name, exact: true }).waitFor();
+  await usage(near).getByText(SAID).waitFor();
+  assert.deepEqual(await faultsOf(near, 'ops-usage'), []);
+
+  const far = await visit(browser, `${server.url}/ops`, { extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.9' } });
+  await usage(far).getByText('hidden from you').waitFor();
+  assert.doesNotMatch(await usage(far).innerText(), /No model was asked|wren/);
+});
