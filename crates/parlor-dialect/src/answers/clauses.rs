@@ -56,9 +56,17 @@ pub(super) struct NamesAround<'a> {
 
 pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
     let own = words_of(names.own);
+    let line = tail(line, READ_BYTES_MAX);
+    // In "Oh, really?" the filler is all that is said.
+    let is_all_filler = without_address(words_of(line), &own).iter().all(opens);
+    let read = if is_all_filler {
+        all_words_of
+    } else {
+        words_of
+    };
     let mut clauses = Vec::new();
-    for part in tail(line, READ_BYTES_MAX).split_inclusive(CLAUSE_ENDS) {
-        let words = without_address(words_of(part), &own);
+    for part in line.split_inclusive(CLAUSE_ENDS) {
+        let words = without_address(read(part), &own);
         if words.is_empty() {
             // "You like jazz, Ross?"
             if let Some(TypedClause { kind, .. }) = clauses.last_mut().filter(|_| asks(part)) {
@@ -81,6 +89,12 @@ fn asks(part: &str) -> bool {
 
 /// The words of `text`, without fillers.
 pub(super) fn words_of(text: &str) -> Vec<TypedWord> {
+    let mut words = all_words_of(text);
+    words.retain(|word| !ENGLISH.fillers.contains(&word.plain));
+    words
+}
+
+fn all_words_of(text: &str) -> Vec<TypedWord> {
     let mut words = Vec::new();
     for written in text.split_whitespace() {
         let written = written.trim_matches(|c: char| !c.is_alphanumeric() && c != '&');
@@ -89,7 +103,8 @@ pub(super) fn words_of(text: &str) -> Vec<TypedWord> {
         let spellings = &ENGLISH.spellings;
         if let Some(spelled) = spellings.get(&lower).or_else(|| spellings.get(&plain)) {
             words.extend(spelled.split(' ').map(TypedWord::plain));
-        } else if !plain.is_empty() && !ENGLISH.fillers.contains(&plain) {
+        } else if !plain.is_empty() {
+            let plain = ENGLISH.meant_by(&plain).unwrap_or(&plain).to_owned();
             let written = written.to_owned();
             words.push(TypedWord { plain, written });
         }
@@ -161,11 +176,12 @@ fn is_introduction(words: &[TypedWord]) -> bool {
     })
 }
 
+fn opens(word: &TypedWord) -> bool {
+    ENGLISH.openers.contains(&word.plain) || ENGLISH.greetings.contains(&word.plain)
+}
+
 fn clause(mut words: Vec<TypedWord>, has_mark: bool, names: &NamesAround<'_>) -> TypedClause {
-    let opens = |word: &&TypedWord| {
-        ENGLISH.openers.contains(&word.plain) || ENGLISH.greetings.contains(&word.plain)
-    };
-    let count = words.iter().take_while(opens).count();
+    let count = words.iter().take_while(|word| opens(word)).count();
     let openers = words.drain(..count).map(|word| word.plain).collect();
     let mut other = None;
     let mut seen = Vec::with_capacity(words.len());

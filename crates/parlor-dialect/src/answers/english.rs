@@ -11,6 +11,8 @@ pub(super) static ENGLISH: LazyLock<English> =
 
 /// What stands for another character's name in the text that patterns see.
 pub(super) const SOMEBODY: &str = "SOMEBODY";
+/// A shorter word with one other letter is too often another word: "brother", "bother".
+const LONG_WORD_BYTES_MIN: usize = 8;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -22,8 +24,33 @@ pub(super) struct English {
     #[serde(deserialize_with = "one_pattern")]
     pub(super) asks: Regex,
     pub(super) spellings: HashMap<String, String>,
+    often_mistyped: Vec<String>,
     pub(super) same: HashMap<String, String>,
     pub(super) forms: Vec<ClauseForm>,
+}
+
+impl English {
+    /// The word that `typed` is a slip for.
+    pub(super) fn meant_by(&self, typed: &str) -> Option<&str> {
+        let mut words = self.often_mistyped.iter().map(String::as_str);
+        if words.clone().any(|word| word == typed) {
+            return None;
+        }
+        words.find(|word| is_slip(typed.as_bytes(), word.as_bytes()))
+    }
+}
+
+/// True if two neighbouring letters are swapped, or a long word has one letter wrong, missing or too many.
+fn is_slip(typed: &[u8], word: &[u8]) -> bool {
+    let is_long = word.len() >= LONG_WORD_BYTES_MIN;
+    let same = typed.iter().zip(word).take_while(|(a, b)| a == b).count();
+    match (&typed[same..], &word[same..]) {
+        ([a, b, rest @ ..], [c, d, end @ ..]) if a == d && b == c && rest == end => true,
+        ([_, rest @ ..], right @ [_, end @ ..]) if is_long => {
+            rest == end || rest == right || typed[same..] == *end
+        }
+        _ => false,
+    }
 }
 
 /// The ways to say one thing.
@@ -32,6 +59,8 @@ pub(super) struct English {
 pub(super) struct ClauseForm {
     /// A shared question, or `and-you`.
     pub(super) means: String,
+    /// The wider question that is answered by a speaker who has no answer to `means`.
+    pub(super) otherwise: Option<String>,
     /// `None`: as a question or as a statement.
     pub(super) when: Option<ClauseKind>,
     /// What about the person is told or asked for.
@@ -40,6 +69,9 @@ pub(super) struct ClauseForm {
     /// True if what follows the match is often not a name.
     #[serde(default)]
     pub(super) is_unsure: bool,
+    /// True if it asks for more than the plain answer: "Do you like your job?"
+    #[serde(default)]
+    pub(super) is_further: bool,
     #[serde(deserialize_with = "any_pattern")]
     pub(super) patterns: Regex,
 }
@@ -69,8 +101,10 @@ mod tests {
     #[test]
     fn every_form_means_a_question_that_a_world_can_answer() {
         for form in &ENGLISH.forms {
-            let is_shared = SHARED_QUESTIONS.iter().any(|(name, _)| *name == form.means);
-            assert!(is_shared || form.means == "and-you", "{}", form.means);
+            for means in form.otherwise.iter().chain([&form.means]) {
+                let is_shared = SHARED_QUESTIONS.iter().any(|(name, _)| name == means);
+                assert!(is_shared || means == "and-you", "{means}");
+            }
         }
     }
 }

@@ -8,6 +8,13 @@ use parlor_model::name::NAME_CHARS_MAX;
 /// A clause of more words says more than its opener does: "hey, the roof is leaking".
 pub(super) const PASSING_WORDS_MAX: usize = 2;
 const NAME_WORDS_MAX: usize = 2;
+const TOPIC_WORDS_MAX: usize = 3;
+/// Words that can't be said back as the name of a thing: "do you like to dance", "do you like my hat".
+#[rustfmt::skip] // one word a line would be half a page
+const NOT_IN_TOPICS: [&str; 20] = [
+    "i", "me", "my", "you", "your", "it", "that", "this", "them", "him", "her", "to", "or", "is", "are", "when", "what",
+    "where", "how", "here",
+];
 const ADJECTIVE_ENDINGS: [&str; 9] = [
     "ing", "ed", "ful", "ous", "ish", "ive", "less", "ble", "ent",
 ];
@@ -16,6 +23,18 @@ pub(super) struct ClauseMeaning {
     pub(super) form: &'static ClauseForm,
     /// The name that the person gives.
     pub(super) name: Option<String>,
+    /// The thing whose liking is asked about.
+    pub(super) topic: Option<Vec<TypedWord>>,
+}
+
+impl ClauseMeaning {
+    fn of(form: &'static ClauseForm) -> Self {
+        Self {
+            form,
+            name: None,
+            topic: None,
+        }
+    }
 }
 
 /// The first form that a clause has, among those that are `wanted`.
@@ -27,17 +46,18 @@ pub(super) fn meaning(
     let mut fitting = forms().filter(|form| form.when.is_none_or(|kind| kind == clause.kind));
     let of_words = fitting.find_map(|form| {
         let found = form.patterns.find(&clause.text)?;
-        if form.means != "introduced" {
-            return Some(ClauseMeaning { form, name: None });
-        }
         let before = clause.text[..found.end()].split_whitespace().count();
         let after = clause.words.get(before..)?;
-        let name = if form.is_unsure {
-            likely_name(after, clause.text.starts_with("i am "))
-        } else {
-            name_in(after)
-        };
-        name.is_some().then_some(ClauseMeaning { form, name })
+        let mut meant = ClauseMeaning::of(form);
+        match form.means.as_str() {
+            "introduced" if form.is_unsure => {
+                meant.name = Some(likely_name(after, clause.text.starts_with("i am "))?);
+            }
+            "introduced" => meant.name = Some(name_in(after)?),
+            "taste" | "favourite" => meant.topic = Some(topic_in(after)?),
+            _ => {}
+        }
+        Some(meant)
     });
     let is_passing = match clause.kind {
         ClauseKind::Asked => clause.words.is_empty(),
@@ -45,10 +65,21 @@ pub(super) fn meaning(
     };
     let of_opener = || {
         let openers = || clause.openers.iter().filter(|_| is_passing);
-        let form = forms().find(|form| openers().any(|it| form.patterns.is_match(it)))?;
-        Some(ClauseMeaning { form, name: None })
+        let may_fit = |form: &&ClauseForm| {
+            form.when != Some(ClauseKind::Asked) || clause.kind == ClauseKind::Asked
+        };
+        let mut forms = forms().filter(may_fit);
+        let form = forms.find(|form| openers().any(|it| form.patterns.is_match(it)))?;
+        Some(ClauseMeaning::of(form))
     };
     of_words.or_else(of_opener)
+}
+
+/// The rest of a clause, if it is the name of a thing.
+fn topic_in(words: &[TypedWord]) -> Option<Vec<TypedWord>> {
+    let is_plain = |word: &TypedWord| !NOT_IN_TOPICS.contains(&word.plain.as_str());
+    let is_short = (1..=TOPIC_WORDS_MAX).contains(&words.len());
+    (is_short && words.iter().all(is_plain)).then(|| words.to_vec())
 }
 
 /// The name that `words` begin with, where one is expected.

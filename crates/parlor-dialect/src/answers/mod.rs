@@ -19,21 +19,25 @@ use foldhash::HashMap;
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::world::answers::ScriptedAnswers;
-use parlor_model::{Character, ChatTask, CrisisHelp, Origin, Pain, Prompt, Purpose, Slug, World};
+use parlor_model::{
+    Character, ChatTask, CrisisHelp, Dice, Origin, Pain, Prompt, Purpose, Slug, World,
+};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
-use points::{HeardLine, LinePoint};
+use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// A sentence is said this often in a talk, and no more while there is another.
 const SAID_MAX: usize = 2;
 /// Sentences with fewer words may come as often as they like: "And you?"
 const SENTENCE_WORDS_MIN: usize = 3;
-/// Lines that ask nothing about the speaker, so that everybody's answers suit them as well as their own.
+/// Lines that ask nothing about the speaker, so that everybody's answers suit them when their own are used up.
 #[rustfmt::skip] // one word a line would be half a page
-const SMALL_TALK: [&str; 19] = [
+const SMALL_TALK: [&str; 28] = [
     "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
-    "introduced", "told", "remembered", "not-told", "no-name", "again", "unknown", "listening",
+    "introduced", "told", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
+    "really", "why", "more", "offer", "taste", "favourite", "opinion",
 ];
 
 /// A world's answers, and what they need to know about its cast.
@@ -154,9 +158,12 @@ impl AnswerBook {
         values.extend(point.given.clone());
         let values: Vec<_> = values.iter().map(|(it, words)| (*it, &**words)).collect();
         let mut roll = prompt.dice.roll(&format!("answers/{}", point.question));
+        let is_about_speaker = ABOUT_THE_SPEAKER.contains(&point.question.as_str());
+        let lifelong = Dice::new(0, Uuid::nil());
         let mut best = None;
         for (rank, (rules, delay)) in self.choices(point, prompt).into_iter().enumerate() {
-            for rule in rules.iter().filter(|rule| is_whole(rule, &values, prompt)) {
+            let whole = rules.iter().filter(|rule| is_whole(rule, &values, prompt));
+            for (place, rule) in (0..).zip(whole) {
                 let Some(text) = Grammar::fill(rule, prompt, &values, &mut roll) else {
                     continue;
                 };
@@ -166,7 +173,17 @@ impl AnswerBook {
                     text
                 };
                 let times = times_said(&text, prompt);
-                let order = (times >= SAID_MAX, times + delay, rank, roll.bits());
+                let turn = match (is_about_speaker, rank) {
+                    // The first answer is the plain one, and the others add to it.
+                    (true, 0) if place == 0 && point.is_further => u64::MAX,
+                    (true, 0) => place,
+                    // Who has no answers of their own keeps to one life, and their neighbour to another.
+                    (true, _) => lifelong
+                        .roll(&format!("{}/{rule}", prompt.speaker.slug))
+                        .bits(),
+                    (false, _) => roll.bits(),
+                };
+                let order = (times >= SAID_MAX, times + delay, rank, turn);
                 if best.as_ref().is_none_or(|(least, _)| order < *least) {
                     best = Some((order, text));
                 }
@@ -184,7 +201,7 @@ impl AnswerBook {
         let (question, me) = (point.question.as_str(), &*prompt.speaker);
         let (own, common) = (self.own(question, me), self.answers.everybody.to(question));
         if SMALL_TALK.contains(&question) {
-            return vec![(own, 0), (common, 0)];
+            return vec![(own, 0), (common, SAID_MAX)];
         }
         let common = if own.is_empty() { common } else { &[] };
         let again = [self.own("again", me), self.answers.everybody.to("again")];

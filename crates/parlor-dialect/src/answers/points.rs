@@ -1,10 +1,10 @@
 //! The points of a person's line that call for an answer.
 
-use super::AnswerBook;
-use super::clauses::{NamesAround, TypedClause, clauses, words_of};
+use super::clauses::{NamesAround, TypedClause, TypedWord, clauses, words_of};
 use super::english::{ClauseForm, ClauseKind};
 use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning, name_in};
 use super::told::{ToldSoFar, said_back, stems};
+use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::world::answers::{ABOUT, TOLD};
@@ -13,12 +13,17 @@ use parlor_model::{Prompt, PromptLine};
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
 /// What is answered only in a line that says nothing else.
-const PASSING: [&str; 3] = ["hello", "laugh", "okay"];
+const PASSING: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
 /// The answers that are searched for the words of a question, in this order.
-const ABOUT_THE_SPEAKER: [&str; 9] = [
-    "work", "who", "family", "love", "food", "likes", "pets", "home", "friends",
+pub(super) const ABOUT_THE_SPEAKER: [&str; 10] = [
+    "work", "who", "family", "love", "food", "likes", "pets", "home", "friends", "doing",
+];
+/// The answers that are searched for the thing in "Do you like ..?", in this order.
+const ABOUT_TASTES: [&str; 12] = [
+    "likes", "dislikes", "food", "drink", "music", "books", "films", "sport", "pets", "fear",
+    "home", "travel",
 ];
 /// A shorter word is too common to choose an answer by.
 const TELLING_BYTES_MIN: usize = 5;
@@ -30,6 +35,8 @@ pub(super) struct LinePoint {
     pub(super) question: String,
     /// A symbol that the answer may use, and its words.
     pub(super) given: Option<(&'static str, String)>,
+    /// True if an answer that adds to the plain one fits better.
+    pub(super) is_further: bool,
 }
 
 impl LinePoint {
@@ -37,6 +44,7 @@ impl LinePoint {
         Self {
             question: question.to_owned(),
             given: None,
+            is_further: false,
         }
     }
 
@@ -132,7 +140,12 @@ impl<'a> HeardLine<'a> {
             }
         }
         if !is_question_met && left.iter().any(|it| it.kind == ClauseKind::Asked) {
-            points.push(LinePoint::of("unknown"));
+            let is_personal = self.is_about_speaker() && self.has("unwritten");
+            points.push(LinePoint::of(if is_personal {
+                "unwritten"
+            } else {
+                "unknown"
+            }));
         }
         let is_passing = |point: &LinePoint| PASSING.contains(&point.question.as_str());
         let says_more = left.iter().any(|it| it.words.len() > PASSING_WORDS_MAX);
@@ -143,6 +156,10 @@ impl<'a> HeardLine<'a> {
         }
         if points.iter().any(|point| point.question == "good-night") {
             points.retain(|point| point.question != "goodbye");
+        }
+        if points.iter().any(|point| point.question == "bad-day") {
+            // What comes with a worry is not said back with a joke.
+            points.retain(|point| point.question != "told");
         }
         if points.len() > 1 {
             // "Sorry, I have to go" asks for no forgiveness.
@@ -170,9 +187,12 @@ impl<'a> HeardLine<'a> {
         if let Some(own) = own.filter(|_| !ABOUT_THE_PERSON.contains(&means)) {
             return Some(LinePoint::of(own));
         }
-        let Some(ClauseMeaning { form, name }) = meant else {
+        let Some(ClauseMeaning { form, name, topic }) = meant else {
             return self.by_words(clause);
         };
+        if let Some(topic) = topic {
+            return self.about_topic(form, clause, &topic);
+        }
         Some(match form.means.as_str() {
             "and-you" => LinePoint::of(self.handed_back()),
             "introduced" => LinePoint::with("introduced", "you", name?),
@@ -182,9 +202,63 @@ impl<'a> HeardLine<'a> {
                 none if none.is_empty() => self.not_told(form),
                 told => LinePoint::with("remembered", TOLD, told.join(" and ")),
             },
-            "good-night" if !self.has("good-night") => LinePoint::of("goodbye"),
-            question => LinePoint::of(question),
+            "more" => self.continued().or_else(|| self.answerable(form))?,
+            _ => self.answerable(form).or_else(|| self.by_words(clause))?,
         })
+    }
+
+    /// What a form means, or else the wider question, if the speaker can answer it.
+    fn answerable(&self, form: &ClauseForm) -> Option<LinePoint> {
+        let mut questions = std::iter::once(&form.means).chain(&form.otherwise);
+        Some(LinePoint {
+            is_further: form.is_further,
+            ..LinePoint::of(questions.find(|it| self.has(it))?)
+        })
+    }
+
+    /// The question of the person's line before, if the speaker has more to say to it.
+    fn continued(&self) -> Option<LinePoint> {
+        let asked = self
+            .before
+            .iter()
+            .rfind(|it| it.kind == ClauseKind::Asked)?;
+        let question = &meaning(asked, |_| true)?.form.means;
+        let own = self.book.own(question, &self.prompt.speaker);
+        let has_more = own.iter().any(|it| times_said(it, self.prompt) == 0);
+        let goes_on = has_more && ABOUT_THE_SPEAKER.contains(&question.as_str());
+        goes_on.then(|| LinePoint::of(question))
+    }
+
+    /// "Do you like jazz?" gets an answer that mentions jazz, before one that admits to having no view.
+    fn about_topic(
+        &self,
+        form: &ClauseForm,
+        clause: &TypedClause,
+        topic: &[TypedWord],
+    ) -> Option<LinePoint> {
+        let thing = stems(topic).last();
+        let mentioning = || self.answer_with(&ABOUT_TASTES, |stem| Some(stem) == thing);
+        let known = || mentioning().or_else(|| self.liked(clause));
+        if let Some(known) = (form.means == "taste").then(known).flatten() {
+            return Some(known);
+        }
+        if !self.has(&form.means) {
+            return self.answerable(form).or_else(|| self.by_words(clause));
+        }
+        let words: Vec<_> = topic.iter().map(|word| word.written.as_str()).collect();
+        Some(LinePoint::with(&form.means, "topic", words.join(" ")))
+    }
+
+    /// The first of `questions` to which the speaker's first answer has a wanted word.
+    fn answer_with(
+        &self,
+        questions: &[&str],
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Option<LinePoint> {
+        let has_word = |answer: &String| stems(&words_of(answer)).any(&is_wanted);
+        let first = |question: &str| self.book.own(question, &self.prompt.speaker).first();
+        let found = questions.iter().find(|it| first(it).is_some_and(has_word));
+        found.map(|question| LinePoint::of(question))
     }
 
     fn not_told(&self, form: &ClauseForm) -> LinePoint {
@@ -212,14 +286,9 @@ impl<'a> HeardLine<'a> {
         if !says_you(clause) && wanted.len() != 1 {
             return None;
         }
-        let has_word = |answer: &String| {
-            stems(&words_of(answer)).any(|it| it.len() >= TELLING_BYTES_MIN && wanted.contains(&it))
-        };
-        let own = |question: &str| self.book.own(question, &self.prompt.speaker);
-        let question = ABOUT_THE_SPEAKER
-            .into_iter()
-            .find(|it| own(it).iter().any(has_word));
-        question.map(LinePoint::of).or_else(|| self.liked(clause))
+        let is_wanted = |stem: &str| stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem);
+        let found = self.answer_with(&ABOUT_THE_SPEAKER, is_wanted);
+        found.or_else(|| self.liked(clause))
     }
 
     /// A question that names something the speaker likes.
@@ -247,7 +316,7 @@ impl<'a> HeardLine<'a> {
                 ("good-day" | "bad-day", _) => Some("how-are-you"),
                 ("told", Some("origin")) => Some("home"),
                 ("told", subject) => subject.or(Some("unknown")),
-                _ => None,
+                (_, subject) => subject,
             }
         });
         question.unwrap_or("how-are-you")

@@ -5,10 +5,37 @@ use futures::executor::block_on;
 use parlor_dialect::registry;
 use parlor_model::world::answers::SHARED_QUESTIONS;
 use parlor_model::{Dice, Prompt, Purpose, World};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
 const CAST: &str = "[[characters]]\nname = \"Ross\"\nlikes = [\"old maps\"]\n[[characters]]\nname = \"Rachel Green\"\n";
+
+/// What every bundled character answers in words of its own.
+const STRANGERS_ASK: [&str; 23] = [
+    "Hello!",
+    "My name is Nora.",
+    "I live in Lisbon.",
+    "Who are you?",
+    "How are you?",
+    "What are you doing?",
+    "How old are you?",
+    "What do you do?",
+    "Why?",
+    "Where do you live?",
+    "Do you have a family?",
+    "Are you married?",
+    "Who are your friends?",
+    "What do you like?",
+    "What is your favourite food?",
+    "What are you afraid of?",
+    "Tell me a joke.",
+    "Where do I live?",
+    "What is the capital of Peru?",
+    "Why is ice slippery?",
+    "Have you ever won a raffle?",
+    "The roof is leaking again.",
+    "Good night!",
+];
 
 /// A world in which each answer is the name of its question.
 fn labelled(dialect: &str) -> World {
@@ -16,6 +43,7 @@ fn labelled(dialect: &str) -> World {
         "told" | "remembered" => format!("{name} = [\"<{name} #told#>\"]\n"),
         "introduced" => format!("{name} = [\"<{name} #you#>\"]\n"),
         "opinion" => format!("{name} = [\"<{name} #other#>\"]\n"),
+        "taste" | "favourite" => format!("{name} = [\"<{name} #topic#>\"]\n"),
         _ => format!("{name} = [\"<{name}>\"]\n"),
     };
     let answers: String = SHARED_QUESTIONS.iter().map(answer).collect();
@@ -75,6 +103,51 @@ fn a_question_is_recognised_however_it_is_typed() {
         ("Hello, the roof is leaking again.", "<listening>"),
         ("🙂", "<listening>"),
     ]);
+}
+
+#[test]
+fn slips_follow_ups_and_tastes_are_recognised() {
+    assert_answers(&[
+        ("do you have a girlfreind", "<love>"),
+        ("waht is your favourit colour", "<colour>"),
+        ("Do you bother?", "<unwritten>"),
+        ("Where do you live?|why?", "<why>"),
+        ("Where do you live?|oh really", "<really>"),
+        ("Where do you live?|is it big", "<more>"),
+        ("Where do you live?|ok and then?", "<more>"),
+        ("ok then", "<okay>"),
+        ("me too", "<same>"),
+        ("not much, you?", "<doing>"),
+        ("I'm scared of moths.|what about you", "<fear>"),
+        ("do you like coffee", "<drink>"),
+        ("do you like Swedish jazz", "<taste Swedish jazz>"),
+        ("do you like to knit", "<unwritten>"),
+        ("whats your fav season", "<favourite season>"),
+        ("want some cake?", "<offer>"),
+        ("is it raining", "<weather>"),
+    ]);
+}
+
+#[test]
+fn a_character_adds_to_its_answer_and_falls_back_on_a_wider_question() {
+    let own = "work = [\"Pianos.\", \"Since May.\"]\nfood = [\"Soup.\"]\nmusic = [\"Jazz, loud.\"]";
+    let common = "more = [\"That is all.\"]\nunknown = [\"No idea.\"]";
+    let world = load(&format!(
+        "[world]\nname = \"w\"\n[answers]\n{common}\n{CAST}[characters.answers]\n{own}"
+    ))
+    .unwrap_or_else(|problems| panic!("{problems}"));
+    let rows = [
+        ("what do you do", "Pianos."),
+        ("tell me more", "Since May."),
+        ("tell me more", "That is all."),
+        ("what do you drink", "Soup."),
+        ("do you like jazz", "Jazz, loud."),
+        ("do you like moths", "No idea."),
+    ];
+    let said = talk(&world, "rachel-green", &rows.map(|(line, _)| line));
+    assert_eq!(said, rows.map(|(_, answer)| answer));
+    let further = talk(&world, "rachel-green", &["how long have you worked there"]);
+    assert_eq!(further, ["Since May."]);
 }
 
 #[test]
@@ -157,6 +230,55 @@ fn no_sentence_comes_three_times_in_a_talk() {
             assert!(times.is_empty(), "{}: {times:?}", character.name);
         }
     }
+}
+
+#[test]
+fn no_two_bundled_characters_give_a_stranger_the_same_sentence() {
+    for name in ["friends", "companions", "hogwarts", "chatlings"] {
+        let world = bundled(name);
+        let mut speakers: HashMap<String, &str> = HashMap::new();
+        let mut shared = Vec::new();
+        for (at, character) in world.cast.iter().enumerate() {
+            let other = &world.cast[(at + 1) % world.cast.len()].name;
+            let opinion = format!("What do you think of {other}?");
+            let mut lines = STRANGERS_ASK.to_vec();
+            lines.push(&opinion);
+            let said = talk(&world, character.slug.as_str(), &lines).join(" ");
+            let said = said.replace(other.as_str(), "somebody");
+            for sentence in said.split(['.', '!', '?']).map(str::trim) {
+                // What the person told is said back in their own words.
+                if sentence.split(' ').count() < 5 || sentence.ends_with("ou live in Lisbon") {
+                    continue;
+                }
+                let first = *speakers.entry(sentence.into()).or_insert(&character.name);
+                if first != character.name.as_str() {
+                    shared.push(format!("{first} and {}: {sentence}", character.name));
+                }
+            }
+        }
+        assert_eq!(shared, [""; 0]);
+    }
+}
+
+#[test]
+fn bots_differ_in_what_they_say_of_themselves_and_each_keeps_to_its_own() {
+    let source = std::fs::read_to_string(worlds().join("chatter.toml")).unwrap();
+    let chatter: toml::Table = source.parse().unwrap();
+    let answers = toml::Table::from_iter([("answers".to_owned(), chatter["answers"].clone())]);
+    let names = ["abc123", "def456", "ghi789", "jkl012", "mno345", "pqr678"];
+    let cast = names.map(|name| format!("[[characters]]\nname = \"{name}\"\n"));
+    let world = load(&format!(
+        "[world]\nname = \"w\"\n{answers}{}",
+        cast.concat()
+    ))
+    .unwrap();
+    let homes = names.map(|name| {
+        let at_once = talk(&world, name, &["Where do you live?"]).pop();
+        let later = talk(&world, name, &["Hi!", "where do u live"]).pop();
+        assert_eq!(at_once, later);
+        at_once
+    });
+    assert!(homes.iter().collect::<HashSet<_>>().len() > 2, "{homes:?}");
 }
 
 #[test]
