@@ -46,6 +46,7 @@ mod moving;
 mod nasty;
 mod newcomers;
 mod openai;
+mod openai_model;
 mod opening;
 mod ops;
 mod outages;

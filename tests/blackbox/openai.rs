@@ -1,14 +1,14 @@
 //! The binary, as seen by a client of the OpenAI API.
 
 use parlor_blackbox::{Answer, Api, SOON, Scratch, Setting, until, within};
-use parlor_dialect::llm::Provider;
+use parlor_dialect::llm::{ModelSpec, Provider};
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-const CHAT: &str = "/v1/chat/completions";
+pub(crate) const CHAT: &str = "/v1/chat/completions";
 
-async fn ask(api: &Api, path: &str, key: Option<&str>, body: Option<&Value>) -> Answer {
+pub(crate) async fn ask(api: &Api, path: &str, key: Option<&str>, body: Option<&Value>) -> Answer {
     let method = if body.is_some() {
         Method::POST
     } else {
@@ -33,7 +33,7 @@ async fn ask(api: &Api, path: &str, key: Option<&str>, body: Option<&Value>) -> 
 }
 
 /// Says something to Ross.
-fn to_ross(world: &str, text: &str) -> Value {
+pub(crate) fn to_ross(world: &str, text: &str) -> Value {
     json!({
         "model": format!("{world}/ross"),
         "messages": [{ "role": "user", "content": text }],
@@ -41,7 +41,7 @@ fn to_ross(world: &str, text: &str) -> Value {
 }
 
 /// The words of a stream that came to its end.
-fn told(stream: &str) -> String {
+pub(crate) fn told(stream: &str) -> String {
     let mut frames: Vec<_> = stream.split_terminator("\n\n").collect();
     assert_eq!(frames.pop(), Some("data: [DONE]"), "{stream}");
     let words = frames.iter().map(|frame| {
@@ -57,6 +57,10 @@ fn told(stream: &str) -> String {
 
 /// Puts `[llm]` into the world and names this provider's model in the settings.
 fn with_model(scratch: &Scratch, provider: &FakeProvider, llm: &str) {
+    with_model_of(scratch, &provider.spec(Provider::OpenAi, "gpt-test"), llm);
+}
+
+pub(crate) fn with_model_of(scratch: &Scratch, spec: &ModelSpec, llm: &str) {
     let file = &scratch.world.source;
     let world = std::fs::read_to_string(file).unwrap();
     let model = format!(
@@ -69,14 +73,13 @@ fn with_model(scratch: &Scratch, provider: &FakeProvider, llm: &str) {
         .replacen("name = \"Ross\"", persona, 1)
         .replace("window = 5", "window = 5\nrecall = 2");
     std::fs::write(file, world).unwrap();
-    let spec = provider.spec(Provider::OpenAi, "gpt-test");
     std::fs::write(
         scratch.dir().join("parlor.toml"),
         format!("llm = \"{spec}\"\n"),
     )
     .unwrap();
-    let key = format!("OPENAI_API_KEY={FAKE_KEY}\n");
-    std::fs::write(scratch.dir().join(".env"), key).unwrap();
+    let keys = Provider::ALL.map(|of| format!("{}={FAKE_KEY}\n", of.key_variable()));
+    std::fs::write(scratch.dir().join(".env"), keys.concat()).unwrap();
 }
 
 #[tokio::test]

@@ -2,12 +2,13 @@
 
 use crate::gibberish::Gibberish;
 use crate::llm::dialect::LlmDialect;
+use crate::llm::tools::is_for_client;
 use async_trait::async_trait;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
 use parlor_model::{Character, ConversationId, Prompt};
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
-use parlor_ports::error::{PortError, PortResult};
+use parlor_ports::error::{ModelObjection, PortError, PortResult};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -76,6 +77,7 @@ impl DialectWithFallback {
                 };
                 Ok(Utterance { text, ..said })
             }
+            Err(error) if is_for_client(&error, prompt) => Err(error),
             Err(error)
                 if !prompt.crisis.is_mentioned()
                     && (error.is_retryable() || self.fallback.is_none()) =>
@@ -84,8 +86,11 @@ impl DialectWithFallback {
             }
             Err(error) => {
                 self.warn(&error);
-                let (said, trouble) = (self.fall_back(prompt, true).await?, Some(error.state()));
-                Ok(Utterance { trouble, ..said })
+                Ok(Utterance {
+                    trouble: Some(error.state()),
+                    is_filtered: error.objection() == Some(ModelObjection::Filtered),
+                    ..self.fall_back(prompt, true).await?
+                })
             }
         }
     }

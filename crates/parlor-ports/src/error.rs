@@ -26,8 +26,6 @@ pub enum ModelObjection {
     Form,
     /// A content filter withheld the reply.
     Filtered,
-    /// The client's limit was reached before anything was said.
-    OutOfTokens,
 }
 
 impl PortError {

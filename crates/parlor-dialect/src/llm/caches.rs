@@ -5,6 +5,7 @@
 
 use super::model::{CacheMark, ModelRequest, PromptTurn, TurnRole};
 use super::spec::{NamedModel, Provider};
+use super::tools;
 use serde_json::{Value, json};
 
 /// Both providers write at four marks. One ends the system text. The others end the latest turns of people, because
@@ -69,7 +70,7 @@ pub(super) fn add_marks(body: &mut Value, request: &ModelRequest, model: &NamedM
     let Some(mark) = request.cache_mark else {
         return;
     };
-    let mut messages = marked_turns(&request.turns, mark, style);
+    let mut messages = marked_turns(&request.turns, mark, style, model.provider());
     if !request.system.is_empty() {
         let system = json!([style.marked(&request.system)]);
         match model.provider() {
@@ -80,9 +81,17 @@ pub(super) fn add_marks(body: &mut Value, request: &ModelRequest, model: &NamedM
     body["messages"] = messages.into();
 }
 
-fn marked_turns(turns: &[PromptTurn], mark: CacheMark, style: MarkStyle) -> Vec<Value> {
+fn marked_turns(
+    turns: &[PromptTurn],
+    mark: CacheMark,
+    style: MarkStyle,
+    provider: Provider,
+) -> Vec<Value> {
     let mut marks_left = MARKED_TURNS_MAX;
     let latest_first = turns.iter().enumerate().rev().map(|(index, turn)| {
+        if !turn.uses.is_empty() {
+            return tools::raw_messages(turn, provider);
+        }
         let lasting_bytes = match index.cmp(&mark.turn) {
             std::cmp::Ordering::Less => turn.text.len(),
             std::cmp::Ordering::Equal => mark.bytes,
@@ -96,11 +105,11 @@ fn marked_turns(turns: &[PromptTurn], mark: CacheMark, style: MarkStyle) -> Vec<
             parts = vec![style.marked(lasting)];
             parts.extend((!passing.trim().is_empty()).then(|| plain(passing)));
         }
-        json!({ "role": turn.role, "content": parts })
+        vec![json!({ "role": turn.role, "content": parts })]
     });
     let mut messages: Vec<_> = latest_first.collect();
     messages.reverse();
-    messages
+    messages.into_iter().flatten().collect()
 }
 
 fn plain(text: &str) -> Value {

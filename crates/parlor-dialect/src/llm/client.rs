@@ -346,6 +346,7 @@ impl ModelCall<'_> {
             tokens: reply.tokens,
             spent,
             text: reply.text,
+            calls: reply.calls,
             is_cut: reply.is_cut,
             attempts: self.requests,
             elapsed: self.started.elapsed(),

@@ -8,7 +8,7 @@ use parlor_model::json_schema::Validator;
 use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::Value;
 
-use super::call::Call;
+use super::call::{Call, unfenced};
 use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole};
 use super::prompt::PromptLimits;
 
@@ -99,42 +99,4 @@ fn read(reply: &str, schema: &Validator<'_>, question: &DecisionRequest) -> Resu
 fn is_plain(place: &str) -> bool {
     let usual = |c: char| c.is_ascii_alphanumeric() || "/_-".contains(c);
     place.len() <= 100 && place.chars().all(usual)
-}
-
-/// A reply's JSON, without a code fence around it.
-fn unfenced(text: &str) -> &str {
-    let Some((_, fenced)) = text.split_once("```") else {
-        return text;
-    };
-    if text.starts_with('{') {
-        return text;
-    }
-    let inside = fenced.split("```").next().unwrap_or(fenced);
-    // The language follows the opening fence: ```json
-    let word_end = inside
-        .find(|c: char| !c.is_ascii_alphanumeric())
-        .unwrap_or(0);
-    inside[word_end..].trim()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn json_is_found_in_a_fence_and_behind_thoughts() {
-        for reply in [
-            "{\"a\":1}",
-            "  {\"a\":1}\n",
-            "```json\n{\"a\":1}\n```",
-            "```\n{\"a\":1}\n```",
-            "```{\"a\":1}```",
-            "Here you are:\n```json\n{\"a\":1}\n```\nAnything else?",
-            "<think>well {</think>\n{\"a\":1}",
-        ] {
-            assert_eq!(unfenced(reply), "{\"a\":1}", "{reply}");
-        }
-        assert_eq!(unfenced("{\"a\":\"```\"}"), "{\"a\":\"```\"}");
-        assert_eq!(unfenced("```"), "");
-    }
 }

@@ -6,11 +6,14 @@ use super::decide::Decider;
 use super::model::{Model, ModelError, ModelFault, ModelRequest};
 use super::models::{ModelRefusal, Models};
 use super::prompt::chat::ChatLayout;
+use super::prompt::client::ClientLayout;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request};
 use super::tokens::head;
+use super::tools;
 pub use super::trial::try_out;
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use parlor_model::client::ReplyForm;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
 use parlor_model::{ChatTask, Name};
@@ -123,7 +126,10 @@ impl LlmDialect {
         };
         let said = self.ask(&**model, prompt, pieces).await;
         let said = said.map_err(|error| self.failed(error, prompt));
-        if said.as_ref().is_err_and(|error| !error.is_retryable()) {
+        if said
+            .as_ref()
+            .is_err_and(|error| !error.is_retryable() && !tools::is_for_client(error, prompt))
+        {
             model.fell_back();
         }
         said
@@ -142,7 +148,11 @@ impl LlmDialect {
             watcher,
         };
         let request = |limits: &PromptLimits| self.request(prompt, limits);
-        self.call(model, prompt).line(request, wanted).await
+        let call = self.call(model, prompt);
+        match prompt.client() {
+            Some(client) => call.for_client(client, request, wanted).await,
+            None => call.line(request, wanted).await,
+        }
     }
 
     /// The call for a line. A talk with people gets the whole context, unless the world sets a size.
@@ -151,7 +161,8 @@ impl LlmDialect {
             .within(self.limits)
             .with_sampling(self.sampling_for(prompt));
         if self.context_by_provider && prompt.chat.is_some() {
-            call.with_reported_context()
+            let required = ClientLayout::of(prompt).required_tokens();
+            call.with_reported_context().with_room_for(required)
         } else {
             call
         }
@@ -240,13 +251,16 @@ impl LlmDialect {
         let is_paid_gossip = prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_));
         let holds_up_others = is_paid_gossip || error.is_payers_budget && prompt.chat.is_none();
         let is_unpaid = holds_up_others && state == AnswerState::OutOfBudget;
-        let error = if self.on_failure == OnFailure::Wait && !recurs && !is_unpaid {
+        let objection = tools::objection(&error, prompt);
+        let has_no_stand_in = prompt.form().is_some_and(ReplyForm::needs_model);
+        let waits = self.on_failure == OnFailure::Wait || has_no_stand_in;
+        let error = if waits && !recurs && !is_unpaid {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
         } else {
             PortError::terminal("language model", error)
         };
-        error.with_state(state)
+        error.with_state(state).with_objection(objection)
     }
 }
 

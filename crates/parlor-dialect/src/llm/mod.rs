@@ -47,6 +47,7 @@ mod spec;
 mod successor;
 mod token_metrics;
 pub mod tokens;
+pub(crate) mod tools;
 mod transport;
 mod trial;
 mod wire;

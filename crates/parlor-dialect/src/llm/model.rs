@@ -1,11 +1,12 @@
 //! The interface of a language model: requests, completions and errors.
 
-use super::tokens::estimate;
+use super::tokens::{estimate, offer_tokens, use_tokens};
 use std::fmt;
 use std::ops::ControlFlow;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
 use parlor_model::{Sampling, TokenCount};
 use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
@@ -121,6 +122,12 @@ pub struct ModelRequest {
     pub stop: Vec<String>,
     /// The shape the reply must have; a server may ignore it.
     pub schema: Option<Schema>,
+    /// A client's tools and format. Unlike `schema`, they are never left out.
+    #[serde(default, skip_serializing_if = "ReplyForm::is_plain")]
+    pub form: ReplyForm,
+    /// A client has set `tokens_out_max`: it gets what was written until then, and a model that reasons gets no more.
+    #[serde(skip)]
+    pub has_firm_limit: bool,
     /// Limits this call to fewer requests than the client would make.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts_max: Option<u32>,
@@ -152,8 +159,11 @@ impl CacheMark {
 impl ModelRequest {
     /// An estimated upper bound on the tokens of the system text and the turns.
     pub(super) fn tokens(&self) -> usize {
-        let turns = self.turns.iter().map(|turn| estimate(&turn.text));
-        estimate(&self.system) + turns.sum::<usize>()
+        let turns = self
+            .turns
+            .iter()
+            .map(|turn| estimate(&turn.text) + use_tokens(&turn.uses));
+        estimate(&self.system) + offer_tokens(&self.form) + turns.sum::<usize>()
     }
 
     /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
@@ -167,10 +177,11 @@ impl ModelRequest {
         }
         for turn in &self.turns {
             match turns.last_mut() {
-                Some(last) if last.role == turn.role => {
+                Some(last) if last.role == turn.role && last.uses.is_empty() => {
                     last.text.push('\n');
                     last.text.push_str(&turn.text);
                     last.name = None;
+                    last.uses.clone_from(&turn.uses);
                 }
                 _ => turns.push(turn.clone()),
             }
@@ -186,12 +197,19 @@ pub struct PromptTurn {
     /// the model needs.
     pub name: Option<String>,
     pub text: String,
+    /// The tools that the model called after its text. Their results follow the turn.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub uses: Vec<ToolUse>,
 }
 
 impl PromptTurn {
-    pub(super) fn new(role: TurnRole, text: impl Into<String>) -> Self {
-        let (name, text) = (None, text.into());
-        Self { role, name, text }
+    pub fn new(role: TurnRole, text: impl Into<String>) -> Self {
+        Self {
+            role,
+            name: None,
+            text: text.into(),
+            uses: Vec::new(),
+        }
     }
 }
 
@@ -215,8 +233,9 @@ pub struct Schema {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Completion {
-    /// The raw reply. Never empty.
+    /// The raw reply. Never empty, unless it has calls or a firm limit has ended it.
     pub text: String,
+    pub calls: Vec<ToolCall>,
     /// The reply was truncated by the token limit.
     pub is_cut: bool,
     /// The tokens of the request that gave this reply, as the provider counts them; estimated where it doesn't say.
@@ -408,11 +427,7 @@ mod tests {
 
     #[test]
     fn turns_alternate_and_begin_with_a_user() {
-        let turn = |role, text: &str| PromptTurn {
-            role,
-            name: None,
-            text: text.to_owned(),
-        };
+        let turn = |role, text: &str| PromptTurn::new(role, text);
         let request = ModelRequest {
             turns: vec![
                 turn(TurnRole::Assistant, "So."),

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::model::ModelRequest;
 use super::settings::{RequestSetting, reply_tokens, sampling_settings};
 use super::spec::Provider;
+use super::tools;
 
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
 /// change of size reloads the model.
@@ -91,7 +92,10 @@ pub(super) fn body(
     let system = (!request.system.is_empty())
         .then(|| json!({ "role": "system", "content": request.system }));
     let turns = request.alternating().into_iter();
-    let turns = turns.map(|turn| json!({ "role": turn.role, "content": turn.text }));
+    let turns = turns.flat_map(|turn| match turn.uses.is_empty() {
+        true => vec![json!({ "role": turn.role, "content": turn.text })],
+        false => tools::raw_messages(&turn, Provider::Ollama),
+    });
     let mut body = json!({
         "model": model,
         "stream": has(RequestSetting::Stream),
@@ -108,6 +112,7 @@ pub(super) fn body(
         // The schema is in the prompt as well.
         body["format"] = json!("json");
     }
+    tools::add_form(&mut body, &request.form, Provider::Ollama);
     body
 }
 
@@ -130,6 +135,7 @@ pub(super) struct OllamaChunk {
 pub(super) struct OllamaMessage {
     pub(super) content: String,
     pub(super) thinking: String,
+    pub(super) tool_calls: Option<Vec<Value>>,
 }
 
 impl OllamaChunk {

@@ -178,7 +178,7 @@ impl AcceptedSettings {
             _ => [S::MaxTokens; 2],
         };
         let wanted = [
-            (S::Room, self.needs_room),
+            (S::Room, self.needs_room && !request.has_firm_limit),
             // Ollama's models think for minutes unless told not to, and all of them accept the setting.
             (S::Effort, self.thinks || provider == Provider::Ollama),
             (S::EffortLevel, self.thinks && provider == Provider::Ollama),

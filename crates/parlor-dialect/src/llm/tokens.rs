@@ -3,6 +3,11 @@
 //! Every provider tokenizes differently, so an exact count for one is only a guess for the others.
 //! `docs/decisions/language-models.md` has the measurements and explains why there is no tokenizer here.
 
+use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
+
+/// Tokens that providers add around a tool, or around a call and its result.
+const TOOL_TOKENS: usize = 12;
+
 /// Estimates a text's tokens. For prose in any script, the result is higher than what current models' tokenizers
 /// produce. One pass, no allocation.
 ///
@@ -46,6 +51,33 @@ pub fn head(text: &str, tokens_max: usize) -> &str {
         Some(space) if space > head.len() / 2 => &head[..space],
         _ => head,
     }
+}
+
+/// An upper estimate of what the offered tools add to a prompt.
+pub(super) fn offer_tokens(form: &ReplyForm) -> usize {
+    let tools = form.tools.iter().map(|tool| {
+        let schema = tool.parameters.as_ref().map(ToString::to_string);
+        let texts = [Some(&tool.name), tool.description.as_ref(), schema.as_ref()];
+        TOOL_TOKENS
+            + texts
+                .into_iter()
+                .flatten()
+                .map(|text| estimate(text))
+                .sum::<usize>()
+    });
+    tools.sum()
+}
+
+/// The same for calls.
+pub(super) fn call_tokens<'a>(calls: impl IntoIterator<Item = &'a ToolCall>) -> usize {
+    let tokens = |call: &ToolCall| TOOL_TOKENS + estimate(&call.name) + estimate(&call.arguments);
+    calls.into_iter().map(tokens).sum()
+}
+
+/// The same for calls and their results.
+pub(super) fn use_tokens(uses: &[ToolUse]) -> usize {
+    let tokens = |one: &ToolUse| call_tokens([&one.call]) + estimate(&one.result);
+    uses.iter().map(tokens).sum()
 }
 
 #[cfg(test)]

@@ -26,6 +26,7 @@ use futures::FutureExt;
 use genai::ServiceTarget;
 use parking_lot::Mutex;
 use parlor_model::TokenCount;
+use parlor_model::client::ToolCall;
 use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;
@@ -40,7 +41,7 @@ use super::options::ClientOptions;
 use super::prompt_size::{self, AcceptedSize, StatedSize};
 use super::settings::AcceptedSettings;
 use super::spec::{NamedModel, Provider};
-use super::wire;
+use super::{tools, wire};
 use attempt::ModelAttempt;
 use plan::RequestPlan;
 
@@ -49,6 +50,7 @@ static NO_LOG: LazyLock<Dispatch> = LazyLock::new(|| Dispatch::new(NoSubscriber:
 
 pub(super) struct Reply {
     pub(super) text: String,
+    pub(super) calls: Vec<ToolCall>,
     pub(super) is_cut: bool,
     pub(super) tokens: TokenCount,
 }
@@ -171,6 +173,7 @@ impl Transport {
             Ok(is_cut) => {
                 let reply = Reply {
                     text: attempt.incoming.text,
+                    calls: attempt.incoming.calls.lock().finished(),
                     is_cut,
                     tokens: tokens.unwrap_or_default(),
                 };
@@ -185,6 +188,7 @@ impl Transport {
                 let prompt = TokenCount::new(plan.prompt_tokens as u64, 0);
                 let presumed = failure.is_processed.then_some(prompt);
                 failure.error.spent = tokens.or(presumed).unwrap_or_default();
+                let failure = tools::as_meant(failure, request);
                 Err(self.learn_from_failure(&plan, failure, now))
             }
         }

@@ -12,6 +12,7 @@ use super::caches;
 use super::model::{ModelRequest, TurnRole};
 use super::settings::{RequestSetting, reply_tokens, sampling_settings};
 use super::spec::{NamedModel, Provider};
+use super::tools;
 
 /// The options of a request: exactly the given `settings`.
 pub(super) fn chat_options(
@@ -50,6 +51,13 @@ pub(super) fn chat_options(
     if let Some(schema) = schema.filter(|_| has(RequestSetting::Schema)) {
         let format = JsonSpec::new(schema.name.clone(), schema.schema.clone());
         options = options.with_response_format(format);
+    }
+    if let Some(format) = tools::add_form(&mut body, &request.form, provider) {
+        options = options.with_response_format(format);
+        // The library leaves out Gemini's JSON without a schema.
+        if provider == Provider::Gemini {
+            body["generationConfig"] = generation_config(&options);
+        }
     }
     if has(RequestSetting::CacheMarks) {
         caches::add_marks(&mut body, request, model);
@@ -114,13 +122,14 @@ fn generation_config(options: &ChatOptions) -> Value {
 }
 
 /// The turns in the library's format.
-pub(super) fn chat_request(request: &ModelRequest) -> ChatRequest {
+pub(super) fn chat_request(request: &ModelRequest, provider: Provider) -> ChatRequest {
     let messages = request
         .alternating()
         .into_iter()
-        .map(|turn| match turn.role {
-            TurnRole::User => ChatMessage::user(turn.text),
-            TurnRole::Assistant => ChatMessage::assistant(turn.text),
+        .flat_map(|turn| match turn.role {
+            TurnRole::User => vec![ChatMessage::user(turn.text)],
+            TurnRole::Assistant if turn.uses.is_empty() => vec![ChatMessage::assistant(turn.text)],
+            TurnRole::Assistant => tools::library_messages(&turn, provider).into(),
         })
         .collect();
     let chat = ChatRequest::new(messages);

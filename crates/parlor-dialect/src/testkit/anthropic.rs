@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::tools;
 use super::wire::{FakeReply, Question, Wire, content, last_of, text_at};
 
 pub(super) struct Anthropic;
@@ -18,11 +19,9 @@ impl Wire for Anthropic {
     }
 
     fn whole(&self, said: &FakeReply) -> Value {
-        let blocks = if said.refused || said.text.is_empty() {
-            json!([])
-        } else {
-            json!([{"type": "text", "text": said.text}])
-        };
+        let has_text = !said.refused && !said.text.is_empty();
+        let text = has_text.then(|| json!({"type": "text", "text": said.text}));
+        let blocks = Vec::from_iter(text.into_iter().chain(tools::anthropic_blocks(said)));
         json!({
             "id": "msg_fake", "type": "message", "role": "assistant", "model": said.model,
             "content": blocks, "stop_reason": stop(said), "stop_sequence": null,
@@ -48,6 +47,7 @@ impl Wire for Anthropic {
             }));
         }
         frames.push(named(&json!({"type": "content_block_stop", "index": 0})));
+        frames.extend(tools::anthropic_events(said).iter().map(named));
         frames.push(named(&json!({"type": "message_delta",
             "delta": {"stop_reason": stop(said), "stop_sequence": null},
             "usage": usage(said)})));
@@ -77,7 +77,8 @@ fn stop(said: &FakeReply) -> &'static str {
     match (said.refused, said.out_of_tokens) {
         (true, _) => "refusal",
         (false, true) => "max_tokens",
-        (false, false) => "end_turn",
+        (false, false) if said.calls.is_empty() => "end_turn",
+        (false, false) => "tool_use",
     }
 }
 

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::tools;
 use super::wire::{FakeReply, Question, Wire, content, event};
 
 pub(super) struct Gemini;
@@ -68,11 +69,9 @@ impl Wire for Gemini {
 }
 
 fn candidate(said: &FakeReply, text: &str, finish: Option<&str>) -> Value {
-    let parts = if text.is_empty() {
-        json!([])
-    } else {
-        json!([{"text": text}])
-    };
+    let text = (!text.is_empty()).then(|| json!({"text": text}));
+    let calls = tools::gemini_parts(said).filter(|_| finish.is_some());
+    let parts = Vec::from_iter(text.into_iter().chain(calls));
     let mut candidate = json!({"content": {"role": "model", "parts": parts}, "index": 0});
     if let Some(finish) = finish {
         candidate["finishReason"] = json!(finish);

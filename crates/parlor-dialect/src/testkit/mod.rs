@@ -22,6 +22,7 @@ mod gemini;
 mod ollama;
 mod openai;
 mod server;
+mod tools;
 mod wire;
 
 pub use fault::{Fault, Script};

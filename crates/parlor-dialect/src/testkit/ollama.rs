@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::tools;
 use super::wire::{FakeReply, Question, Wire, last_of, text_at};
 
 pub(super) struct Ollama;
@@ -57,6 +58,9 @@ fn part(said: &FakeReply, text: &str, done: bool) -> Value {
         "model": said.model, "created_at": "1970-01-01T00:00:00Z",
         "message": {"role": "assistant", "content": text}, "done": done,
     });
+    if done && !said.calls.is_empty() {
+        part["message"]["tool_calls"] = tools::ollama_calls(said);
+    }
     if done {
         part["done_reason"] = json!(if said.out_of_tokens { "length" } else { "stop" });
         part["prompt_eval_count"] = json!(said.tokens_in);

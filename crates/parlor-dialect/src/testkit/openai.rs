@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::tools;
 use super::wire::{FakeReply, Question, Wire, event, last_of, text_at};
 
 pub(super) struct OpenAi;
@@ -28,7 +29,8 @@ impl Wire for OpenAi {
             "id": "chatcmpl-fake", "object": "chat.completion", "created": 0, "model": said.model,
             "choices": [{
                 "index": 0,
-                "message": {"role": "assistant", "content": content, "refusal": refusal},
+                "message": {"role": "assistant", "content": content, "refusal": refusal,
+                    "tool_calls": tools::openai_calls(said)},
                 "logprobs": null,
                 "finish_reason": stop(said),
             }],
@@ -52,6 +54,7 @@ impl Wire for OpenAi {
             said.pieces()
                 .map(|piece| chunk(json!({"content": piece}), Value::Null)),
         );
+        frames.extend(tools::openai_deltas(said).map(|delta| chunk(delta, Value::Null)));
         frames.push(chunk(json!({}), json!(stop(said))));
         frames.push(event(&json!({
             "id": "chatcmpl-fake", "object": "chat.completion.chunk", "created": 0,
@@ -80,7 +83,8 @@ fn stop(said: &FakeReply) -> &'static str {
     match (said.refused, said.out_of_tokens) {
         (true, _) => "content_filter",
         (false, true) => "length",
-        (false, false) => "stop",
+        (false, false) if said.calls.is_empty() => "stop",
+        (false, false) => "tool_calls",
     }
 }
 

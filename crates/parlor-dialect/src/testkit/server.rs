@@ -16,6 +16,7 @@ use axum::response::Response;
 use axum::routing::{get, post};
 use futures::StreamExt;
 use parking_lot::Mutex;
+use parlor_model::client::ToolCall;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
@@ -29,6 +30,7 @@ use crate::llm::{ModelSpec, Provider, ProviderKey, ProviderKeys};
 const KEPT_MAX: usize = 4_096;
 
 type Speak = Arc<dyn Fn(&RecordedRequest) -> String + Send + Sync>;
+type CallTools = Arc<dyn Fn(&RecordedRequest) -> Vec<ToolCall> + Send + Sync>;
 type Judge = Arc<dyn Fn(&RecordedRequest) -> Option<Fault> + Send + Sync>;
 
 /// A fake provider on its own port. It stops when dropped.
@@ -43,6 +45,7 @@ pub struct FakeProvider {
 
 struct Shared {
     speak: Mutex<Speak>,
+    call: Mutex<CallTools>,
     judge: Mutex<Judge>,
     thoughts: AtomicUsize,
     gemini: Mutex<Vec<String>>,
@@ -68,6 +71,7 @@ impl FakeProvider {
         let address = listener.local_addr().expect("a bound port has an address");
         let shared = Arc::new(Shared {
             speak: Mutex::new(Arc::new(echo)),
+            call: Mutex::new(Arc::new(|_| Vec::new())),
             judge: Mutex::new(Arc::new(|_| None)),
             thoughts: AtomicUsize::new(0),
             gemini: Mutex::default(),
@@ -128,6 +132,14 @@ impl FakeProvider {
     /// From now on, replies with the result of `speak`.
     pub fn reply_with(&self, speak: impl Fn(&RecordedRequest) -> String + Send + Sync + 'static) {
         *self.shared.speak.lock() = Arc::new(speak);
+    }
+
+    /// From now on, each reply calls these tools after its text.
+    pub fn call_with(
+        &self,
+        call: impl Fn(&RecordedRequest) -> Vec<ToolCall> + Send + Sync + 'static,
+    ) {
+        *self.shared.call.lock() = Arc::new(call);
     }
 
     /// From now on, replies with `line`, replacing `{}` with a counter, because repeated lines are rejected.
@@ -330,6 +342,8 @@ async fn serve(
     }
     let speak = Arc::clone(&shared.speak.lock());
     let mut said = said(&asked, speak(&asked));
+    let call = Arc::clone(&shared.call.lock());
+    said.calls = call(&asked);
     said.thought = shared.thoughts.load(Ordering::SeqCst);
     let response = answer(wire, &asked, said, fault.as_ref());
     // The request counts as running until the last byte is sent.
@@ -394,6 +408,7 @@ fn said(asked: &RecordedRequest, text: String) -> FakeReply {
     let words = |text: &str| text.split_whitespace().count();
     FakeReply {
         model: asked.model.clone(),
+        calls: Vec::new(),
         refused: false,
         out_of_tokens: false,
         thought: 0,

@@ -1,6 +1,7 @@
 //! Requests and replies, independent of the API that carries them.
 
 use crate::llm::Provider;
+use parlor_model::client::ToolCall;
 use serde_json::Value;
 
 /// A raw request, and the fields parsed from it.
@@ -47,6 +48,8 @@ pub(super) struct Question {
 pub(super) struct FakeReply {
     pub(super) model: String,
     pub(super) text: String,
+    /// Calls of tools, after the text.
+    pub(super) calls: Vec<ToolCall>,
     /// The content filter withheld the text.
     pub(super) refused: bool,
     /// All tokens were used up.

@@ -9,8 +9,8 @@ use chrono::TimeDelta;
 use parlor_gateway::{Gateway, GatewayOptions};
 use parlor_ports::PortError;
 use parlor_ports::completion::{
-    CharacterAnswer as Said, CharacterCompletion, CompletionError, CompletionListener,
-    CompletionRequest, HistorySpeaker,
+    AnswerEnding, CharacterAnswer as Said, CharacterCompletion, CompletionError,
+    CompletionListener, CompletionRequest, HistorySpeaker,
 };
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KeyRecord};
 use serde_json::{Value, json};
@@ -80,6 +80,13 @@ impl CharacterCompletion for House {
             _ => asked.person.clone().unwrap_or_default(),
         };
         let text = format!("{who}: {} ({})", last.text, asked.note.unwrap_or_default());
+        // As a model that counts four characters to a token.
+        if let Some(tokens) = asked.sampling.reply_tokens_max {
+            return Ok(Said {
+                ending: AnswerEnding::Cut,
+                ..said(&text[..4 * tokens as usize])
+            });
+        }
         for piece in text.split_inclusive(' ') {
             show(piece).await;
         }
@@ -213,7 +220,11 @@ async fn a_character_answers_whole() {
     assert_eq!(choice["message"]["role"], "assistant");
     assert_eq!(choice["message"]["content"], "Ann: Hi. (It rains.)");
     assert_eq!(choice["finish_reason"], "stop");
-    let usage = json!({ "prompt_tokens": 10, "completion_tokens": 5, "total_tokens": 15 });
+    let usage = json!({
+        "prompt_tokens": 10, "completion_tokens": 5, "total_tokens": 15,
+        "prompt_tokens_details": { "cached_tokens": 0 },
+        "completion_tokens_details": { "reasoning_tokens": 0 },
+    });
     assert_eq!(answer["usage"], usage);
     assert!(answer.get("fallback").is_none());
 }

@@ -5,6 +5,8 @@
 //! recalls of lines it said, heard or overheard. There is no queue: if every slot is taken, the caller gets a busy
 //! error.
 
+mod client_answer;
+
 use crate::step::speak::unknown_dialect;
 use crate::step::{StepRunner, WorldRuntime};
 use async_trait::async_trait;
@@ -12,9 +14,8 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_engine::treatment::Treatment;
 use parlor_engine::{Scene, mood};
-use parlor_model::card::{MacroValues, lore};
 use parlor_model::likeness::{NamesInTalk, look_alike};
-use parlor_model::nameless::{NAMELESS, said_to};
+use parlor_model::nameless::NAMELESS;
 use parlor_model::prompt::lore_for;
 use parlor_model::recall::Reminder;
 use parlor_model::recallable::is_recallable;
@@ -22,7 +23,7 @@ use parlor_model::trace::SpanContext;
 use parlor_model::{
     Character, ChatPrompt, Conversation, ConversationId, ConversationKind, ConversationStatus,
     Crisis, Dice, Envelope, EventBody, EventId, Message, MessageId, MessageKind, Name, Opening,
-    Prompt, Purpose, Slug, SpeakerRole, TokenCount, World,
+    Prompt, Purpose, Slug, SpeakerRole, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::completion::{
@@ -150,17 +151,7 @@ impl CharacterCompletion for CompletionService {
         let slot = self.slots.try_acquire();
         let _slot = slot.map_err(|_| CompletionError::Busy)?;
         let prepared = self.prepare(&request).await?;
-        let tokens_in = tokens(&prepared.prompt);
-        let said = match greeting(&prepared.prompt) {
-            Some(text) => Utterance::new(text),
-            None => prepared.speak(listener.pieces).await?,
-        };
-        Ok(CharacterAnswer {
-            tokens: TokenCount::new(tokens_in as u64, lore::tokens(&said.text) as u64),
-            text: said.text,
-            fallback: said.fallback,
-            ..CharacterAnswer::default()
-        })
+        client_answer::answer(&prepared, listener.pieces).await
     }
 
     async fn persona_overflow(
@@ -217,14 +208,6 @@ pub(crate) fn chat_model<'a>(
     runtime.dialects.get(&me.dialect)?.chat_model(me)
 }
 
-/// The greeting from the character's card, if nothing has been said yet.
-fn greeting(prompt: &Prompt) -> Option<String> {
-    let card = prompt.speaker.card.as_ref()?;
-    let opens = prompt.purpose == Purpose::Open;
-    let greeting = opens.then(|| card.greeting(&MacroValues::of(prompt), false));
-    Some(said_to(&prompt.to, greeting.flatten()?))
-}
-
 /// What the character may recall: its exchanges with the rest of the cast, or with the person asking. Other people's
 /// lines stay private.
 fn reminder(
@@ -249,20 +232,6 @@ fn reminder(
         at: heard.created_at,
         limit: world.memory.recall,
     })
-}
-
-/// An estimate of the prompt's tokens, for no model in particular.
-fn tokens(prompt: &Prompt) -> usize {
-    let persona = match &prompt.speaker.card {
-        Some(card) => card.persona(),
-        None => prompt.speaker.persona.clone(),
-    };
-    let lines = prompt.memory.iter().map(|line| line.text.as_str());
-    let recalled = prompt.recalled.iter().map(|r| r.line.text.as_str());
-    let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
-    let note = prompt.note.as_deref();
-    let texts = lines.chain(recalled).chain(lore).chain(note);
-    lore::tokens(&persona) + texts.map(lore::tokens).sum::<usize>()
 }
 
 /// A request, and the character it is for.
@@ -397,6 +366,8 @@ impl<'a> CompletionContext<'a> {
             payer: self.request.payer,
             chat: Some(Box::new(ChatPrompt {
                 crisis_phrases: Some(engine.world().crisis_phrases.clone()),
+                sampling: self.request.sampling,
+                client: self.request.client.clone(),
                 ..ChatPrompt::default()
             })),
             to: vec![self.person.into()],

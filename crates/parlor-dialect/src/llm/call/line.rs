@@ -27,18 +27,12 @@ impl Call<'_> {
         wanted: LineWanted<'_>,
     ) -> Result<Utterance, ModelError> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
-        let reader = LineReader {
-            wanted,
-            before: &before,
-            draft: None,
-            hint: None,
-            repeat: None,
-        };
+        let reader = SpeechReader::new(wanted, &before);
         Ok(self.ask(prompt, reader).await?.value)
     }
 }
 
-struct LineReader<'a> {
+pub(super) struct SpeechReader<'a> {
     wanted: LineWanted<'a>,
     before: &'a SaidBefore,
     draft: Option<LineDraft<'a>>,
@@ -48,7 +42,24 @@ struct LineReader<'a> {
     repeat: Option<Utterance>,
 }
 
-impl ReplyReader for LineReader<'_> {
+impl<'a> SpeechReader<'a> {
+    pub(super) fn new(wanted: LineWanted<'a>, before: &'a SaidBefore) -> Self {
+        Self {
+            wanted,
+            before,
+            draft: None,
+            hint: None,
+            repeat: None,
+        }
+    }
+
+    /// Where the reply that has begun goes.
+    pub(super) fn sink(&mut self) -> Option<&mut dyn ReplySink> {
+        Some(self.draft.as_mut()?)
+    }
+}
+
+impl ReplyReader for SpeechReader<'_> {
     type Value = Utterance;
 
     fn correct(&self, request: &mut ModelRequest) {

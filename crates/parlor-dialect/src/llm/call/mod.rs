@@ -9,9 +9,12 @@
 //!
 //! The [`Model`] that it asks adds the rules that need no prompt: budgets, retries, cache marks, reading errors.
 
+mod client;
+mod fence;
 mod line;
 mod text;
 
+pub(super) use fence::unfenced;
 pub(super) use line::LineWanted;
 
 use super::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
@@ -40,6 +43,8 @@ pub struct Call<'a> {
     payer: Option<Uuid>,
     limits: PromptLimits,
     takes_reported_context: bool,
+    /// Tokens beyond the limits, where the provider reports no context.
+    extra_tokens: u32,
     sampling: Sampling,
     patient_until: Option<&'a CancellationToken>,
 }
@@ -87,6 +92,7 @@ impl<'a> Call<'a> {
             payer,
             limits: PromptLimits::default(),
             takes_reported_context: false,
+            extra_tokens: 0,
             sampling: Sampling::default(),
             patient_until: None,
         }
@@ -102,6 +108,14 @@ impl<'a> Call<'a> {
     #[must_use]
     pub fn with_reported_context(mut self) -> Self {
         self.takes_reported_context = true;
+        self
+    }
+
+    /// Where the provider reports no context, the prompt gets `tokens` more than the limits give: a guess is no reason
+    /// to refuse a client.
+    #[must_use]
+    pub(super) fn with_room_for(mut self, tokens: usize) -> Self {
+        self.extra_tokens = u32::try_from(tokens).unwrap_or(u32::MAX);
         self
     }
 
@@ -121,6 +135,7 @@ impl<'a> Call<'a> {
     /// The limits that a prompt is fitted to: the caller's, the provider's, and what its refusals have taught.
     pub async fn limits(&self) -> PromptLimits {
         let mut limits = self.limits;
+        limits.context_tokens_max = limits.context_tokens_max.saturating_add(self.extra_tokens);
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }

@@ -10,6 +10,7 @@
 //! line stands behind the history, and the room for the history does not depend on it.
 
 use super::card::SpeakerTexts;
+use super::client::ClientLayout;
 use super::data::{self, SpeakerNames};
 use super::forgery::WHISPERS_TO;
 use super::{
@@ -21,13 +22,14 @@ use crate::llm::model::{CacheMark, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
+use parlor_model::client::ReplyForm;
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{ChatPrompt, ChatTask, Crisis, Prompt, PromptLine, Recollection};
 use parlor_ports::dialect::PersonaOverflow;
 use std::borrow::Cow;
 
-/// Tokens for that note, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
+/// Tokens for the note after the history, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
 const NOTE_TOKENS: usize = 180;
 /// Memories get this fraction (1/n) of the context, up to the token limit below.
 const MEMORY_SHARE: usize = 7;
@@ -45,6 +47,7 @@ const KEPT_LINES_MIN: usize = 3;
 pub(in crate::llm) struct ChatLayout<'a> {
     prompt: &'a Prompt,
     chat: Cow<'a, ChatPrompt>,
+    client: ClientLayout<'a>,
     limits: &'a PromptLimits,
     names: SpeakerNames,
     me: String,
@@ -56,6 +59,7 @@ pub(in crate::llm) struct ChatLayout<'a> {
     memory_tokens: usize,
     history_tokens: usize,
     overflow: Option<PersonaOverflow>,
+    is_overfull: bool,
     report: PromptSize,
 }
 
@@ -74,6 +78,7 @@ impl<'a> ChatLayout<'a> {
             is_group: prompt.present.len() > 2 || has_third,
             prompt,
             chat: chat.map(Cow::Borrowed).unwrap_or_default(),
+            client: ClientLayout::of(prompt),
             limits,
             me: data::name(&prompt.speaker.name),
             texts: SpeakerTexts::of(prompt, &standing, &names),
@@ -83,6 +88,7 @@ impl<'a> ChatLayout<'a> {
                 .min(MEMORY_TOKENS_MAX),
             history_tokens: 0,
             overflow: None,
+            is_overfull: false,
             report,
         };
         layout.share_room();
@@ -94,11 +100,18 @@ impl<'a> ChatLayout<'a> {
         self.overflow
     }
 
+    /// True if what a client has sent doesn't fit, even without older lines.
+    pub(in crate::llm) fn is_overfull(&self) -> bool {
+        self.is_overfull
+    }
+
     /// Gives the history the tokens left by the other parts, after trimming persona and examples if needed.
     fn share_room(&mut self) {
         let context = self.limits.context_tokens_max as usize;
         let mut examples = std::mem::take(&mut self.texts.examples);
         let taken = TURN_TOKENS + estimate(&self.standing_text()) + self.reserved_tokens();
+        // A client's parts take room from the history, never from the persona.
+        let taken = taken.saturating_sub(self.client.leading_tokens());
         let least = context / HISTORY_SHARE;
         let over = (taken + least).saturating_sub(context);
         if over > 0 {
@@ -109,6 +122,8 @@ impl<'a> ChatLayout<'a> {
             self.texts.persona = head(&self.texts.persona, tokens_max).to_owned();
         }
         let room = context.saturating_sub(taken).max(least);
+        let room = self.room_beside_client(room);
+        let least = least.max(self.latest_tokens()).min(room);
         let cost_of_one = |text: &String| estimate(text) + TURN_TOKENS;
         let cost = |examples: &[String]| examples.iter().map(cost_of_one).sum::<usize>();
         while cost(&examples) > (room / EXAMPLES_SHARE).min(room - least) {
@@ -117,6 +132,20 @@ impl<'a> ChatLayout<'a> {
         }
         self.history_tokens = room - cost(&examples);
         self.texts.examples = examples;
+    }
+
+    /// What a client's parts leave of `room`. The lines to answer always have theirs.
+    fn room_beside_client(&mut self, room: usize) -> usize {
+        let kept = self.client.kept_tokens();
+        let latest = self.latest_tokens();
+        self.is_overfull = kept + latest > room;
+        room.saturating_sub(kept).max(latest)
+    }
+
+    fn latest_tokens(&self) -> usize {
+        let lines = self.prompt.memory.iter().enumerate();
+        let latest = lines.skip(self.client.first_latest());
+        latest.map(|(index, line)| self.cost(index, line)).sum()
     }
 
     /// The tokens reserved for the parts that vary from prompt to prompt.
@@ -165,7 +194,8 @@ impl<'a> ChatLayout<'a> {
         } else {
             0
         };
-        TURN_TOKENS + labels + estimate(&self.whisper_mark(index)) + estimate(&line.text)
+        let before = estimate(&self.whisper_mark(index)) + self.client.round_tokens(index);
+        TURN_TOKENS + labels + before + estimate(&line.text)
     }
 
     /// What stands before the line with this index if it was whispered; else nothing.
@@ -322,8 +352,11 @@ impl<'a> ChatLayout<'a> {
         parts.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
         parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
         parts.extend(cue);
-        parts.push(self.reminder());
+        if !prompt.form().is_some_and(ReplyForm::needs_model) {
+            parts.push(self.reminder());
+        }
         parts.extend(crisis::rule(prompt, &whom));
+        parts.extend(self.client.form_rule());
         format!("{NOTE_BEGINS} {}]", parts.join("\n"))
     }
 
@@ -361,11 +394,14 @@ impl<'a> ChatLayout<'a> {
         let lines: Vec<_> = spoken.collect();
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
         let deepest = deep.iter().map(|(depth, _)| *depth).max().unwrap_or(0);
+        let deepest = deepest.max(self.client.moving_depth());
         let mut turns = Vec::new();
         let mut mark = CacheMark::after(&turns);
+        self.client.add_notes(&mut turns, ..first);
         for (place, (index, line)) in lines.iter().enumerate() {
             let depth = lines.len() - place;
             add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
+            self.client.add_before(&mut turns, *index);
             let text = head(&line.text, self.history_tokens.saturating_sub(TURN_TOKENS));
             self.report.heard_cut |= text.len() < line.text.len();
             let is_own = line.from == self.prompt.speaker.name;
@@ -385,6 +421,8 @@ impl<'a> ChatLayout<'a> {
             }
         }
         add_lore(&mut turns, &deep, 0, lines.len(), &self.names);
+        self.client
+            .add_notes(&mut turns, self.prompt.memory.len()..);
         if turns.first().map(|turn| turn.role) == Some(TurnRole::Assistant) {
             let beginning = if first == 0 {
                 "(The chat begins.)"
@@ -405,6 +443,7 @@ impl<'a> ChatLayout<'a> {
         let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);
+        turns.extend(self.client.last_rounds());
         let system = self.standing_text() + &memories;
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);

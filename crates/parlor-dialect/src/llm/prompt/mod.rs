@@ -13,6 +13,7 @@
 
 mod card;
 pub(super) mod chat;
+pub(super) mod client;
 mod crisis;
 pub mod data;
 mod forgery;
@@ -350,15 +351,17 @@ fn add_lore(
 
 /// Appends text to the last turn, or starts a new turn if the role differs.
 fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, text: &str) {
-    match turns.last_mut().filter(|turn| turn.role == role) {
+    match turns
+        .last_mut()
+        .filter(|turn| turn.role == role && turn.uses.is_empty())
+    {
         Some(turn) => {
             turn.text.push('\n');
             turn.text.push_str(text);
         }
         None => turns.push(PromptTurn {
-            role,
             name,
-            text: text.to_owned(),
+            ..PromptTurn::new(role, text)
         }),
     }
 }

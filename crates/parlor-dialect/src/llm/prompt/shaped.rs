@@ -57,6 +57,11 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     without_whispers(&Vec::from_iter(rows).join("\n"))
 }
 
+/// What a client itself tells the model. It may have labels and tags; only a template's markers are changed.
+pub(super) fn as_written(text: &str) -> String {
+    without_markers(&visible(text), RowKind::Code)
+}
+
 /// Puts the speaker's name before `words`, and before each further row that could pass for the turn of somebody whose
 /// name is not known here.
 pub(super) fn with_labels(line: &PromptLine, words: &str) -> String {

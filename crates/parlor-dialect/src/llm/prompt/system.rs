@@ -2,7 +2,7 @@
 
 use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
-use super::{data, labelled, words};
+use super::{data, labelled, shaped, words};
 use crate::llm::tokens::head;
 use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
@@ -17,9 +17,6 @@ const ITEM_TOKENS_MAX: usize = 16;
 const QUOTE_TOKENS_MAX: usize = 256;
 /// Token limit for a title, a topic, a place or a world's description.
 const FACT_TOKENS_MAX: usize = 96;
-
-/// Token limit for an externally supplied note about the scene.
-const NOTE_TOKENS_MAX: usize = 512;
 
 pub(super) struct SystemText<'a> {
     pub(super) prompt: &'a Prompt,
@@ -203,8 +200,7 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
 
 /// Formats an externally supplied note about the scene.
 pub(super) fn scene_note(note: &str) -> String {
-    let note = data::paragraphs(note);
-    format!("About the scene: {}", head(&note, NOTE_TOKENS_MAX))
+    format!("About the scene: {}", shaped::as_written(note))
 }
 
 /// The lines under a heading; nothing if there are none.

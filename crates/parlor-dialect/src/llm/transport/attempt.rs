@@ -20,7 +20,7 @@ use crate::llm::fault::{
 use crate::llm::model::{ModelFault, ReplySink};
 use crate::llm::settings::RequestSetting;
 use crate::llm::spec::Provider;
-use crate::llm::{ollama, wire};
+use crate::llm::{ollama, tools, wire};
 
 const BROKE_OFF: &str = "sent an incomplete reply";
 /// More than the tokens of any text have on average.
@@ -63,7 +63,7 @@ impl<'a> ModelAttempt<'a> {
             started: Instant::now(),
             left,
             timeout: StreamTimeout::new(transport.options.timeout.min(left)),
-            incoming: IncomingReply::default(),
+            incoming: IncomingReply::new(&plan.request.form),
         }
     }
 
@@ -107,7 +107,7 @@ impl<'a> ModelAttempt<'a> {
         let (transport, plan) = (self.transport, self.plan);
         let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
             .with_capture_raw_body(true);
-        let chat = wire::chat_request(&plan.request);
+        let chat = wire::chat_request(&plan.request, transport.model.provider());
         let target = transport.plain.clone();
         let response = transport.genai.exec_chat(target, chat, Some(&options));
         let response = response.await;
@@ -120,6 +120,7 @@ impl<'a> ModelAttempt<'a> {
         };
         if let Some(body) = body {
             self.incoming.watch.lock().facts().read(body);
+            self.incoming.calls.lock().read(body);
         }
         let response = response.map_err(|error| self.errors.fault(&error))?;
         let thought = response.reasoning_content.as_deref();
@@ -131,9 +132,13 @@ impl<'a> ModelAttempt<'a> {
     async fn stream(&mut self, sink: &mut dyn ReplySink) -> Result<ReplyEnd, RequestFailure> {
         let (transport, plan) = (self.transport, self.plan);
         let watch = Arc::clone(&self.incoming.watch);
+        let calls = Arc::clone(&self.incoming.calls);
         let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
-            .with_raw_frame_fn(move |_, frame| watch.lock().see(frame.data));
-        let chat = wire::chat_request(&plan.request);
+            .with_raw_frame_fn(move |_, frame| {
+                watch.lock().see(frame.data);
+                calls.lock().see(frame.data);
+            });
+        let chat = wire::chat_request(&plan.request, transport.model.provider());
         let target = transport.streamed.clone();
         let response = transport
             .genai
@@ -162,11 +167,10 @@ impl<'a> ModelAttempt<'a> {
                 // Gemini has no mark for the end, so the library makes one up when the connection closes.
                 Some(Ok(ChatStreamEvent::End(_))) if !is_gemini => return Ok(ReplyEnd::Complete),
                 Some(Ok(ChatStreamEvent::End(_))) | None => return Ok(ReplyEnd::Closed),
-                Some(Ok(
-                    ChatStreamEvent::Start
-                    | ChatStreamEvent::Heartbeat
-                    | ChatStreamEvent::ToolCallChunk(_),
-                )) => {}
+                Some(Ok(ChatStreamEvent::ToolCallChunk(_))) => {
+                    self.timeout.renew(transport.options.timeout);
+                }
+                Some(Ok(ChatStreamEvent::Start | ChatStreamEvent::Heartbeat)) => {}
                 // The library takes an event of Gemini's that has only token counts for an error.
                 Some(Err(genai::Error::ChatResponse { .. }))
                     if is_gemini && !self.incoming.watch.lock().has_failed() => {}
@@ -200,6 +204,9 @@ impl<'a> ModelAttempt<'a> {
                     return Err(self.errors.in_place_of_reply(error));
                 }
                 self.take_thought(&part.message.thinking);
+                for call in part.message.tool_calls.iter().flatten() {
+                    self.incoming.calls.lock().read_function(call);
+                }
                 let taken = self.take_text(&part.message.content, sink.as_deref_mut());
                 if part.done {
                     let mut watch = self.incoming.watch.lock();
@@ -250,8 +257,15 @@ impl<'a> ModelAttempt<'a> {
             return ControlFlow::Continue(());
         }
         self.incoming.text.push_str(piece);
-        // A model may think before its first words. After that, pieces should arrive quickly.
-        self.timeout.renew(self.transport.options.idle);
+        // A model may think before its first words. After that, pieces should arrive quickly, unless a call may
+        // follow, which some providers send only when it is complete.
+        let options = &self.transport.options;
+        let may_call = self.plan.request.form.may_call();
+        self.timeout.renew(if may_call {
+            options.timeout
+        } else {
+            options.idle
+        });
         sink.map_or(ControlFlow::Continue(()), |sink| sink.take(piece))
     }
 
@@ -300,6 +314,15 @@ impl<'a> ModelAttempt<'a> {
             ReplyEnd::Closed | ReplyEnd::Complete => {}
         }
         let is_cut = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
+        let request = &self.plan.request;
+        let has_calls = self.incoming.calls.lock().calls().next().is_some();
+        if has_calls || is_cut && request.has_firm_limit {
+            return self.check_size(0).map(|()| is_cut);
+        }
+        if tools::is_call_unenforced(request, &self.transport.model) {
+            let what = "did not call a tool, and can't be made to";
+            return Err(self.failure(ModelFault::BadRequest, what));
+        }
         let text = &self.incoming.text;
         if is_cut && is_all_thought(text, self.transport.begins_with_thoughts()) {
             let what = "used up its tokens before it said anything; raise reply_tokens_max";

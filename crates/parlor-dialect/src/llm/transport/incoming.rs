@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use parlor_model::TokenCount;
+use parlor_model::client::ReplyForm;
 
 use super::frames::StreamWatch;
 use crate::llm::clean::is_all_thought;
-use crate::llm::tokens::estimate;
+use crate::llm::tokens::{call_tokens, estimate};
+use crate::llm::tools::CallReader;
 
 #[derive(Default)]
 pub(super) struct IncomingReply {
@@ -19,9 +21,17 @@ pub(super) struct IncomingReply {
     other_bytes: usize,
     /// Shared with the client library, which shows it each event.
     pub(super) watch: Arc<Mutex<StreamWatch>>,
+    pub(super) calls: Arc<Mutex<CallReader>>,
 }
 
 impl IncomingReply {
+    pub(super) fn new(form: &ReplyForm) -> Self {
+        Self {
+            calls: Arc::new(Mutex::new(CallReader::new(form))),
+            ..Self::default()
+        }
+    }
+
     pub(super) fn add_thought(&mut self, thought: &str) {
         self.thought_tokens += estimate(thought) as u64;
         self.add_other(thought.len());
@@ -32,7 +42,7 @@ impl IncomingReply {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        self.text.len() + self.other_bytes
+        self.text.len() + self.other_bytes + self.calls.lock().bytes()
     }
 
     /// True if reasoning has arrived and nothing else. See [`is_all_thought`] for `begins`.
@@ -56,7 +66,7 @@ impl IncomingReply {
         if tokens.read == 0 {
             tokens.read = prompt_tokens as u64;
         }
-        let said = estimate(&self.text) as u64;
+        let said = (estimate(&self.text) + call_tokens(self.calls.lock().calls())) as u64;
         // A count from the middle of a stream may be behind.
         if tokens.written == 0 || facts.stop.is_none() {
             tokens.written = tokens.written.max(said + self.thought_tokens);

@@ -11,7 +11,7 @@ use crate::llm::fault::{Clue, RequestFailure};
 use crate::llm::model::ModelError;
 use crate::llm::prompt_size::{RefusedRequest, StatedSize};
 use crate::llm::settings::RequestSetting;
-use crate::llm::tokens::estimate;
+use crate::llm::tokens::{call_tokens, estimate};
 
 /// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
 const THOUGHT_TOKENS_MANY: u64 = 200;
@@ -23,6 +23,7 @@ impl Transport {
             Thoughts::None => estimate(&reply.text),
             _ => estimate(&without_reasoning(&reply.text)),
         };
+        let said = said + call_tokens(&reply.calls);
         let unsaid = reply.tokens.written.saturating_sub(said as u64);
         let has_reasoned = thoughts != Thoughts::None || reply.tokens.reasoning > 0;
         let is_much = unsaid.max(reply.tokens.reasoning) > THOUGHT_TOKENS_MANY;

@@ -55,11 +55,7 @@ pub(crate) fn client_of(
 }
 
 pub(crate) fn turn(role: TurnRole, text: &str) -> PromptTurn {
-    PromptTurn {
-        role,
-        name: None,
-        text: text.to_owned(),
-    }
+    PromptTurn::new(role, text)
 }
 
 pub(crate) fn request(text: &str) -> ModelRequest {

@@ -1,11 +1,12 @@
 //! Produces the next line of a talk for either of the two APIs, whole or streamed.
 
-use super::cut::{FinishReason, StopFilter};
+use super::cut::StopFilter;
 use super::failure::failed;
+use super::form::FormFields;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::help::Help;
 use super::request::TalkRequest;
-use super::stream::AnswerStream;
+use super::stream::{AnswerStream, PIECES_MAX};
 use super::{CHAT_TIME_MAX, OpenAiState, models};
 use crate::access::Viewer;
 use crate::api::events::EVENT_STREAM_HEADERS;
@@ -13,68 +14,115 @@ use crate::problem::Problem;
 use axum::Json;
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
-use futures::StreamExt;
-use parlor_model::AccountId;
-use parlor_ports::completion::{CharacterAnswer, CompletionListener, CompletionRequest};
+use futures::{FutureExt, StreamExt};
+use parlor_model::client::ClientParts;
+use parlor_model::{AccountId, World};
+use parlor_ports::completion::{
+    CharacterAnswer, CharacterCompletion, CompletionListener, CompletionRequest,
+};
 use parlor_ports::usage::count_crisis_help;
+use std::sync::Arc;
+use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 /// Answers a talk in the format that `format` provides.
 pub(super) async fn answer<F: AnswerFormat>(
     state: &OpenAiState,
     viewer: &Viewer,
-    mut talk: TalkRequest,
+    mut sent: TalkRequest,
     format: impl FnOnce(AnswerHeader) -> F,
 ) -> Result<Response, Problem> {
     let deadline = Instant::now() + CHAT_TIME_MAX;
-    let (world, character) = models::find(state, viewer, &talk.model)?;
+    let (world, character) = models::find(state, viewer, &sent.model)?;
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
         if let Some(chat) = state.app.chat_in_use() {
             chat.count_line(account).await?;
         }
-        if talk.person.is_none() {
+        if sent.person.is_none() {
             let account = options.store.account(AccountId(account)).await?;
-            talk.person = account.and_then(|account| account.called());
+            sent.person = account.and_then(|account| account.called());
         }
     }
-    let help = Help::of(&world, &mut talk.lines);
+    let help = Help::of(&world, &mut sent.talk, &sent.form);
+    count_help(state, &world, &help).await;
+    let header = AnswerHeader {
+        id: (options.ids)(),
+        created: options.clock.now().timestamp(),
+        model: sent.model,
+    };
+    let filter = StopFilter::new(sent.stops.clone());
+    // The usage and the calls are known only at the end of the model's reply.
+    let needs_end = sent.usage_in_stream || sent.form.may_call();
+    let client = Arc::new(ClientParts {
+        interludes: sent.talk.interludes,
+        form: sent.form,
+        stops: sent.stops,
+    });
+    let question = PendingQuestion {
+        completion: options.completion.clone(),
+        request: CompletionRequest {
+            id: header.id,
+            world: world.name.clone(),
+            character: character.slug.clone(),
+            person: sent.person,
+            lines: sent.talk.lines,
+            note: sent.talk.note,
+            seed: sent.seed,
+            payer: viewer.account(),
+            sampling: sent.sampling,
+            client: Some(client.clone()),
+        },
+        client,
+        fields: sent.fields,
+        help: help.clone(),
+    };
+    let format = format(header);
+    if !sent.stream {
+        return Ok(whole(&question.ask(None).await?, &format, filter, &help));
+    }
+    let (sender, pieces) = mpsc::channel(PIECES_MAX);
+    let pending = question.ask(Some(sender)).boxed();
+    let stream = AnswerStream::new(pending, pieces, format, help, deadline);
+    let stream = stream.stopped_by(filter, needs_end).begin().await?;
+    let shutdown = options.shutdown.clone().cancelled_owned();
+    let body = stream.body().take_until(shutdown);
+    Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
+}
+
+async fn count_help(state: &OpenAiState, world: &World, help: &Help) {
+    let options = &state.app.options;
     if help.paragraph.is_some() {
         let day = options.clock.now().date_naive();
         if let Err(error) = count_crisis_help(&*options.store, &world.name, day).await {
             tracing::warn!(%error, world.name = %world.name, "shown help was not counted");
         }
     }
-    let header = AnswerHeader {
-        id: (options.ids)(),
-        created: options.clock.now().timestamp(),
-        model: talk.model,
-    };
-    let filter = StopFilter::new(talk.stops, talk.tokens_max);
-    let request = CompletionRequest {
-        id: header.id,
-        world: world.name.clone(),
-        character: character.slug.clone(),
-        person: talk.person,
-        lines: talk.lines,
-        note: talk.note,
-        seed: talk.seed,
-        payer: viewer.account(),
-        sampling: parlor_model::Sampling::default(),
-        client: None,
-    };
-    let format = format(header);
-    if !talk.stream {
-        let (id, listener) = (request.id, CompletionListener::default());
-        let answer = options.completion.answer(request, listener).await;
-        let answer = answer.or_else(|error| help.answer_for(&error, id).ok_or(error));
-        return Ok(whole(&answer.map_err(failed)?, &format, filter, &help));
+}
+
+/// A request, and what is needed to tell the caller why it failed.
+struct PendingQuestion {
+    completion: Arc<dyn CharacterCompletion>,
+    request: CompletionRequest,
+    client: Arc<ClientParts>,
+    fields: FormFields,
+    help: Help,
+}
+
+impl PendingQuestion {
+    async fn ask(self, pieces: Option<mpsc::Sender<String>>) -> Result<CharacterAnswer, Problem> {
+        let id = self.request.id;
+        let listener = CompletionListener { pieces };
+        let error = match self.completion.answer(self.request, listener).await {
+            Ok(answer) => return Ok(answer),
+            Err(error) => error,
+        };
+        let gentle = self.help.answer_for(&error, id);
+        gentle.ok_or_else(|| {
+            self.help
+                .added_to(failed(error, &self.client.form, self.fields))
+        })
     }
-    let completion = options.completion.clone();
-    let stream = AnswerStream::begin(completion, request, format, filter, help, deadline).await?;
-    let shutdown = options.shutdown.clone().cancelled_owned();
-    let body = stream.body().take_until(shutdown);
-    Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
 }
 
 fn whole(
@@ -83,14 +131,12 @@ fn whole(
     mut filter: StopFilter,
     help: &Help,
 ) -> Response {
-    filter.take(&answer.text);
-    filter.finish();
-    let shown = filter.shown().to_owned() + help.paragraph.as_deref().unwrap_or_default();
+    let words = filter.take(&answer.text) + &filter.finish();
     let end = FinalAnswer {
-        text: &shown,
-        finish: filter.ended().unwrap_or(FinishReason::Stop),
-        tokens_in: answer.tokens.read,
-        fallback: answer.fallback,
+        text: &format!("{words}{}", help.after(&words)),
+        answer,
+        has_stopped: filter.has_stopped(),
+        help_apart: help.apart(),
     };
     Json(format.whole(&end)).into_response()
 }

@@ -2,15 +2,15 @@
 
 use super::access::Caller;
 use super::answer::answer;
-use super::cut::FinishReason;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::request::TalkRequest;
-use super::{OpenAiState, error};
+use super::{OpenAiState, call_id, error};
 use crate::extract::read_body;
 use crate::problem::Problem;
 use axum::extract::{Request, State};
 use axum::response::Response;
 use bytes::Bytes;
+use parlor_ports::completion::AnswerEnding;
 use serde_json::{Value, json};
 
 /// Identifies this program to clients.
@@ -48,52 +48,66 @@ impl Chunks {
         })
     }
 
-    fn chunk(&self, delta: Value, finish: Option<FinishReason>, fallback: bool) -> Bytes {
-        let choices = json!([{
-            "index": 0,
-            "delta": delta,
-            "logprobs": null,
-            "finish_reason": finish.map(FinishReason::name),
-        }]);
-        let mut chunk = self.object("chat.completion.chunk", choices);
+    fn chunk(&self, delta: Value, finish: Option<&str>) -> Value {
+        let mut choice = json!({ "index": 0, "logprobs": null, "finish_reason": finish });
+        choice["delta"] = delta;
+        let mut chunk = self.object("chat.completion.chunk", Value::Array(vec![choice]));
         if self.with_usage {
             chunk["usage"] = Value::Null;
         }
-        if fallback {
-            chunk["fallback"] = json!(true);
-        }
-        frame(&chunk)
+        chunk
+    }
+
+    fn calls(&self, end: &FinalAnswer<'_>) -> Vec<Value> {
+        let calls = end.answer.calls.iter().enumerate().map(|(index, call)| {
+            json!({
+                "id": call_id::write(call, self.header.id, index),
+                "type": "function",
+                "function": { "name": call.name, "arguments": call.arguments },
+            })
+        });
+        calls.collect()
     }
 }
 
 impl AnswerFormat for Chunks {
-    /// `fallback` is our own extension, present only when true.
     fn whole(&self, end: &FinalAnswer<'_>) -> Value {
+        let calls = self.calls(end);
+        let content = Some(end.text).filter(|text| !text.is_empty() || calls.is_empty());
+        let mut message = json!({ "role": "assistant", "content": content, "refusal": null });
+        if !calls.is_empty() {
+            message["tool_calls"] = calls.into();
+        }
         let choices = json!([{
             "index": 0,
-            "message": { "role": "assistant", "content": end.text, "refusal": null },
+            "message": message,
             "logprobs": null,
-            "finish_reason": end.finish.name(),
+            "finish_reason": finish_reason(end),
         }]);
         let mut whole = self.object("chat.completion", choices);
         whole["usage"] = usage(end);
-        if end.fallback {
-            whole["fallback"] = json!(true);
-        }
+        end.extend(&mut whole);
         whole
     }
 
     fn first(&mut self) -> Vec<Bytes> {
         let delta = json!({ "role": "assistant", "content": "", "refusal": null });
-        vec![self.chunk(delta, None, false)]
+        vec![frame(&self.chunk(delta, None))]
     }
 
-    fn words(&mut self, text: &str) -> Bytes {
-        self.chunk(json!({ "content": text }), None, false)
+    fn words(&mut self, text: &str) -> Vec<Bytes> {
+        vec![frame(&self.chunk(json!({ "content": text }), None))]
     }
 
     fn last(&mut self, end: &FinalAnswer<'_>) -> Vec<Bytes> {
-        let mut frames = vec![self.chunk(json!({}), Some(end.finish), end.fallback)];
+        let mut frames = Vec::new();
+        for (index, mut call) in self.calls(end).into_iter().enumerate() {
+            call["index"] = json!(index);
+            frames.push(frame(&self.chunk(json!({ "tool_calls": [call] }), None)));
+        }
+        let mut finish = self.chunk(json!({}), Some(finish_reason(end)));
+        end.extend(&mut finish);
+        frames.push(frame(&finish));
         if self.with_usage {
             let mut chunk = self.object("chat.completion.chunk", json!([]));
             chunk["usage"] = usage(end);
@@ -108,13 +122,23 @@ impl AnswerFormat for Chunks {
     }
 }
 
-/// The approximate token usage.
+fn finish_reason(end: &FinalAnswer<'_>) -> &'static str {
+    match end.ending() {
+        AnswerEnding::Complete if end.answer.calls.is_empty() => "stop",
+        AnswerEnding::Complete => "tool_calls",
+        AnswerEnding::Cut => "length",
+        AnswerEnding::Filtered => "content_filter",
+    }
+}
+
 fn usage(end: &FinalAnswer<'_>) -> Value {
-    let tokens_out = end.tokens_out();
+    let tokens = end.tokens();
     json!({
-        "prompt_tokens": end.tokens_in,
-        "completion_tokens": tokens_out,
-        "total_tokens": end.tokens_in + tokens_out,
+        "prompt_tokens": tokens.read,
+        "completion_tokens": tokens.written,
+        "total_tokens": tokens.total(),
+        "prompt_tokens_details": { "cached_tokens": tokens.cached },
+        "completion_tokens_details": { "reasoning_tokens": tokens.reasoning },
     })
 }
 

@@ -1,12 +1,15 @@
 //! Converts completion failures to problems.
 
+use super::form::FormFields;
 use crate::problem::Problem;
 use axum::http::{HeaderValue, StatusCode, header};
+use parlor_model::client::ReplyForm;
 use parlor_ports::PortError;
 use parlor_ports::completion::CompletionError;
+use parlor_ports::error::ModelObjection;
 
 /// Converts a completion error to a problem. The provider's message is logged, not shown to the caller.
-pub(super) fn failed(error: CompletionError) -> Problem {
+pub(super) fn failed(error: CompletionError, form: &ReplyForm, fields: FormFields) -> Problem {
     let detail = error.to_string();
     match error {
         CompletionError::UnknownCharacter(..) => {
@@ -16,14 +19,53 @@ pub(super) fn failed(error: CompletionError) -> Problem {
             Problem::new(StatusCode::TOO_MANY_REQUESTS, "rate_limit_exceeded", detail)
                 .with_header(header::RETRY_AFTER, HeaderValue::from(1))
         }
-        CompletionError::NoModel(_) => Problem::malformed("invalid_value", detail),
-        CompletionError::NoWords { character, cause } => no_words(character.as_str(), &cause),
+        CompletionError::NoModel(_) => {
+            let param = if form.must_call() {
+                "tool_choice"
+            } else {
+                fields.format
+            };
+            let detail = format!(
+                "{detail}, so it can neither call tools nor write JSON: leave '{param}' out, or \
+                 start the server with --llm"
+            );
+            Problem::malformed("unsupported_parameter", detail).with("param", param)
+        }
+        CompletionError::NoWords { character, cause } => {
+            let character = character.as_str();
+            tracing::warn!(character, error = %cause, "no words found for a request");
+            match cause.objection() {
+                Some(ModelObjection::TooLong) => too_long(character, fields),
+                Some(ModelObjection::Form) => form_refused(character, form, fields),
+                _ => no_words(character, &cause),
+            }
+        }
         CompletionError::Port(cause) => cause.into(),
     }
 }
 
+fn too_long(character: &str, fields: FormFields) -> Problem {
+    let detail = format!(
+        "this request exceeds the maximum context length of '{character}': shorten the system \
+         messages, the tools or the latest message, or raise [llm] context_tokens_max in its world"
+    );
+    Problem::malformed("context_length_exceeded", detail).with("param", fields.messages)
+}
+
+fn form_refused(character: &str, form: &ReplyForm, fields: FormFields) -> Problem {
+    let (param, named) = match (&form.json, form.tools.is_empty()) {
+        (None, _) => ("tools", "'tools'".to_owned()),
+        (Some(_), true) => (fields.format, format!("'{}'", fields.format)),
+        (Some(_), false) => ("tools", format!("'tools' or '{}'", fields.format)),
+    };
+    let detail = format!(
+        "the language model of '{character}' does not support {named} as sent: change the \
+         request, or use another model; the server's log says more"
+    );
+    Problem::malformed("unsupported_parameter", detail).with("param", param)
+}
+
 fn no_words(character: &str, cause: &PortError) -> Problem {
-    tracing::warn!(character, error = %cause, "no words found for a request");
     if !cause.is_retryable() {
         let detail = format!("'{character}' finds no words; the server's log says why");
         return Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "no_words", detail);

@@ -1,10 +1,10 @@
 //! Formats an answer independently of how it is generated: each of the two APIs has its own JSON.
 
-use super::cut::FinishReason;
 use crate::problem::Problem;
 use bytes::Bytes;
-use parlor_model::card::lore::tokens;
-use serde_json::Value;
+use parlor_model::TokenCount;
+use parlor_ports::completion::{AnswerEnding, CharacterAnswer};
+use serde_json::{Value, json};
 use uuid::Uuid;
 
 pub(super) trait AnswerFormat: Send + 'static {
@@ -13,8 +13,8 @@ pub(super) trait AnswerFormat: Send + 'static {
     /// The frames that precede the text of a stream.
     fn first(&mut self) -> Vec<Bytes>;
 
-    /// A frame with a piece of text.
-    fn words(&mut self, text: &str) -> Bytes;
+    /// The frames for a piece of text.
+    fn words(&mut self, text: &str) -> Vec<Bytes>;
 
     /// The frames that follow the text.
     fn last(&mut self, end: &FinalAnswer<'_>) -> Vec<Bytes>;
@@ -25,18 +25,36 @@ pub(super) trait AnswerFormat: Send + 'static {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct FinalAnswer<'a> {
+    /// All that the caller is shown.
     pub(super) text: &'a str,
-    pub(super) finish: FinishReason,
-    /// The approximate number of input tokens.
-    pub(super) tokens_in: u64,
-    /// A fallback dialect spoke instead of the character's own.
-    pub(super) fallback: bool,
+    pub(super) answer: &'a CharacterAnswer,
+    /// One of the caller's stop sequences ended the text.
+    pub(super) has_stopped: bool,
+    /// Where to get help in a crisis, if it can't be part of the text.
+    pub(super) help_apart: Option<&'a str>,
 }
 
 impl FinalAnswer<'_> {
-    /// The approximate number of output tokens.
-    pub(super) fn tokens_out(&self) -> u64 {
-        tokens(self.text) as u64
+    /// What came after a stop sequence is no part of the answer, however it ended.
+    pub(super) fn ending(&self) -> AnswerEnding {
+        match self.answer.ending {
+            AnswerEnding::Cut if self.has_stopped => AnswerEnding::Complete,
+            ending => ending,
+        }
+    }
+
+    pub(super) fn tokens(&self) -> TokenCount {
+        self.answer.tokens
+    }
+
+    /// Adds Parlor's own fields, where they have something to say.
+    pub(super) fn extend(&self, object: &mut Value) {
+        if self.answer.fallback {
+            object["fallback"] = json!(true);
+        }
+        if let Some(help) = self.help_apart {
+            object["crisis_help"] = json!(help);
+        }
     }
 }
 

@@ -1,9 +1,12 @@
 //! Help for people who speak of killing or harming themselves: a paragraph follows the character's answer, and they
 //! always get an answer.
 
+use super::messages::SentTalk;
+use crate::problem::Problem;
+use parlor_model::client::{InterludeContent, ReplyForm};
 use parlor_model::crisis::SHOWN_AGAIN_AFTER;
 use parlor_model::{Crisis, Dice, World};
-use parlor_ports::completion::{CharacterAnswer, CompletionError, HistoryLine, HistorySpeaker};
+use parlor_ports::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use uuid::Uuid;
 
 /// The separator between the character's words and the paragraph.
@@ -13,19 +16,21 @@ const SEPARATOR: &str = "\n\n";
 #[derive(Debug, Clone, Default)]
 pub(super) struct Help {
     crisis: Crisis,
-    /// What is appended to the character's words; `None` if it isn't needed or was shown recently.
+    /// Where to get help; `None` if it isn't needed or was shown recently.
     pub(super) paragraph: Option<String>,
+    /// The answer is JSON, which nothing may follow.
+    is_apart: bool,
 }
 
 impl Help {
-    /// Checks the history for a crisis. Help paragraphs appended to earlier answers are removed from `lines`,
+    /// Checks the history for a crisis. Help paragraphs appended to earlier answers are removed from `talk`,
     /// because they are not the character's words.
-    pub(super) fn of(world: &World, lines: &mut [HistoryLine]) -> Self {
+    pub(super) fn of(world: &World, talk: &mut SentTalk, form: &ReplyForm) -> Self {
         let Some(help) = &world.crisis else {
             return Self::default();
         };
         let mut shown_before = None;
-        for (back, line) in lines.iter_mut().rev().enumerate() {
+        for (back, line) in talk.lines.iter_mut().rev().enumerate() {
             if line.by == HistorySpeaker::Character
                 && let Some(words) = help.words_before_help(&line.text)
             {
@@ -33,24 +38,59 @@ impl Help {
                 shown_before.get_or_insert(back);
             }
         }
-        let said = lines.iter().rev();
+        // Help that came with calls does not count as shown: many clients hide that message.
+        for interlude in &mut talk.interludes {
+            if let InterludeContent::ToolRound { text, .. } = &mut interlude.content
+                && let Some(words) = help.words_before_help(text)
+            {
+                text.truncate(words);
+            }
+        }
+        let said = talk.lines.iter().rev();
         let crisis = help.look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
         let is_due = shown_before.is_none_or(|back| back >= SHOWN_AGAIN_AFTER as usize);
         let paragraph = match &crisis {
-            Crisis::Spoken(language) if is_due => Some(format!("{SEPARATOR}{}", language.help)),
+            Crisis::Spoken(language) if is_due => Some(language.help.to_string()),
             _ => None,
         };
-        Self { crisis, paragraph }
+        Self {
+            crisis,
+            paragraph,
+            is_apart: form.json.is_some(),
+        }
+    }
+
+    /// What is appended to `words`; may be empty.
+    pub(super) fn after(&self, words: &str) -> String {
+        match self.paragraph.as_ref().filter(|_| !self.is_apart) {
+            None => String::new(),
+            Some(paragraph) if words.is_empty() => paragraph.clone(),
+            Some(paragraph) => format!("{SEPARATOR}{paragraph}"),
+        }
+    }
+
+    /// The paragraph, if it can't be appended.
+    pub(super) fn apart(&self) -> Option<&str> {
+        self.paragraph.as_deref().filter(|_| self.is_apart)
     }
 
     /// A fallback answer for when no dialect can speak, so that somebody who needs help never gets just an error.
     pub(super) fn answer_for(&self, error: &CompletionError, id: Uuid) -> Option<CharacterAnswer> {
-        let is_known = !matches!(error, CompletionError::UnknownCharacter(..));
-        let text = is_known.then(|| self.crisis.answer(&[], &Dice::new(0, id)))??;
+        if self.is_apart || matches!(error, CompletionError::UnknownCharacter(..)) {
+            return None;
+        }
         Some(CharacterAnswer {
-            text: text.to_owned(),
+            text: self.crisis.answer(&[], &Dice::new(0, id))?.to_owned(),
             fallback: true,
             ..CharacterAnswer::default()
         })
+    }
+
+    /// No gentle line can stand in for JSON, so the error itself says where to get help.
+    pub(super) fn added_to(&self, problem: Problem) -> Problem {
+        match self.apart() {
+            Some(paragraph) => problem.with("crisis_help", paragraph),
+            None => problem,
+        }
     }
 }

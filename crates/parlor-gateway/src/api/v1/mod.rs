@@ -6,12 +6,16 @@
 
 mod access;
 mod answer;
+mod call_id;
 mod chat;
 mod cut;
 mod failure;
+mod form;
 mod format;
 mod help;
+mod messages;
 mod models;
+mod names;
 mod request;
 mod responses;
 mod stream;
@@ -86,12 +90,16 @@ fn error(problem: &Problem) -> serde_json::Value {
         status if status.is_client_error() => "invalid_request_error",
         _ => "server_error",
     };
-    json!({ "error": {
+    let mut error = json!({
         "message": problem.detail(),
         "type": kind,
         "param": problem.fact("param").or(problem.fact("field")),
         "code": problem.code(),
-    }})
+    });
+    if let Some(help) = problem.fact("crisis_help") {
+        error["crisis_help"] = help.clone();
+    }
+    json!({ "error": error })
 }
 
 /// The error for an invalid value in this field.

@@ -1,30 +1,24 @@
 //! Parses a talk from the parts of the documented request that apply to a character. Unknown fields are ignored, as
 //! clients of this API expect.
 
+use super::form::{FormFields, SentForm};
 use super::invalid;
+use super::messages::{SentMessage, SentTalk};
+use super::names::name;
 use crate::problem::Problem;
-use parlor_model::account::is_address;
-use parlor_ports::completion::{HistoryLine, HistorySpeaker};
+use parlor_model::Sampling;
+use parlor_model::client::ReplyForm;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// Maximum number of messages in one chat.
-const MESSAGES_MAX: usize = 1_000;
 const STOPS_MAX: usize = 16;
 const STOP_BYTES_MAX: usize = 200;
-const NAME_CHARS_MAX: usize = 64;
-/// A word with a digit counts as an id from this many characters on.
-const ID_CHARS_MIN: usize = 20;
-/// The lower minimum for a word whose digits are arranged as in a hash.
-const HASH_CHARS_MIN: usize = 10;
-/// How often letters and digits must alternate for a word to look like a hash.
-const HASH_TURNS_MIN: usize = 4;
-/// Common prefixes of user ids.
-const ID_PREFIXES: [&str; 12] = [
-    "user", "usr", "uid", "id", "account", "acct", "customer", "client", "session", "anon",
-    "auth0", "guest",
-];
+
+const FIELDS: FormFields = FormFields {
+    messages: "messages",
+    format: "response_format",
+};
 
 /// The request body as the client sends it.
 #[derive(Deserialize)]
@@ -38,9 +32,17 @@ struct ChatBody {
     max_tokens: Option<i64>,
     max_completion_tokens: Option<i64>,
     stop: Option<Value>,
-    /// Only validated here: a language model's temperature is set by its world.
     temperature: Option<f64>,
+    top_p: Option<f64>,
+    frequency_penalty: Option<f64>,
+    presence_penalty: Option<f64>,
     seed: Option<i64>,
+    tools: Option<Vec<Value>>,
+    tool_choice: Option<Value>,
+    parallel_tool_calls: Option<bool>,
+    response_format: Option<Value>,
+    /// The forerunner of `tools`.
+    functions: Option<Vec<Value>>,
 }
 
 #[derive(Deserialize)]
@@ -48,59 +50,71 @@ struct StreamOptions {
     include_usage: Option<bool>,
 }
 
-/// A message as the client sends it.
-#[derive(Deserialize)]
-pub(super) struct SentMessage {
-    role: String,
-    content: Option<Value>,
-    name: Option<String>,
-}
-
 /// A request to continue a talk.
 #[derive(Debug, PartialEq)]
 pub(super) struct TalkRequest {
     pub(super) model: String,
-    pub(super) lines: Vec<HistoryLine>,
-    /// The text of the system messages.
-    pub(super) note: Option<String>,
+    pub(super) talk: SentTalk,
     pub(super) person: Option<String>,
     pub(super) stream: bool,
     pub(super) usage_in_stream: bool,
-    /// Maximum number of tokens in the answer.
-    pub(super) tokens_max: Option<usize>,
+    pub(super) sampling: Sampling,
+    pub(super) form: ReplyForm,
     pub(super) stops: Vec<String>,
     pub(super) seed: Option<u64>,
+    pub(super) fields: FormFields,
 }
 
 impl TalkRequest {
     /// Parses the body of a chat completion request.
     pub(super) fn of_chat(body: &[u8]) -> Result<Self, Problem> {
         let sent: ChatBody = read(body)?;
+        let sampling = sent.sampling()?;
         let model = model(sent.model)?;
         if sent.n.is_some_and(|n| n != 1) {
             let detail = "a character gives one answer: leave 'n' out, or set it to 1";
             return Err(invalid("n", detail));
         }
-        check_temperature(sent.temperature)?;
+        if sent.functions.is_some_and(|all| !all.is_empty()) {
+            let detail = "'functions' is outdated: send them as 'tools'";
+            return Err(invalid("functions", detail));
+        }
         let messages = sent.messages.filter(|messages| !messages.is_empty());
         let messages =
             messages.ok_or_else(|| missing("messages", "it needs at least one message"))?;
-        let (lines, note) = talk(messages, "messages")?;
-        let tokens_max = match sent.max_completion_tokens {
-            None => tokens_max("max_tokens", sent.max_tokens)?,
-            newer => tokens_max("max_completion_tokens", newer)?,
+        let form = SentForm {
+            tools: sent.tools.as_deref().unwrap_or_default(),
+            tool_choice: sent.tool_choice.as_ref(),
+            parallel_calls: sent.parallel_tool_calls,
+            format: sent.response_format.as_ref(),
         };
         let with_usage = sent.stream_options.and_then(|o| o.include_usage);
         Ok(Self {
             model,
-            lines,
-            note,
+            talk: SentTalk::read(messages, FIELDS.messages)?,
             person: sent.user.as_ref().and_then(Value::as_str).and_then(name),
             stream: sent.stream.unwrap_or(false),
             usage_in_stream: with_usage.unwrap_or(false),
-            tokens_max,
+            sampling,
+            form: form.read(FIELDS)?,
             stops: stops(sent.stop)?,
             seed: sent.seed.map(i64::cast_unsigned),
+            fields: FIELDS,
+        })
+    }
+}
+
+impl ChatBody {
+    fn sampling(&self) -> Result<Sampling, Problem> {
+        checked(Sampling {
+            temperature: self.temperature,
+            top_p: self.top_p,
+            frequency_penalty: self.frequency_penalty,
+            presence_penalty: self.presence_penalty,
+            reply_tokens_max: match self.max_completion_tokens {
+                None => tokens_max("max_tokens", self.max_tokens)?,
+                newer => tokens_max("max_completion_tokens", newer)?,
+            },
         })
     }
 }
@@ -111,13 +125,20 @@ pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
     model.ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
 }
 
-/// Validates the temperature, which is accepted but has no effect.
-pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem> {
-    if temperature.is_some_and(|t| !(0.0..=2.0).contains(&t)) {
-        let detail = "'temperature' must be between 0 and 2";
-        return Err(invalid("temperature", detail));
+/// Checks each setting against its documented range.
+pub(super) fn checked(sampling: Sampling) -> Result<Sampling, Problem> {
+    for (name, value, least, most) in [
+        ("temperature", sampling.temperature, 0.0, 2.0),
+        ("top_p", sampling.top_p, 0.0, 1.0),
+        ("frequency_penalty", sampling.frequency_penalty, -2.0, 2.0),
+        ("presence_penalty", sampling.presence_penalty, -2.0, 2.0),
+    ] {
+        if value.is_some_and(|value| !(least..=most).contains(&value)) {
+            let detail = format!("'{name}' must be between {least} and {most}");
+            return Err(invalid(name, detail));
+        }
     }
-    Ok(())
+    Ok(sampling)
 }
 
 /// Parses a request body. An error names the field that has the wrong type.
@@ -131,125 +152,14 @@ pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     })
 }
 
-/// Splits messages into the lines said and the system messages' note about the scene. Only the latest
-/// [`MESSAGES_MAX`] lines are used; earlier ones are not even validated. Errors name the request field `list`.
-pub(super) fn talk(
-    messages: Vec<SentMessage>,
-    list: &str,
-) -> Result<(Vec<HistoryLine>, Option<String>), Problem> {
-    let is_note = |message: &SentMessage| matches!(&*message.role, "system" | "developer");
-    let said = messages.iter().filter(|message| !is_note(message)).count();
-    let mut unseen = said.saturating_sub(MESSAGES_MAX);
-    let (mut lines, mut notes) = (Vec::new(), Vec::new());
-    for (n, message) in messages.into_iter().enumerate() {
-        let is_note = is_note(&message);
-        if !is_note && unseen > 0 {
-            unseen -= 1;
-            continue;
-        }
-        let place = format!("{list}[{n}]");
-        let text = text(message.content, &place)?;
-        let by = match message.role.as_str() {
-            _ if is_note => {
-                notes.extend(text);
-                continue;
-            }
-            "assistant" => HistorySpeaker::Character,
-            "user" => HistorySpeaker::Person(message.name.and_then(|text| name(&text))),
-            other => return Err(wrong_role(other, &place)),
-        };
-        lines.extend(text.map(|text| HistoryLine { by, text }));
-    }
-    let note = Some(notes.join("\n")).filter(|note| !note.is_empty());
-    Ok((lines, note))
-}
-
-/// The text of a message; `None` if it has none.
-fn text(content: Option<Value>, place: &str) -> Result<Option<String>, Problem> {
-    let param = format!("{place}.content");
-    let text = match content {
-        None | Some(Value::Null) => return Ok(None),
-        Some(Value::String(text)) => text,
-        Some(Value::Array(parts)) => parts
-            .iter()
-            .map(|part| part_text(part, &param))
-            .collect::<Result<Vec<_>, _>>()?
-            .join("\n"),
-        Some(_) => {
-            let detail = format!("'{param}' must be a string or a list of parts");
-            return Err(invalid(&param, detail));
-        }
-    };
-    Ok(Some(text).filter(|text| !text.trim().is_empty()))
-}
-
-fn part_text<'a>(part: &'a Value, param: &str) -> Result<&'a str, Problem> {
-    let detail = match (part["type"].as_str(), part["text"].as_str()) {
-        (Some("text" | "input_text" | "output_text"), Some(text)) => return Ok(text),
-        // A model's refusal is not part of the talk.
-        (Some("refusal"), _) => return Ok(""),
-        (Some("text" | "input_text" | "output_text") | None, _) => {
-            format!("a part of '{param}' lacks its text: {{\"type\": \"text\", \"text\": \"..\"}}")
-        }
-        (Some(kind), _) => {
-            let kind: String = kind.chars().take(40).collect();
-            format!("characters read text only: leave the part of type '{kind}' out")
-        }
-    };
-    Err(invalid(param, detail))
-}
-
-fn wrong_role(role: &str, place: &str) -> Problem {
-    let role: String = role.chars().take(40).collect();
-    let detail = match role.as_str() {
-        "tool" | "function" => format!("characters use no tools: leave messages of '{role}' out"),
-        _ => format!("there is no role '{role}': use system, developer, user or assistant"),
-    };
-    invalid(&format!("{place}.role"), detail)
-}
-
-/// Normalises a person's name to one trimmed line. Returns `None` if it is empty, or is one of the identifiers that
-/// clients send in this field to tell their users apart.
-pub(super) fn name(text: &str) -> Option<String> {
-    let words: Vec<_> = text.split_whitespace().collect();
-    let name = words.join(" ");
-    let is_name = !name.is_empty()
-        && name.chars().count() <= NAME_CHARS_MAX
-        && !name.chars().any(char::is_control)
-        && !is_address(&name)
-        && !is_id(&name);
-    is_name.then_some(name)
-}
-
-/// True if `name` looks like an id: a number, a UUID, a hash, `user_123`.
-fn is_id(name: &str) -> bool {
-    let is_sign = |c: char| "-_|:.=+/#@".contains(c);
-    if name.contains(|c: char| !c.is_ascii_alphanumeric() && !is_sign(c)) {
-        return false;
-    }
-    let digits = name.chars().filter(char::is_ascii_digit).count();
-    let letters = name.chars().filter(char::is_ascii_alphabetic).count();
-    let is_hex = name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
-    // Count the switches between letters and digits: people put their digits at the end.
-    let kinds = name.chars().filter(|c| !is_sign(*c));
-    let kinds: Vec<bool> = kinds.map(|c| c.is_ascii_digit()).collect();
-    let turns = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
-    let owner = name.split(is_sign).next().unwrap_or_default();
-    let is_owned = name.len() > owner.len() && ID_PREFIXES.contains(&&*owner.to_ascii_lowercase());
-    digits > 0
-        && (letters == 0
-            || is_owned
-            || name.len() >= ID_CHARS_MIN
-            || name.len() >= HASH_CHARS_MIN && (is_hex || turns >= HASH_TURNS_MIN))
-}
-
 /// Parses a token limit. -1 means no limit, as it does to clients of servers that can generate without end.
-pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<usize>, Problem> {
+pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<u32>, Problem> {
     if wanted == Some(0) {
         let detail = format!("'{name}' is 0: ask for 1 or more, or leave it out");
         return Err(invalid(name, detail));
     }
-    Ok(wanted.and_then(|wanted| usize::try_from(wanted).ok()))
+    let wanted = wanted.filter(|wanted| *wanted > 0);
+    Ok(wanted.map(|wanted| u32::try_from(wanted).unwrap_or(u32::MAX)))
 }
 
 fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
@@ -290,6 +200,10 @@ pub(super) fn missing(param: &str, remedy: &str) -> Problem {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::v1::messages::MESSAGES_MAX;
+    use parlor_model::client::{Interlude, InterludeContent, ToolUse};
+    use parlor_ports::completion::{HistoryLine, HistorySpeaker};
+    use serde_json::json;
 
     fn chat(body: &str) -> TalkRequest {
         TalkRequest::of_chat(body.as_bytes()).unwrap()
@@ -317,46 +231,48 @@ mod tests {
             line(HistorySpeaker::Character, "Hello."),
             line(HistorySpeaker::Person(None), "Well?"),
         ];
-        assert_eq!(chat.lines, expected);
-        assert_eq!(chat.note.as_deref(), Some("It rains.\nAt night."));
+        assert_eq!(chat.talk.lines, expected);
+        assert_eq!(chat.talk.note.as_deref(), Some("It rains."));
+        let later = Interlude {
+            after_lines: 2,
+            content: InterludeContent::Note("At night.".to_owned()),
+        };
+        assert_eq!(chat.talk.interludes, [later]);
         assert_eq!(chat.person.as_deref(), Some("Bea B"));
         assert_eq!(
-            (chat.stops, chat.tokens_max),
+            (chat.stops, chat.sampling.reply_tokens_max),
             (vec!["\n".to_owned()], Some(9))
         );
     }
 
     #[test]
-    fn ids_are_no_names() {
-        for id in [
-            "marla@mail.example",
-            "3e25960a-79db-4a6b-8f9c-2d5e7b1c0f44",
-            "65f1c2ab9d3e4f0012a4b7c8",
-            "user_123",
-            "auth0|5f7c8ec7c33c6c004bbafe82",
-            "4711",
-            "k3j9x2p1qz7a",
-            "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
-            &"Ann ".repeat(40),
-            " ",
-        ] {
-            assert_eq!(name(id), None, "{id}");
-        }
-        for known in [
-            "Ann",
-            "Mary-Jane",
-            "Bea B",
-            "R2D2",
-            "Slayer99",
-            "xX_Slayer99_Xx",
-            "Zoé Marín",
-            "李白",
-            "Иван 2",
-            "🦊",
-            "Maximilian-Alexander",
-        ] {
-            assert_eq!(name(known).as_deref(), Some(known));
-        }
+    fn an_answer_in_several_messages_is_one_round_and_results_find_their_calls() {
+        let call = |id: &str| {
+            let call = json!({ "id": id, "function": { "name": "roll", "arguments": { "d": 6 } } });
+            json!({ "role": "assistant", "tool_calls": [call] })
+        };
+        let result =
+            |id: &str, text: &str| json!({ "role": "tool", "tool_call_id": id, "content": text });
+        let messages = json!([
+            { "role": "user", "content": "Roll!" },
+            { "role": "assistant", "content": "Here goes." },
+            call("a"), call("b"), result("b", "2"), result("a", "1"),
+            call("a"), result("a", "3"),
+        ]);
+
+        let talk = chat(&json!({ "model": "a/b", "messages": messages }).to_string()).talk;
+
+        let rounds = talk.interludes.iter().map(|interlude| {
+            let InterludeContent::ToolRound { text, uses } = &interlude.content else {
+                panic!("{interlude:?}");
+            };
+            let told =
+                |one: &ToolUse| format!("{}{}={}", one.call.id, one.call.arguments, one.result);
+            format!("{text}{}", String::from_iter(uses.iter().map(told)))
+        });
+        let expected = [r#"Here goes.a{"d":6}=1b{"d":6}=2"#, r#"a{"d":6}=3"#];
+        assert_eq!(Vec::from_iter(rounds), expected);
+        assert_eq!(talk.lines.len(), 1);
     }
 
     #[test]
@@ -372,9 +288,10 @@ mod tests {
 
         let chat = chat(&body);
 
-        assert_eq!((chat.lines.len(), chat.tokens_max), (MESSAGES_MAX, None));
-        assert_eq!(chat.lines[0].text, "0");
-        assert_eq!(chat.note.as_deref(), Some("It rains."));
+        assert_eq!(chat.talk.lines.len(), MESSAGES_MAX);
+        assert_eq!(chat.sampling.reply_tokens_max, None);
+        assert_eq!(chat.talk.lines[0].text, "0");
+        assert_eq!(chat.talk.note.as_deref(), Some("It rains."));
     }
 
     #[test]
@@ -389,7 +306,33 @@ mod tests {
             (r#""messages": []"#, "messages"),
             (
                 r#""messages": [{"role": "tool", "content": "x"}]"#,
+                "messages[0]",
+            ),
+            (
+                r#""messages": [{"role": "function", "content": "x"}]"#,
                 "messages[0].role",
+            ),
+            (
+                r#""messages": [{"role": "assistant", "tool_calls": [{"id": "a", "function": {"name": "f"}}]}]"#,
+                "messages[0]",
+            ),
+            (r#""top_p": 2"#, "top_p"),
+            (r#""functions": [{"name": "f"}]"#, "functions"),
+            (r#""tools": [{"type": "web_search"}]"#, "tools[0]"),
+            (
+                r#""tools": [{"type": "function", "function": {}}]"#,
+                "tools[0]",
+            ),
+            (r#""tool_choice": "required""#, "tool_choice"),
+            (r#""tool_choice": "often""#, "tool_choice"),
+            (
+                r#""tool_choice": {"type": "function", "function": {"name": "f"}}"#,
+                "tool_choice",
+            ),
+            (r#""response_format": {"type": "xml"}"#, "response_format"),
+            (
+                r#""response_format": {"type": "json_schema"}"#,
+                "response_format",
             ),
             (
                 r#""messages": [{"role": "user", "content": [{"type": "image_url"}]}]"#,

@@ -1,28 +1,24 @@
 //! Streams an answer as it is generated. All the work happens inside the response body, so a client that disconnects
 //! cancels the model call.
 
-use super::cut::{FinishReason, StopFilter};
-use super::failure::failed;
+use super::cut::StopFilter;
 use super::format::{AnswerFormat, FinalAnswer};
 use super::help::Help;
 use crate::problem::Problem;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::{FutureExt, Stream, stream};
-use parlor_ports::completion::{
-    CharacterAnswer, CharacterCompletion, CompletionError, CompletionListener, CompletionRequest,
-};
+use parlor_ports::completion::CharacterAnswer;
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
-use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 
 /// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
-const PIECES_MAX: usize = 64;
+pub(super) const PIECES_MAX: usize = 64;
 
-type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
+type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, Problem>>;
 
 enum AnswerEvent {
     Piece(String),
@@ -32,47 +28,52 @@ enum AnswerEvent {
 pub(super) struct AnswerStream<F> {
     format: F,
     filter: StopFilter,
+    /// The model's reply is read to its end even after a stop sequence.
+    needs_end: bool,
     /// The pieces as received, before any cutting.
     raw: String,
+    shown: String,
     pieces: mpsc::Receiver<String>,
     pending: Option<PendingAnswer>,
-    /// Text appended after the line, even if the line fails; may be empty.
-    after: String,
+    help: Help,
     frames: VecDeque<Bytes>,
     deadline: Instant,
 }
 
 impl<F: AnswerFormat> AnswerStream<F> {
-    /// Asks for the answer and waits for its first words, so that an earlier failure gets its own HTTP status.
-    pub(super) async fn begin(
-        completion: Arc<dyn CharacterCompletion>,
-        request: CompletionRequest,
+    pub(super) fn new(
+        pending: PendingAnswer,
+        pieces: mpsc::Receiver<String>,
         mut format: F,
-        filter: StopFilter,
         help: Help,
         deadline: Instant,
-    ) -> Result<Self, Problem> {
-        let (sender, pieces) = mpsc::channel(PIECES_MAX);
-        let listener = CompletionListener {
-            pieces: Some(sender),
-        };
-        let (id, after) = (request.id, help.paragraph.clone().unwrap_or_default());
-        let pending = async move {
-            let answer = completion.answer(request, listener).await;
-            answer.or_else(|error| help.answer_for(&error, id).ok_or(error))
-        };
-        let mut answer = Self {
+    ) -> Self {
+        Self {
             frames: format.first().into(),
             format,
-            filter,
+            filter: StopFilter::default(),
+            needs_end: true,
             raw: String::new(),
+            shown: String::new(),
             pieces,
-            pending: Some(pending.boxed()),
-            after,
+            pending: Some(pending),
+            help,
             deadline,
-        };
-        answer.advance().await?;
-        Ok(answer)
+        }
+    }
+
+    pub(super) fn stopped_by(self, filter: StopFilter, needs_end: bool) -> Self {
+        Self {
+            filter,
+            needs_end,
+            ..self
+        }
+    }
+
+    /// Waits for the answer's first words, so that an earlier failure gets its own HTTP status.
+    pub(super) async fn begin(mut self) -> Result<Self, Problem> {
+        self.advance().await?;
+        Ok(self)
     }
 
     pub(super) fn body(self) -> impl Stream<Item = Result<Bytes, Infallible>> {
@@ -92,16 +93,23 @@ impl<F: AnswerFormat> AnswerStream<F> {
     /// Waits for the next event and turns it into frames.
     async fn advance(&mut self) -> Result<(), Problem> {
         match self.next_event().await? {
-            AnswerEvent::Piece(piece) => {
+            AnswerEvent::Piece(mut piece) => {
+                // Pieces that have arrived together leave together.
+                while let Ok(more) = self.pieces.try_recv() {
+                    piece.push_str(&more);
+                }
                 self.raw.push_str(&piece);
                 self.show(&piece);
+                if self.filter.has_stopped() && !self.needs_end {
+                    self.end(&CharacterAnswer::default());
+                }
             }
             AnswerEvent::Answer(answer) => {
                 let rest = rest(&self.raw, &answer.text);
                 self.show(&rest);
                 let held = self.filter.finish();
                 self.push(&held);
-                self.end(answer.tokens.read, answer.fallback);
+                self.end(&answer);
             }
         }
         Ok(())
@@ -116,7 +124,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
                 biased;
                 Some(piece) = self.pieces.recv() => Ok(AnswerEvent::Piece(piece)),
                 answer = pending => match answer {
-                    Ok(answer) => answer.map(AnswerEvent::Answer).map_err(failed),
+                    Ok(answer) => answer.map(AnswerEvent::Answer),
                     Err(_) => Err(Problem::internal()),
                 },
             }
@@ -132,33 +140,32 @@ impl<F: AnswerFormat> AnswerStream<F> {
 
     fn push(&mut self, text: &str) {
         if !text.is_empty() {
-            self.frames.push_back(self.format.words(text));
+            self.shown.push_str(text);
+            self.frames.extend(self.format.words(text));
         }
     }
 
-    /// Pushes the text that follows the line, and returns everything shown.
-    fn push_after(&mut self) -> String {
-        let after = std::mem::take(&mut self.after);
+    /// Cancels the call if it is still on its way. Help follows the line even if the line fails.
+    fn close(&mut self) {
+        self.pending = None;
+        let after = self.help.after(&self.shown);
         self.push(&after);
-        format!("{}{after}", self.filter.shown())
     }
 
-    fn end(&mut self, tokens_in: u64, fallback: bool) {
-        self.pending = None;
-        let shown = self.push_after();
+    fn end(&mut self, answer: &CharacterAnswer) {
+        self.close();
         let end = FinalAnswer {
-            text: &shown,
-            finish: self.filter.ended().unwrap_or(FinishReason::Stop),
-            tokens_in,
-            fallback,
+            text: &self.shown,
+            answer,
+            has_stopped: self.filter.has_stopped(),
+            help_apart: self.help.apart(),
         };
         self.frames.extend(self.format.last(&end));
     }
 
     fn fail(&mut self, problem: &Problem) {
-        self.pending = None;
-        let shown = self.push_after();
-        self.frames.extend(self.format.failed(&shown, problem));
+        self.close();
+        self.frames.extend(self.format.failed(&self.shown, problem));
     }
 }
 
@@ -168,7 +175,7 @@ fn rest(shown: &str, line: &str) -> String {
     match line.strip_prefix(shown) {
         Some(rest) => rest.to_owned(),
         // Trailing whitespace is trimmed once the line is complete.
-        None if shown.trim_end() == line => String::new(),
+        None if shown.trim_end() == line || line.is_empty() => String::new(),
         None => format!("\n{line}"),
     }
 }

@@ -1,10 +1,12 @@
 //! The documented formats of a response: whole, and as events.
 
-use crate::api::v1::cut::FinishReason;
+use crate::api::v1::call_id;
 use crate::api::v1::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use crate::problem::Problem;
 use axum::http::StatusCode;
 use bytes::Bytes;
+use parlor_model::Sampling;
+use parlor_ports::completion::AnswerEnding;
 use serde_json::{Map, Value, json};
 
 /// The request fields that a response echoes.
@@ -12,8 +14,11 @@ use serde_json::{Map, Value, json};
 pub(super) struct RequestEcho {
     pub(super) instructions: Option<String>,
     pub(super) metadata: Map<String, Value>,
-    pub(super) temperature: Option<f64>,
-    pub(super) tokens_max: Option<usize>,
+    pub(super) sampling: Sampling,
+    pub(super) tools: Vec<Value>,
+    pub(super) tool_choice: Option<Value>,
+    pub(super) parallel_calls: Option<bool>,
+    pub(super) format: Option<Value>,
 }
 
 /// Formats a response, and counts the events sent for it.
@@ -22,6 +27,8 @@ pub(super) struct ResponseEvents {
     header: AnswerHeader,
     echo: RequestEcho,
     sent: usize,
+    /// The events that begin the message have been sent. An answer of calls alone has no message.
+    has_message: bool,
 }
 
 impl ResponseEvents {
@@ -30,6 +37,7 @@ impl ResponseEvents {
             header,
             echo,
             sent: 0,
+            has_message: false,
         }
     }
 
@@ -42,19 +50,19 @@ impl ResponseEvents {
             "error": null,
             "incomplete_details": null,
             "instructions": self.echo.instructions,
-            "max_output_tokens": self.echo.tokens_max,
+            "max_output_tokens": self.echo.sampling.reply_tokens_max,
             "metadata": self.echo.metadata,
             "model": self.header.model,
             "output": output,
-            "parallel_tool_calls": true,
+            "parallel_tool_calls": self.echo.parallel_calls.unwrap_or(true),
             "previous_response_id": null,
             "reasoning": { "effort": null, "summary": null },
             "store": false,
-            "temperature": self.echo.temperature,
-            "text": { "format": { "type": "text" } },
-            "tool_choice": "auto",
-            "tools": [],
-            "top_p": null,
+            "temperature": self.echo.sampling.temperature,
+            "text": { "format": self.echo.format.as_ref().unwrap_or(&json!({ "type": "text" })) },
+            "tool_choice": self.echo.tool_choice.as_ref().unwrap_or(&json!("auto")),
+            "tools": self.echo.tools,
+            "top_p": self.echo.sampling.top_p,
             "truncation": "auto",
             "usage": null,
         })
@@ -64,7 +72,7 @@ impl ResponseEvents {
         format!("msg_{}", self.header.id.simple())
     }
 
-    /// The message, which is the only item in the response's output.
+    /// The message, which is the first item of the response's output.
     fn message(&self, status: &str, text: Option<&str>) -> Value {
         let content: Vec<_> = text.into_iter().map(part).collect();
         json!({
@@ -97,57 +105,114 @@ impl ResponseEvents {
         Bytes::from(format!("event: {kind}\ndata: {event}\n\n"))
     }
 
-    fn of_item(&mut self, kind: &str, item: &Value) -> Bytes {
-        self.event(kind, json!({ "output_index": 0, "item": item }))
+    fn of_item(&mut self, kind: &str, index: usize, item: &Value) -> Bytes {
+        self.event(kind, json!({ "output_index": index, "item": item }))
+    }
+
+    /// The events that begin the message, unless they have been sent.
+    fn begin_message(&mut self) -> Vec<Bytes> {
+        if std::mem::replace(&mut self.has_message, true) {
+            return Vec::new();
+        }
+        let message = self.message("in_progress", None);
+        vec![
+            self.of_item("response.output_item.added", 0, &message),
+            self.of_part("response.content_part.added", "part", part("")),
+        ]
+    }
+
+    fn calls(&self, end: &FinalAnswer<'_>) -> Vec<Value> {
+        let calls = end.answer.calls.iter().enumerate().map(|(index, call)| {
+            json!({
+                "id": format!("fc_{}_{index}", self.header.id.simple()),
+                "type": "function_call",
+                "status": status(end),
+                "call_id": call_id::write(call, self.header.id, index),
+                "name": call.name,
+                "arguments": call.arguments,
+            })
+        });
+        calls.collect()
+    }
+
+    /// The events of the call that is item `index` of the output.
+    fn of_call(&mut self, index: usize, call: &Value) -> [Bytes; 4] {
+        let mut begun = call.clone();
+        begun["status"] = json!("in_progress");
+        begun["arguments"] = json!("");
+        let id = &call["id"];
+        let arguments = &call["arguments"];
+        let delta = json!({ "item_id": id, "output_index": index, "delta": arguments });
+        let done = json!({
+            "item_id": id, "output_index": index, "name": call["name"], "arguments": arguments,
+        });
+        [
+            self.of_item("response.output_item.added", index, &begun),
+            self.event("response.function_call_arguments.delta", delta),
+            self.event("response.function_call_arguments.done", done),
+            self.of_item("response.output_item.done", index, call),
+        ]
     }
 }
 
 impl AnswerFormat for ResponseEvents {
     fn whole(&self, end: &FinalAnswer<'_>) -> Value {
-        let status = status(end.finish);
-        let mut response = self.response(status, json!([self.message(status, Some(end.text))]));
-        if end.finish == FinishReason::Length {
-            response["incomplete_details"] = json!({ "reason": "max_output_tokens" });
-        }
-        let tokens_out = end.tokens_out();
+        let status = status(end);
+        let message = has_message(end).then(|| self.message(status, Some(end.text)));
+        let output = message.into_iter().chain(self.calls(end));
+        let mut response = self.response(status, output.collect());
+        response["incomplete_details"] = match end.ending() {
+            AnswerEnding::Complete => Value::Null,
+            AnswerEnding::Cut => json!({ "reason": "max_output_tokens" }),
+            AnswerEnding::Filtered => json!({ "reason": "content_filter" }),
+        };
+        let tokens = end.tokens();
         response["usage"] = json!({
-            "input_tokens": end.tokens_in,
-            "input_tokens_details": { "cached_tokens": 0 },
-            "output_tokens": tokens_out,
-            "output_tokens_details": { "reasoning_tokens": 0 },
-            "total_tokens": end.tokens_in + tokens_out,
+            "input_tokens": tokens.read,
+            "input_tokens_details": {
+                "cached_tokens": tokens.cached,
+                "cache_write_tokens": tokens.cache_written,
+            },
+            "output_tokens": tokens.written,
+            "output_tokens_details": { "reasoning_tokens": tokens.reasoning },
+            "total_tokens": tokens.total(),
         });
-        if end.fallback {
-            response["fallback"] = json!(true);
-        }
+        end.extend(&mut response);
         response
     }
 
     fn first(&mut self) -> Vec<Bytes> {
         let begun = json!({ "response": self.response("in_progress", json!([])) });
-        let message = self.message("in_progress", None);
         vec![
             self.event("response.created", begun.clone()),
             self.event("response.in_progress", begun),
-            self.of_item("response.output_item.added", &message),
-            self.of_part("response.content_part.added", "part", part("")),
         ]
     }
 
-    fn words(&mut self, text: &str) -> Bytes {
-        self.of_part("response.output_text.delta", "delta", json!(text))
+    fn words(&mut self, text: &str) -> Vec<Bytes> {
+        let mut frames = self.begin_message();
+        frames.push(self.of_part("response.output_text.delta", "delta", json!(text)));
+        frames
     }
 
     fn last(&mut self, end: &FinalAnswer<'_>) -> Vec<Bytes> {
-        let status = status(end.finish);
-        let message = self.message(status, Some(end.text));
+        let status = status(end);
+        let mut frames = Vec::new();
+        if has_message(end) {
+            let message = self.message(status, Some(end.text));
+            frames = self.begin_message();
+            frames.extend([
+                self.of_part("response.output_text.done", "text", json!(end.text)),
+                self.of_part("response.content_part.done", "part", part(end.text)),
+                self.of_item("response.output_item.done", 0, &message),
+            ]);
+        }
+        for (index, call) in (usize::from(self.has_message)..).zip(self.calls(end)) {
+            frames.extend(self.of_call(index, &call));
+        }
         let response = json!({ "response": self.whole(end) });
-        vec![
-            self.of_part("response.output_text.done", "text", json!(end.text)),
-            self.of_part("response.content_part.done", "part", part(end.text)),
-            self.of_item("response.output_item.done", &message),
-            self.event(&format!("response.{status}"), response),
-        ]
+        frames.push(self.event(&format!("response.{status}"), response));
+        frames
     }
 
     fn failed(&mut self, shown: &str, problem: &Problem) -> Vec<Bytes> {
@@ -162,11 +227,15 @@ impl AnswerFormat for ResponseEvents {
     }
 }
 
-fn status(finish: FinishReason) -> &'static str {
-    match finish {
-        FinishReason::Stop => "completed",
-        FinishReason::Length => "incomplete",
+fn status(end: &FinalAnswer<'_>) -> &'static str {
+    match end.ending() {
+        AnswerEnding::Complete => "completed",
+        AnswerEnding::Cut | AnswerEnding::Filtered => "incomplete",
     }
+}
+
+fn has_message(end: &FinalAnswer<'_>) -> bool {
+    !end.text.is_empty() || end.answer.calls.is_empty()
 }
 
 /// Wraps text as a content part of a message.

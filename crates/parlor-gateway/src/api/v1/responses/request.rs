@@ -1,13 +1,20 @@
 //! Parses the parts of the documented response request that apply to a character.
 
 use super::events::RequestEcho;
+use crate::api::v1::form::{FormFields, SentForm};
 use crate::api::v1::invalid;
-use crate::api::v1::request::{
-    self, SentMessage, TalkRequest, check_temperature, missing, name, tokens_max,
-};
-use crate::problem::Problem;
+use crate::api::v1::messages::{SentCall, SentFunction, SentMessage, SentTalk};
+use crate::api::v1::names::name;
+use crate::api::v1::request::{self, TalkRequest, checked, missing, tokens_max};
+use crate::problem::{Problem, excerpt};
+use parlor_model::Sampling;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+
+const FIELDS: FormFields = FormFields {
+    messages: "input",
+    format: "text.format",
+};
 
 /// The request body as the client sends it.
 #[derive(Deserialize)]
@@ -18,6 +25,7 @@ struct ResponsesBody {
     stream: Option<bool>,
     max_output_tokens: Option<i64>,
     temperature: Option<f64>,
+    top_p: Option<f64>,
     user: Option<Value>,
     seed: Option<i64>,
     metadata: Option<Map<String, Value>>,
@@ -26,39 +34,66 @@ struct ResponsesBody {
     prompt: Option<Value>,
     background: Option<bool>,
     text: Option<Value>,
+    tools: Option<Vec<Value>>,
+    tool_choice: Option<Value>,
+    parallel_tool_calls: Option<bool>,
 }
 
-/// Just the type of an input item, to recognise items that aren't messages.
+/// An item of the input that is a call of a tool.
 #[derive(Deserialize)]
-struct InputItem {
-    #[serde(rename = "type")]
-    kind: Option<String>,
+struct CallItem {
+    call_id: String,
+    name: String,
+    arguments: Option<Value>,
+}
+
+/// An item of the input that is the result of a call.
+#[derive(Deserialize)]
+struct ResultItem {
+    call_id: String,
+    output: Option<Value>,
 }
 
 pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     let sent: ResponsesBody = request::read(body)?;
     let model = request::model(sent.model.clone())?;
     check(&sent)?;
-    check_temperature(sent.temperature)?;
-    let (lines, note) = request::talk(messages(sent.input)?, "input")?;
-    let notes: Vec<_> = sent.instructions.iter().cloned().chain(note).collect();
-    let tokens_max = tokens_max("max_output_tokens", sent.max_output_tokens)?;
-    let echo = RequestEcho {
-        instructions: sent.instructions,
-        metadata: sent.metadata.unwrap_or_default(),
+    let sampling = checked(Sampling {
         temperature: sent.temperature,
-        tokens_max,
+        top_p: sent.top_p,
+        reply_tokens_max: tokens_max("max_output_tokens", sent.max_output_tokens)?,
+        ..Sampling::default()
+    })?;
+    let mut talk = SentTalk::read(messages(sent.input)?, FIELDS.messages)?;
+    let notes: Vec<_> = sent.instructions.iter().cloned().chain(talk.note).collect();
+    talk.note = Some(notes.join("\n\n")).filter(|note| !note.trim().is_empty());
+    let format = sent.text.as_ref().and_then(|text| text.get("format"));
+    let form = SentForm {
+        tools: sent.tools.as_deref().unwrap_or_default(),
+        tool_choice: sent.tool_choice.as_ref(),
+        parallel_calls: sent.parallel_tool_calls,
+        format: format.filter(|format| !format.is_null()),
     };
     let talk = TalkRequest {
         model,
-        lines,
-        note: Some(notes.join("\n")).filter(|note| !note.trim().is_empty()),
+        talk,
         person: sent.user.as_ref().and_then(Value::as_str).and_then(name),
         stream: sent.stream.unwrap_or(false),
         usage_in_stream: true,
-        tokens_max,
+        sampling,
+        form: form.read(FIELDS)?,
         stops: Vec::new(),
         seed: sent.seed.map(i64::cast_unsigned),
+        fields: FIELDS,
+    };
+    let echo = RequestEcho {
+        format: form.format.cloned(),
+        instructions: sent.instructions,
+        metadata: sent.metadata.unwrap_or_default(),
+        sampling,
+        tools: sent.tools.unwrap_or_default(),
+        tool_choice: sent.tool_choice,
+        parallel_calls: sent.parallel_tool_calls,
     };
     Ok((talk, echo))
 }
@@ -85,12 +120,6 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
             "answers can't be made in the background: leave 'background' out, or stream it";
         return Err(invalid("background", detail));
     }
-    let text = sent.text.as_ref();
-    let format = text.and_then(|text| text.pointer("/format/type"));
-    if format.is_some_and(|format| format != "text") {
-        let detail = "characters answer in plain text only: leave 'text.format' out";
-        return Err(invalid("text.format", detail));
-    }
     Ok(())
 }
 
@@ -107,31 +136,55 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
             return Err(invalid("input", detail));
         }
     };
-    let mut messages = Vec::with_capacity(items.len());
-    for (n, item) in items.into_iter().enumerate() {
-        let param = format!("input[{n}]");
-        let kind = InputItem::deserialize(&item).map_err(|e| invalid(&param, e.to_string()))?;
-        match kind.kind.as_deref() {
-            None | Some("message") => {
-                let message = serde_json::from_value(item);
-                messages.push(message.map_err(|e| invalid(&param, format!("'{param}': {e}")))?);
-            }
-            // Another model's reasoning is not passed on to the character.
-            Some("reasoning") => {}
-            Some("item_reference") => {
-                let detail = "talks are not stored: send the item itself";
-                return Err(invalid(&param, detail));
-            }
-            Some(other) => {
-                let other: String = other.chars().take(40).collect();
-                let detail = format!(
-                    "characters accept only messages, and use no tools: leave '{other}' out"
-                );
-                return Err(invalid(&param, detail));
-            }
+    let items = items.into_iter().enumerate();
+    items
+        .map(|(n, item)| message(item, &format!("input[{n}]")))
+        .collect()
+}
+
+/// An item of the input, as the message of a chat that means the same.
+fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
+    let unreadable = |error| invalid(param, format!("'{param}': {error}"));
+    let of = |role: &str| SentMessage {
+        role: role.to_owned(),
+        ..SentMessage::default()
+    };
+    match item["type"].as_str() {
+        None | Some("message") => serde_json::from_value(item).map_err(unreadable),
+        Some("function_call") => {
+            let CallItem {
+                call_id: id,
+                name,
+                arguments,
+            } = serde_json::from_value(item).map_err(unreadable)?;
+            let function = SentFunction { name, arguments };
+            Ok(SentMessage {
+                tool_calls: Some(vec![SentCall { id, function }]),
+                ..of("assistant")
+            })
+        }
+        Some("function_call_output") => {
+            let result: ResultItem = serde_json::from_value(item).map_err(unreadable)?;
+            Ok(SentMessage {
+                tool_call_id: Some(result.call_id),
+                content: result.output,
+                ..of("tool")
+            })
+        }
+        // Another model's reasoning is not passed on to the character.
+        Some("reasoning") => Ok(of("assistant")),
+        Some("item_reference") => {
+            let detail = "talks are not stored: send the item itself";
+            Err(invalid(param, detail))
+        }
+        Some(other) => {
+            let detail = format!(
+                "characters accept messages, and calls of functions with their output: leave '{}' out",
+                excerpt(other)
+            );
+            Err(invalid(param, detail))
         }
     }
-    Ok(messages)
 }
 
 #[cfg(test)]
@@ -166,9 +219,10 @@ mod tests {
             line(HistorySpeaker::Character, "Hello."),
             line(HistorySpeaker::Person(None), "Well?"),
         ];
-        assert_eq!(talk.lines, expected);
-        assert_eq!(talk.note.as_deref(), Some("It rains.\nAt night."));
-        assert_eq!(talk.tokens_max, Some(50));
+        assert_eq!(talk.talk.lines, expected);
+        assert_eq!(talk.talk.note.as_deref(), Some("It rains."));
+        assert_eq!(talk.talk.interludes[0].after_lines, 2);
+        assert_eq!(talk.sampling.reply_tokens_max, Some(50));
     }
 
     #[test]

@@ -67,11 +67,7 @@ impl CrowdPrompt {
         let schema = serde_json::from_str(&self.schema).ok();
         ModelRequest {
             system: self.system.clone(),
-            turns: vec![PromptTurn {
-                role: TurnRole::User,
-                name: None,
-                text: self.user.clone(),
-            }],
+            turns: vec![PromptTurn::new(TurnRole::User, &self.user)],
             tokens_out_max: self.tokens_out_max,
             schema: schema.map(|schema| Schema {
                 name: "decision".to_owned(),

@@ -1,0 +1,233 @@
+//! Asking for the answer to a client's request: a line that may come with calls of tools, or JSON.
+
+use super::line::SpeechReader;
+use super::{Call, LineWanted, ReplyReader, unfenced};
+use crate::llm::clean::without_reasoning;
+use crate::llm::model::{
+    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, TurnRole,
+};
+use crate::llm::prompt::PromptLimits;
+use crate::llm::prompt::chat::ChatLayout;
+use crate::llm::repeats::SaidBefore;
+use parlor_model::Utterance;
+use parlor_model::client::{ClientParts, ReplyForm};
+use serde::de::IgnoredAny;
+use std::ops::ControlFlow;
+use tokio::sync::mpsc;
+
+/// Providers accept no more.
+const STOPS_MAX: usize = 4;
+const NOT_JSON_HINT: &str =
+    "\nYour last reply was not JSON. Reply with the JSON and nothing else.\n";
+
+impl Call<'_> {
+    /// Asks for the answer to `client`. Nothing that it has sent is cut, apart from old lines.
+    pub(in crate::llm) async fn for_client(
+        &self,
+        client: &ClientParts,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        if ChatLayout::new(wanted.prompt, &self.limits().await).is_overfull() {
+            let what =
+                "has too small a context for a client's system messages, tools and last line";
+            let what = format!("{} {what}", self.model.name());
+            return Err(ModelError::new(ModelFault::TooLong, what));
+        }
+        let chat = wanted.prompt.chat.as_ref();
+        let has_firm_limit = chat.is_some_and(|chat| chat.sampling.reply_tokens_max.is_some());
+        let request = |limits: &PromptLimits| ModelRequest {
+            form: client.form.clone(),
+            stop: self.stops(client),
+            has_firm_limit,
+            is_long: true,
+            ..prompt(limits)
+        };
+        // Words that come instead of a required call are no answer, and must not be shown as one.
+        let watcher = wanted.watcher.filter(|_| !client.form.must_call());
+        if client.form.json.is_some() {
+            let reader = JsonReplyReader::new(watcher);
+            return Ok(self.ask(request, reader).await?.value);
+        }
+        let before = SaidBefore::of(wanted.prompt, wanted.speakers);
+        let reader = CallingReader {
+            line: SpeechReader::new(LineWanted { watcher, ..wanted }, &before),
+            form: &client.form,
+            has_firm_limit,
+            has_line_ended: false,
+        };
+        Ok(self.ask(request, reader).await?.value)
+    }
+
+    /// The stop sequences that spare the provider work. The answer is cut at all of them in any case, so none is sent
+    /// that could end the reply before it begins: in its reasoning, or in the blank lines before it.
+    fn stops(&self, client: &ClientParts) -> Vec<String> {
+        if client.stops.is_empty() || self.model.habits().thinks_aloud == ThinksAloud::Perhaps {
+            return Vec::new();
+        }
+        let visible = client.stops.iter().filter(|stop| !stop.trim().is_empty());
+        visible.take(STOPS_MAX).cloned().collect()
+    }
+}
+
+/// `text` as the answer that `reply` gives, with its calls.
+fn answer(text: String, reply: &Completion) -> Utterance {
+    Utterance {
+        is_cut: reply.is_cut,
+        tokens: Some(reply.tokens),
+        calls: reply.calls.clone(),
+        ..Utterance::new(text)
+    }
+}
+
+/// Lets `correct` add to the last turn of the person. The results of calls must stay at the end.
+fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelRequest)) {
+    let last = request
+        .turns
+        .iter()
+        .rposition(|turn| turn.role == TurnRole::User);
+    let rounds = request.turns.split_off(last.map_or(0, |last| last + 1));
+    correct(request);
+    request.turns.extend(rounds);
+}
+
+/// Reads a line as for anybody, and the calls that may follow it or stand in its place.
+struct CallingReader<'a> {
+    line: SpeechReader<'a>,
+    form: &'a ReplyForm,
+    has_firm_limit: bool,
+    has_line_ended: bool,
+}
+
+impl ReplyReader for CallingReader<'_> {
+    type Value = Utterance;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        before_results(request, |request| self.line.correct(request));
+    }
+
+    fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
+        self.line.begin(model);
+        self.has_line_ended = false;
+        Some(self)
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let line = self.line.read(reply);
+        let is_used_up = reply.is_cut && self.has_firm_limit;
+        if reply.calls.is_empty() && !is_used_up {
+            return line;
+        }
+        let line = line.ok().or_else(|| self.line.salvage());
+        let text = line.map(|line| line.text).unwrap_or_default();
+        Ok(answer(text, reply))
+    }
+
+    fn salvage(&mut self) -> Option<Utterance> {
+        self.line.salvage()
+    }
+}
+
+impl ReplySink for CallingReader<'_> {
+    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+        if !self.has_line_ended {
+            let sink = self.line.sink();
+            self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
+        }
+        if self.has_line_ended && !self.form.may_call() {
+            return ControlFlow::Break(());
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn restart(&mut self) -> bool {
+        self.has_line_ended = false;
+        self.line.sink().is_none_or(|sink| sink.restart())
+    }
+}
+
+/// Reads JSON, which is no speech and is not cleaned. A reply that begins as JSON is streamed as it comes. Any other
+/// may have reasoning or a fence around its JSON, and is held back.
+struct JsonReplyReader<'a> {
+    watcher: Option<&'a mpsc::Sender<String>>,
+    /// Whether the reply begins as JSON; `None` until it begins.
+    is_bare: Option<bool>,
+    unsent: String,
+    is_seen: bool,
+    /// The first reply was not JSON.
+    asks_again: bool,
+}
+
+impl<'a> JsonReplyReader<'a> {
+    fn new(watcher: Option<&'a mpsc::Sender<String>>) -> Self {
+        Self {
+            watcher,
+            is_bare: None,
+            unsent: String::new(),
+            is_seen: false,
+            asks_again: false,
+        }
+    }
+}
+
+fn is_json(text: &str) -> bool {
+    serde_json::from_str::<IgnoredAny>(text).is_ok()
+}
+
+impl ReplyReader for JsonReplyReader<'_> {
+    type Value = Utterance;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        before_results(request, |request| {
+            if let Some(last) = request.turns.last_mut().filter(|_| self.asks_again) {
+                last.text.push_str(NOT_JSON_HINT);
+            }
+        });
+    }
+
+    fn begin(&mut self, _: &dyn Model) -> Option<&mut dyn ReplySink> {
+        self.restart();
+        Some(self)
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let whole = reply.text.trim();
+        // Inside JSON, what looks like reasoning is data.
+        let text = if self.is_seen || is_json(whole) {
+            whole.to_owned()
+        } else {
+            unfenced(without_reasoning(whole).trim()).to_owned()
+        };
+        // After a second reply the client gets the model's own words, and can see what is wrong with them.
+        let is_final = self.is_seen || reply.is_cut || self.asks_again;
+        if is_final || !reply.calls.is_empty() || is_json(&text) {
+            return Ok(answer(text, reply));
+        }
+        self.asks_again = true;
+        Err("gave no JSON".to_owned())
+    }
+}
+
+impl ReplySink for JsonReplyReader<'_> {
+    fn take(&mut self, mut piece: &str) -> ControlFlow<()> {
+        if self.is_bare.is_none() {
+            piece = piece.trim_start();
+            self.is_bare = piece.chars().next().map(|first| first == '{');
+        }
+        if let Some(watcher) = self.watcher.filter(|_| self.is_bare == Some(true)) {
+            self.unsent.push_str(piece);
+            // A slow watcher gets larger pieces.
+            if let Ok(place) = watcher.try_reserve() {
+                place.send(std::mem::take(&mut self.unsent));
+                self.is_seen = true;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn restart(&mut self) -> bool {
+        self.is_bare = None;
+        self.unsent.clear();
+        !self.is_seen
+    }
+}

@@ -1,0 +1,94 @@
+//! Earlier calls and their results in a request.
+
+use crate::llm::model::PromptTurn;
+use crate::llm::spec::Provider;
+use genai::chat::{ChatMessage, ContentPart, MessageContent, ToolResponse};
+use parlor_model::client::{ToolCall, ToolUse};
+use serde_json::{Value, json};
+
+/// A turn with calls, and its results, in the library's types.
+pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) -> [ChatMessage; 2] {
+    let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
+        let signature = call.signature.clone();
+        let signature = signature.filter(|_| provider == Provider::Gemini);
+        ContentPart::ToolCall(genai::chat::ToolCall {
+            call_id: id(call, provider),
+            fn_name: call.name.clone(),
+            fn_arguments: arguments(call),
+            thought_signatures: signature.map(|signature| vec![signature]),
+        })
+    });
+    let results = turn.uses.iter().map(|ToolUse { call, result }| {
+        let result = ToolResponse::new(id(call, provider), result);
+        ContentPart::ToolResponse(result.with_fn_name(&call.name))
+    });
+    let said = words(turn).map(|text| ContentPart::Text(text.to_owned()));
+    let said: Vec<_> = said.into_iter().chain(calls).collect();
+    [
+        ChatMessage::assistant(MessageContent::from_parts(said)),
+        ChatMessage::tool(MessageContent::from_parts(Vec::from_iter(results))),
+    ]
+}
+
+/// The same as JSON, for requests whose messages the library can't write: Ollama's, and those with cache marks.
+pub(in crate::llm) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec<Value> {
+    if provider == Provider::Anthropic {
+        return anthropic_messages(turn);
+    }
+    let is_ollama = provider == Provider::Ollama;
+    let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
+        let mut function = json!({ "name": call.name, "arguments": arguments(call) });
+        if !is_ollama {
+            function["arguments"] = function["arguments"].to_string().into();
+        }
+        json!({ "id": call.id, "type": "function", "function": function })
+    });
+    let calls = Vec::from_iter(calls);
+    let said = json!({ "role": "assistant", "content": turn.text, "tool_calls": calls });
+    let results = turn.uses.iter().map(|ToolUse { call, result }| {
+        let mut message = json!({ "role": "tool", "tool_call_id": call.id, "content": result });
+        if is_ollama {
+            message["tool_name"] = json!(call.name);
+        }
+        message
+    });
+    [said].into_iter().chain(results).collect()
+}
+
+fn anthropic_messages(turn: &PromptTurn) -> Vec<Value> {
+    let id = |call| id(call, Provider::Anthropic);
+    let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
+        json!({ "type": "tool_use", "id": id(call), "name": call.name, "input": arguments(call) })
+    });
+    let results = turn.uses.iter().map(|ToolUse { call, result }| {
+        json!({ "type": "tool_result", "tool_use_id": id(call), "content": result })
+    });
+    let said = words(turn).map(|text| json!({ "type": "text", "text": text }));
+    vec![
+        json!({ "role": "assistant", "content": Vec::from_iter(said.into_iter().chain(calls)) }),
+        json!({ "role": "user", "content": Vec::from_iter(results) }),
+    ]
+}
+
+/// Providers refuse a part without words.
+fn words(turn: &PromptTurn) -> Option<&str> {
+    Some(turn.text.as_str()).filter(|text| !text.trim().is_empty())
+}
+
+/// Anthropic allows few signs in an id, and this one may be another provider's.
+fn id(call: &ToolCall, provider: Provider) -> String {
+    let is_foreign = |c: char| !c.is_ascii_alphanumeric() && c != '-';
+    match provider {
+        Provider::Anthropic => call.id.replace(is_foreign, "_"),
+        _ => call.id.clone(),
+    }
+}
+
+/// Providers take only an object. What a model has written in its place is shown to it inside one.
+fn arguments(call: &ToolCall) -> Value {
+    match serde_json::from_str(&call.arguments) {
+        Ok(object @ Value::Object(_)) => object,
+        _ if call.arguments.trim().is_empty() => json!({}),
+        _ => json!({ "invalid_json": call.arguments }),
+    }
+}

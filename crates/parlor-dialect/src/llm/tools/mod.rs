@@ -1,0 +1,85 @@
+//! A client's tools and format, as each provider takes them. Parlor runs no tool: calls go back to the client.
+//!
+//! Unlike a [`super::settings::RequestSetting`], none of this is ever left out. If it is refused, the client is told.
+
+mod calls;
+mod history;
+mod offer;
+
+pub(super) use calls::CallReader;
+pub(super) use history::{library_messages, raw_messages};
+pub(super) use offer::add_form;
+
+use super::fault::{Clue, RequestFailure};
+use super::model::{ModelError, ModelFault, ModelRequest};
+use super::spec::{NamedModel, Provider};
+use parlor_model::Prompt;
+use parlor_model::client::{InterludeContent, ReplyForm};
+use parlor_ports::PortError;
+use parlor_ports::error::ModelObjection;
+
+/// How the words begin with which providers speak of tools and formats.
+const FORM_STEMS: [&str; 9] = [
+    "tool",
+    "function",
+    "schema",
+    "grammar",
+    "format",
+    "mime",
+    "responsejson",
+    "responsemime",
+    "responseschema",
+];
+
+/// True if a call is required of a provider that knows no such thing.
+pub(super) fn is_call_unenforced(request: &ModelRequest, model: &NamedModel) -> bool {
+    request.form.must_call() && model.provider() == Provider::Ollama
+}
+
+/// A failure that is about the tools or the format of `request` is a bad request, whatever its status. Nothing about
+/// the model is learned from it: it can quote the client's own words, such as a parameter named "temperature".
+pub(super) fn as_meant(mut failure: RequestFailure, request: &ModelRequest) -> RequestFailure {
+    use ModelFault::{BadRequest, ServerError, UnknownModel};
+    let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
+    let said = match &failure.clue {
+        Some(Clue::Complaint(complaint)) => Some(complaint),
+        _ => failure.error.provider_said.as_ref(),
+    };
+    if (has_uses || !request.form.is_plain())
+        && matches!(failure.error.kind, BadRequest | ServerError | UnknownModel)
+        && said.is_some_and(|said| speaks_of_form(said))
+    {
+        failure.error.kind = BadRequest;
+        failure.clue = None;
+    }
+    failure
+}
+
+fn speaks_of_form(said: &str) -> bool {
+    let said = said.to_lowercase();
+    let mut words = said.split(|c: char| !c.is_alphanumeric());
+    words.any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
+}
+
+/// What `error` says about a client's request, if a client asks.
+pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObjection> {
+    let client = prompt.client()?;
+    let mut interludes = client.interludes.iter();
+    let has_rounds =
+        interludes.any(|one| matches!(one.content, InterludeContent::ToolRound { .. }));
+    match error.kind {
+        ModelFault::TooLong => Some(ModelObjection::TooLong),
+        ModelFault::Refused => Some(ModelObjection::Filtered),
+        ModelFault::BadRequest if has_rounds || !client.form.is_plain() => {
+            Some(ModelObjection::Form)
+        }
+        _ => None,
+    }
+}
+
+/// True if the client must get `error` itself, and no scripted line in its place.
+pub(crate) fn is_for_client(error: &PortError, prompt: &Prompt) -> bool {
+    use ModelObjection::{Form, TooLong};
+    matches!(error.objection(), Some(Form | TooLong))
+        || prompt.form().is_some_and(ReplyForm::needs_model)
+}

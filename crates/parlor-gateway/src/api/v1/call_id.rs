@@ -1,0 +1,41 @@
+//! The id under which a client knows a call of a tool. Nothing is stored, and the id is all that every client sends
+//! back, so it also carries the signature that Gemini wants to see again.
+
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use parlor_model::client::ToolCall;
+use uuid::Uuid;
+
+const BEFORE_SIGNATURE: &str = "__signed__";
+
+/// The id of `call`, which is number `index` in the answer `answer`.
+pub(super) fn write(call: &ToolCall, answer: Uuid, index: usize) -> String {
+    let mut id = match call.id.as_str() {
+        "" => format!("call_{}{index}", answer.simple()),
+        given => given.to_owned(),
+    };
+    if let Some(signature) = &call.signature {
+        id.push_str(BEFORE_SIGNATURE);
+        BASE64_URL_SAFE_NO_PAD.encode_string(signature, &mut id);
+    }
+    id
+}
+
+/// What an id says about its call.
+pub(super) fn read(sent: &str) -> ToolCall {
+    let (id, signature) = match signed(sent) {
+        Some((id, signature)) => (id, Some(signature)),
+        None => (sent, None),
+    };
+    ToolCall {
+        id: id.to_owned(),
+        signature,
+        ..ToolCall::default()
+    }
+}
+
+fn signed(sent: &str) -> Option<(&str, String)> {
+    let (id, signature) = sent.split_once(BEFORE_SIGNATURE)?;
+    let signature = BASE64_URL_SAFE_NO_PAD.decode(signature).ok()?;
+    Some((id, String::from_utf8(signature).ok()?))
+}

@@ -1,0 +1,114 @@
+//! Reads the tools and the format of a request. The two APIs differ only in that the older one wraps each thing in
+//! an object named after its type.
+
+use super::invalid;
+use crate::problem::{Problem, excerpt};
+use parlor_model::client::{NamedSchema, OfferedTool, ReplyForm, ToolChoice, WantedJson};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::HashSet;
+
+/// The names of fields that the two APIs call differently, for errors.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct FormFields {
+    pub(super) messages: &'static str,
+    pub(super) format: &'static str,
+}
+
+/// The fields as the client sends them.
+pub(super) struct SentForm<'a> {
+    pub(super) tools: &'a [Value],
+    pub(super) tool_choice: Option<&'a Value>,
+    pub(super) parallel_calls: Option<bool>,
+    pub(super) format: Option<&'a Value>,
+}
+
+impl SentForm<'_> {
+    pub(super) fn read(&self, fields: FormFields) -> Result<ReplyForm, Problem> {
+        let tools = self.tools.iter().enumerate();
+        let tools =
+            tools.map(|(n, sent)| tool(sent).map_err(|e| invalid(&format!("tools[{n}]"), e)));
+        let mut tools = tools.collect::<Result<Vec<_>, _>>()?;
+        let chosen = self.tool_choice.map(|sent| choice(sent, &mut tools));
+        let chosen = chosen.transpose().map_err(|e| invalid("tool_choice", e))?;
+        let json = self.format.map_or(Ok(None), json);
+        let has_tools = !tools.is_empty();
+        Ok(ReplyForm {
+            tools,
+            // Providers refuse these two without tools.
+            tool_choice: chosen.filter(|_| has_tools),
+            parallel_calls: self.parallel_calls.filter(|_| has_tools),
+            json: json.map_err(|e| invalid(fields.format, e))?,
+        })
+    }
+}
+
+/// The type of `sent`, and the object with its fields.
+fn unwrapped(sent: &Value) -> (&str, &Value) {
+    let kind = sent["type"].as_str().unwrap_or_default();
+    (kind, sent.get(kind).unwrap_or(sent))
+}
+
+fn tool(sent: &Value) -> Result<OfferedTool, String> {
+    let ("function", fields) = unwrapped(sent) else {
+        return Err(
+            "only tools of the type 'function' are passed on: leave this one out".to_owned(),
+        );
+    };
+    let tool =
+        OfferedTool::deserialize(fields).map_err(|e| format!("this tool can't be read: {e}"))?;
+    if tool
+        .parameters
+        .as_ref()
+        .is_some_and(|schema| !schema.is_object())
+    {
+        return Err("a tool's 'parameters' must be a JSON Schema of an object".to_owned());
+    }
+    Ok(tool)
+}
+
+/// Reads a choice. If it allows only some tools, the others are removed from `tools`.
+fn choice(sent: &Value, tools: &mut Vec<OfferedTool>) -> Result<ToolChoice, String> {
+    let (kind, fields) = unwrapped(sent);
+    match (sent.as_str(), kind) {
+        (Some("auto"), _) => Ok(ToolChoice::Auto),
+        (Some("none"), _) => Ok(ToolChoice::Never),
+        (Some("required"), _) if tools.is_empty() => {
+            Err("a call is required, but there is no tool: send 'tools'".to_owned())
+        }
+        (Some("required"), _) => Ok(ToolChoice::Any),
+        (_, "function") => {
+            let name = fields["name"].as_str().unwrap_or_default();
+            if !tools.iter().any(|tool| tool.name == name) {
+                return Err(format!(
+                    "there is no tool '{}': name one of 'tools'",
+                    excerpt(name)
+                ));
+            }
+            Ok(ToolChoice::Named(name.to_owned()))
+        }
+        (_, "allowed_tools") => {
+            let allowed = fields["tools"].as_array().into_iter().flatten();
+            let allowed: HashSet<_> = allowed
+                .map(|tool| unwrapped(tool).1["name"].as_str())
+                .collect();
+            tools.retain(|tool| allowed.contains(&Some(tool.name.as_str())));
+            choice(&fields["mode"], tools)
+        }
+        _ => Err(
+            "'tool_choice' must be \"auto\", \"none\", \"required\", or name a function".to_owned(),
+        ),
+    }
+}
+
+fn json(sent: &Value) -> Result<Option<WantedJson>, String> {
+    match unwrapped(sent) {
+        ("text", _) => Ok(None),
+        ("json_object", _) => Ok(Some(WantedJson::Object)),
+        ("json_schema", fields) => match NamedSchema::deserialize(fields) {
+            Ok(named) if named.schema.is_object() => Ok(Some(WantedJson::Schema(named))),
+            _ => Err("a format of the type 'json_schema' needs a 'name' and a 'schema'".to_owned()),
+        },
+        _ => Err("the 'type' of a format must be text, json_object or json_schema".to_owned()),
+    }
+}

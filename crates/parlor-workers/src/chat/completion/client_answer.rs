@@ -1,0 +1,107 @@
+//! The answer to a program that brings its own talk: who gives it, how it ended, and how many tokens it took.
+
+use super::PreparedAnswer;
+use parlor_model::card::MacroValues;
+use parlor_model::card::lore::tokens;
+use parlor_model::client::ReplyForm;
+use parlor_model::nameless::said_to;
+use parlor_model::{Prompt, Purpose, TokenCount};
+use parlor_ports::completion::{AnswerEnding, CharacterAnswer, CompletionError};
+use parlor_ports::dialect::Utterance;
+use parlor_ports::error::ModelObjection;
+use tokio::sync::mpsc;
+
+pub(super) async fn answer(
+    prepared: &PreparedAnswer,
+    pieces: Option<mpsc::Sender<String>>,
+) -> Result<CharacterAnswer, CompletionError> {
+    let prompt = &prepared.prompt;
+    let has_model = prepared.model().is_some();
+    let needs_model = prompt.form().is_some_and(ReplyForm::needs_model);
+    if needs_model && !has_model {
+        return Err(CompletionError::NoModel(prompt.speaker.slug.clone()));
+    }
+    let said = match greeting(prompt).filter(|_| !needs_model) {
+        Some(text) => Utterance::new(text),
+        // A scripted line comes whole, and may yet have to be cut.
+        None => {
+            let said = prepared.speak(pieces.filter(|_| has_model)).await;
+            said.or_else(wordless)?
+        }
+    };
+    Ok(measured(said, prompt))
+}
+
+/// A reply that a filter or the client's own limit has ended is an answer, even without words.
+fn wordless(error: CompletionError) -> Result<Utterance, CompletionError> {
+    let CompletionError::NoWords { cause, .. } = &error else {
+        return Err(error);
+    };
+    match cause.objection() {
+        Some(ModelObjection::Filtered) => Ok(Utterance {
+            is_filtered: true,
+            ..Utterance::new("")
+        }),
+        _ => Err(error),
+    }
+}
+
+/// A model keeps to the limit of length and counts its tokens itself. For any other line both are estimated.
+fn measured(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
+    let is_scripted = said.fallback || said.tokens.is_none();
+    let sampling = prompt.chat.as_ref().map(|chat| chat.sampling);
+    if let Some(tokens_max) = sampling.and_then(|asked| asked.reply_tokens_max)
+        && is_scripted
+    {
+        let end = fitting_len(&said.text, tokens_max as usize);
+        said.is_cut |= end < said.text.len();
+        said.text.truncate(end);
+    }
+    let estimate = || TokenCount::new(prompt_tokens(prompt) as u64, tokens(&said.text) as u64);
+    CharacterAnswer {
+        tokens: said.tokens.unwrap_or_else(estimate),
+        ending: match &said {
+            said if said.is_filtered => AnswerEnding::Filtered,
+            said if said.is_cut => AnswerEnding::Cut,
+            _ => AnswerEnding::Complete,
+        },
+        text: said.text,
+        calls: said.calls,
+        fallback: said.fallback,
+    }
+}
+
+/// The length of the longest beginning of `text` that has at most `tokens_max` tokens.
+fn fitting_len(text: &str, tokens_max: usize) -> usize {
+    let ends: Vec<_> = text
+        .char_indices()
+        .map(|(at, c)| at + c.len_utf8())
+        .collect();
+    let fitting = ends.partition_point(|end| tokens(&text[..*end]) <= tokens_max);
+    ends[..fitting].last().copied().unwrap_or(0)
+}
+
+/// The greeting from the character's card, if nothing has been said or done yet.
+fn greeting(prompt: &Prompt) -> Option<String> {
+    let card = prompt.speaker.card.as_ref()?;
+    let has_begun = prompt
+        .client()
+        .is_some_and(|client| !client.interludes.is_empty());
+    let opens = prompt.purpose == Purpose::Open && !has_begun;
+    let greeting = opens.then(|| card.greeting(&MacroValues::of(prompt), false));
+    Some(said_to(&prompt.to, greeting.flatten()?))
+}
+
+/// An estimate of the prompt's tokens, for no model in particular.
+fn prompt_tokens(prompt: &Prompt) -> usize {
+    let persona = match &prompt.speaker.card {
+        Some(card) => card.persona(),
+        None => prompt.speaker.persona.clone(),
+    };
+    let lines = prompt.memory.iter().map(|line| line.text.as_str());
+    let recalled = prompt.recalled.iter().map(|r| r.line.text.as_str());
+    let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
+    let note = prompt.note.as_deref();
+    let texts = lines.chain(recalled).chain(lore).chain(note);
+    tokens(&persona) + texts.map(tokens).sum::<usize>()
+}
