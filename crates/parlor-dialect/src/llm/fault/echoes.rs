@@ -64,8 +64,10 @@ fn words_in(text: &str) -> Vec<Range<usize>> {
 /// The words of a request in lower case, each after a space, so that an echo is found however it is escaped.
 fn searchable(request: &ModelRequest) -> String {
     let turns = request.turns.iter().map(|turn| &turn.text);
+    let uses = request.turns.iter().flat_map(|turn| &turn.uses);
+    let uses = uses.flat_map(|one| [&one.call.arguments, &one.result]);
     let mut all = String::new();
-    for text in turns.chain([&request.system]) {
+    for text in turns.chain(uses).chain([&request.system]) {
         for word in words_in(text) {
             push_word(&mut all, &text[word]);
         }

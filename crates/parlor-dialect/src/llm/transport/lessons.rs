@@ -11,7 +11,7 @@ use crate::llm::fault::{Clue, RequestFailure};
 use crate::llm::model::ModelError;
 use crate::llm::prompt_size::{RefusedRequest, StatedSize};
 use crate::llm::settings::RequestSetting;
-use crate::llm::tokens::{call_tokens, estimate};
+use crate::llm::tokens::{call_tokens, estimate, use_tokens};
 
 /// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
 const THOUGHT_TOKENS_MANY: u64 = 200;
@@ -116,7 +116,7 @@ impl Transport {
         let last_turn = plan.request.turns.last();
         let refused = RefusedRequest {
             prompt: plan.prompt_tokens,
-            last_turn: last_turn.map_or(0, |turn| estimate(&turn.text)),
+            last_turn: last_turn.map_or(0, |turn| estimate(&turn.text) + use_tokens(&turn.uses)),
             reply_wanted: plan.request.tokens_out_max,
             reply_sent: plan.reply_tokens(),
         };

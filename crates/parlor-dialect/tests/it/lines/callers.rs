@@ -225,11 +225,7 @@ impl Asking {
             .unwrap();
         let request = ModelRequest {
             system: "You are Ross.".to_owned(),
-            turns: vec![PromptTurn {
-                role: TurnRole::User,
-                name: None,
-                text: "What now?".to_owned(),
-            }],
+            turns: vec![PromptTurn::new(TurnRole::User, "What now?")],
             tokens_out_max: 100,
             ..ModelRequest::default()
         };

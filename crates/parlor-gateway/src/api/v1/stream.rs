@@ -93,11 +93,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
     /// Waits for the next event and turns it into frames.
     async fn advance(&mut self) -> Result<(), Problem> {
         match self.next_event().await? {
-            AnswerEvent::Piece(mut piece) => {
-                // Pieces that have arrived together leave together.
-                while let Ok(more) = self.pieces.try_recv() {
-                    piece.push_str(&more);
-                }
+            AnswerEvent::Piece(piece) => {
                 self.raw.push_str(&piece);
                 self.show(&piece);
                 if self.filter.has_stopped() && !self.needs_end {

@@ -1,6 +1,7 @@
 //! The answer to a program that brings its own talk: who gives it, how it ended, and how many tokens it took.
 
 use super::PreparedAnswer;
+use crate::chat::pieces::show_gathered;
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
@@ -24,15 +25,26 @@ pub(super) async fn answer(
     let said = match greeting(prompt).filter(|_| !needs_model) {
         Some(text) => Utterance::new(text),
         // A scripted line comes whole, and may yet have to be cut.
-        None => {
-            let said = prepared.speak(pieces.filter(|_| has_model)).await;
-            said.or_else(wordless)?
-        }
+        None => speak(prepared, pieces.filter(|_| has_model))
+            .await
+            .or_else(wordless)?,
     };
     Ok(measured(said, prompt))
 }
 
-/// A reply that a filter or the client's own limit has ended is an answer, even without words.
+async fn speak(
+    prepared: &PreparedAnswer,
+    listener: Option<mpsc::Sender<String>>,
+) -> Result<Utterance, CompletionError> {
+    let Some(listener) = &listener else {
+        return prepared.speak(None).await;
+    };
+    // An error only means that the listener is gone.
+    let show = |text| async move { drop(listener.send(text).await) };
+    show_gathered(|pieces| prepared.speak(Some(pieces)), show).await
+}
+
+/// A reply that a filter has withheld is an answer, even without words.
 fn wordless(error: CompletionError) -> Result<Utterance, CompletionError> {
     let CompletionError::NoWords { cause, .. } = &error else {
         return Err(error);
