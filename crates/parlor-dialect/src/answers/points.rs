@@ -27,6 +27,8 @@ const ABOUT_TASTES: [&str; 12] = [
 ];
 /// A shorter word is too common to choose an answer by.
 const TELLING_BYTES_MIN: usize = 5;
+/// A question with more such words shares one with some answer by chance.
+const SEARCHED_WORDS_MAX: usize = 2;
 
 /// Something to answer.
 #[derive(Debug, Clone, PartialEq)]
@@ -284,6 +286,9 @@ impl<'a> HeardLine<'a> {
             return Some(self.opinion(other.clone()));
         }
         if !says_you(clause) && wanted.len() != 1 {
+            return None;
+        }
+        if wanted.len() > SEARCHED_WORDS_MAX {
             return None;
         }
         let is_wanted = |stem: &str| stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem);
