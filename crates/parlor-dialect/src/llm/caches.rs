@@ -14,6 +14,15 @@ const MARKED_TURNS_MAX: usize = 3;
 /// The first of OpenAI's models that takes marks.
 const FIRST_MARKED_GPT: (u32, u32) = (5, 6);
 
+/// Far less than any model with marks takes.
+const ASSUMED_CONTEXT_TOKENS: u32 = 32_768;
+
+/// The context of a model with marks that reports none, as OpenAI's don't. A short history is cut often, and each cut
+/// loses the cache; a long one that is cached costs less.
+pub(super) fn assumed_context(model: &NamedModel) -> Option<u32> {
+    MarkStyle::of(model).map(|_| ASSUMED_CONTEXT_TOKENS)
+}
+
 /// Whose marks a model takes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MarkStyle {

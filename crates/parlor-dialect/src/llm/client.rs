@@ -11,6 +11,7 @@ use super::http::ClientBuildError;
 use super::model::{
     Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, reborrowed,
 };
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -222,6 +223,19 @@ impl CallSpan {
     }
 }
 
+/// Takes a streamed reply for a caller who wants it whole.
+struct Unwatched;
+
+impl ReplySink for Unwatched {
+    fn take(&mut self, _: &str) -> ControlFlow<()> {
+        ControlFlow::Continue(())
+    }
+
+    fn restart(&mut self) -> bool {
+        true
+    }
+}
+
 /// One call and its attempts.
 struct ModelCall<'a> {
     client: &'a Client,
@@ -246,13 +260,18 @@ impl ModelCall<'_> {
         let requests_max = self.request.attempts_max.unwrap_or(u32::MAX);
         let attempts_max = self.client.setup.options.attempts_max.min(requests_max);
         let mut attempts = 0;
+        let mut nobody = Unwatched;
+        let mut has_timed_out = false;
         loop {
-            let failure = match self.attempt(reborrowed(&mut sink)).await {
+            // Only a stream shows whether a model that takes too long is reasoning.
+            let unwatched = has_timed_out.then_some(&mut nobody as &mut dyn ReplySink);
+            let failure = match self.attempt(reborrowed(&mut sink).or(unwatched)).await {
                 Ok(reply) => return Ok(self.completion(reply)),
                 Err(failure) => failure,
             };
             let error = failure.error;
             self.spent += error.spent;
+            has_timed_out |= error.kind == ModelFault::Timeout;
             // What is mended has been logged with its remedy.
             if failure.next != NextAttempt::Amended && error.kind != ModelFault::TooLong {
                 self.client.log_words(&error);

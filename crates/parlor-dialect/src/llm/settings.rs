@@ -13,6 +13,9 @@ use super::spec::{NamedModel, Provider};
 /// Extra reply tokens for a model that has exhausted its limit before saying anything.
 const ROOM_TOKENS: u32 = 8_192;
 
+/// A smaller number in a complaint about the length of replies is about something else.
+const REPLY_TOKENS_LEAST: u32 = 512;
+
 /// After this many replies without reasoning, a model is assumed to write none.
 const PLAIN_REPLIES: u32 = 10;
 
@@ -149,6 +152,8 @@ pub(super) struct AcceptedSettings {
     /// Settings that were added in response to a reply, and that no successful request has used yet.
     unproven: BTreeSet<RequestSetting>,
     pub(super) has_no_system_role: bool,
+    /// The longest reply that it writes, once it has refused a longer one.
+    pub(super) reply_tokens_max: Option<u32>,
     /// How many replies are asked for whole, because a stream could not be read.
     whole_left: u32,
     /// How many streams in a row could not be read.
@@ -214,6 +219,21 @@ impl AcceptedSettings {
         let refused = *named.or_else(|| sent.find(|setting| self.unproven.contains(setting)))?;
         self.refused.insert(refused);
         Some(refused)
+    }
+
+    /// Remembers the longest reply that a complaint about `wanted` tokens allows, if it names one. Leaving the limit
+    /// out instead would let one client's request lift it for everybody.
+    pub(super) fn refuse_length(&mut self, complaint: &str, wanted: u32) -> Option<u32> {
+        if !RequestSetting::MaxTokens.is_meant_by(complaint) {
+            return None;
+        }
+        let complaint = complaint.replace(',', "");
+        let numbers = complaint.split(|c: char| !c.is_ascii_digit());
+        let numbers = numbers.filter_map(|digits| digits.parse::<u32>().ok());
+        let allowed = numbers.filter(|tokens| (REPLY_TOKENS_LEAST..wanted).contains(tokens));
+        // Gemini names the first number that is too large, which is odd.
+        self.reply_tokens_max = Some(allowed.max()? & !1);
+        self.reply_tokens_max
     }
 
     /// Learns from a successful reply.

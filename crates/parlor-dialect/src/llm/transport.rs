@@ -31,6 +31,7 @@ use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;
 
+use super::caches;
 use super::context::ReportedContext;
 use super::fault::{Clue, ErrorContext, RequestFailure, TOO_SLOW, UNREADABLE};
 use super::http::{self, ClientBuildError};
@@ -211,6 +212,9 @@ impl Transport {
         if learned.settings.has_no_system_role {
             plan.put_system_into_first_turn();
         }
+        if let Some(tokens) = learned.settings.reply_tokens_max {
+            plan.limit_reply(tokens);
+        }
         if let Some(context) = learned.size.stated_context(now) {
             plan.limit_reply(prompt_size::reply_room(
                 context,
@@ -263,7 +267,9 @@ impl Transport {
         let reported = self.context.of(&self.model, &self.http).await;
         let learned = self.learned.lock();
         let sizes = [
-            reported.map(|size| size.tokens),
+            reported
+                .map(|size| size.tokens)
+                .or_else(|| caches::assumed_context(&self.model)),
             learned.window.ceiling(now),
         ];
         let known = sizes.into_iter().flatten().min();

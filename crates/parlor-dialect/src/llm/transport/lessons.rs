@@ -80,6 +80,15 @@ impl Transport {
     ) -> NextAttempt {
         let provider = self.model.provider();
         let settings = &mut self.learned.lock().settings;
+        if let Some(tokens) = settings.refuse_length(complaint, plan.request.tokens_out_max) {
+            tracing::info!(
+                model = self.name,
+                reply_tokens_max = tokens,
+                provider_said = error.provider_said,
+                "the model writes shorter replies than were asked for"
+            );
+            return NextAttempt::Amended;
+        }
         let Some(refused) = settings.refuse(complaint, &plan.settings, provider) else {
             return NextAttempt::AsUsual;
         };

@@ -130,9 +130,20 @@ impl Asking {
     }
 
     async fn of(caller: Caller, of: Provider, world: &str, server: Sampling) -> Self {
+        Self::within(ClientOptions::default().timeout, caller, of, world, server).await
+    }
+
+    async fn within(
+        timeout: Duration,
+        caller: Caller,
+        of: Provider,
+        world: &str,
+        server: Sampling,
+    ) -> Self {
         let provider = FakeProvider::start().await;
         provider.reply_with(move |_| caller.reply());
         let options = ClientOptions {
+            timeout,
             backoff_first: Duration::from_millis(2),
             ..ClientOptions::default()
         };
@@ -333,6 +344,51 @@ async fn a_model_without_a_system_role_gets_the_text_in_the_first_turn() {
 
         asking.is_answered().await;
         assert_eq!(asking.provider.count(), 3, "{caller:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_model_that_reasons_past_the_timeout_is_asked_for_less() {
+    let thought = json!({ "choices": [{ "index": 0, "delta": { "reasoning_content": "Hm. " } }] });
+    let endless = Fault::Streams(vec![thought; 1_000], Duration::from_millis(50));
+    let answers = CALLERS.map(async |caller| {
+        let timeout = Duration::from_secs(3);
+        let asking = Asking::within(
+            timeout,
+            caller,
+            Provider::OpenAi,
+            WORLD,
+            Sampling::default(),
+        )
+        .await;
+        let endless = endless.clone();
+        asking.provider.fail_where(move |asked| {
+            let fault = if asked.streamed {
+                endless.clone()
+            } else {
+                Fault::Silence
+            };
+            asked.body["reasoning_effort"].is_null().then_some(fault)
+        });
+        asking.is_answered().await;
+    });
+    futures::future::join_all(answers).await;
+}
+
+#[tokio::test]
+async fn a_wish_for_too_long_a_reply_does_not_lift_the_limit_for_others() {
+    for of in [Provider::OpenAi, Provider::Anthropic] {
+        let mut asking = Asking::of(Chat, of, WORLD, Sampling::default()).await;
+        asking.provider.fail_where(|asked| {
+            let said =
+                "max_tokens: 30000 > 8192, which is the maximum allowed number of output tokens";
+            (asked.body["max_tokens"].as_u64() > Some(8_192)).then(|| refusal(400, said))
+        });
+        for (wish, sent) in [(Some(30_000), 8_192), (None, 1_024)] {
+            asking.wishes.reply_tokens_max = wish;
+            asking.is_answered().await;
+            assert_eq!(asking.last_body()["max_tokens"], sent, "{of}");
+        }
     }
 }
 
