@@ -4,8 +4,7 @@
 //! are written to the store in one batch about once a second.
 
 use super::budget::WorldBudget;
-use super::metered::MeteredModel;
-use super::model::{Model, ModelError, ModelFault};
+use super::model::{ModelError, ModelFault};
 use super::people::{PersonLedger, SpendingRules};
 use parking_lot::Mutex;
 use parlor_model::{Clock, Slug, World};
@@ -54,8 +53,8 @@ impl UsageMeter {
         })
     }
 
-    /// Wraps `model` so that its calls count against the budget of `world`, which all its models share.
-    pub fn metered(self: &Arc<Self>, model: Arc<dyn Model>, world: &World) -> Arc<dyn Model> {
+    /// The budget of `world`, which all its models share.
+    pub(super) fn budget_of(&self, world: &World) -> Arc<WorldBudget> {
         let limits = DailyLimits {
             calls_max: world.llm.calls_per_day_max,
             tokens_max: world.llm.tokens_per_day_max,
@@ -65,13 +64,10 @@ impl UsageMeter {
             Arc::new(WorldBudget::new(world.name.clone(), limits, store, clock))
         };
         let mut budgets = self.budgets.lock();
-        let budget = budgets.entry(world.name.clone()).or_insert_with(new);
-        Arc::new(MeteredModel {
-            model,
-            world: world.name.clone(),
-            budget: budget.clone(),
-            meter: self.clone(),
-        })
+        budgets
+            .entry(world.name.clone())
+            .or_insert_with(new)
+            .clone()
     }
 
     /// Flushes to the store about once a second. When cancelled, flushes once more and returns the reserved budget.

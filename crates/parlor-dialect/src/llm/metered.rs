@@ -10,7 +10,7 @@ use super::tokens::estimate;
 use async_trait::async_trait;
 use chrono::NaiveDate;
 use metrics::counter;
-use parlor_model::{Slug, TokenCount};
+use parlor_model::{Slug, TokenCount, World};
 use parlor_ports::metric;
 use parlor_ports::usage::{BudgetDay, Usage};
 use std::ops::ControlFlow;
@@ -25,16 +25,28 @@ const TOKENS_MAX: u64 = 10_000_000;
 /// How long an answer waits for its person's usage to be written.
 const COUNTED_WITHIN: Duration = Duration::from_millis(500);
 
+impl UsageMeter {
+    /// Wraps `model` so that its calls count against the budget of `world`.
+    pub fn metered(self: &Arc<Self>, model: Arc<dyn Model>, world: &World) -> Arc<dyn Model> {
+        Arc::new(MeteredModel {
+            model,
+            world: world.name.clone(),
+            budget: self.budget_of(world),
+            meter: self.clone(),
+        })
+    }
+}
+
 /// A model whose calls are counted and limited by a budget.
-pub(super) struct MeteredModel {
-    pub(super) model: Arc<dyn Model>,
-    pub(super) world: Slug,
-    pub(super) budget: Arc<WorldBudget>,
-    pub(super) meter: Arc<UsageMeter>,
+struct MeteredModel {
+    model: Arc<dyn Model>,
+    world: Slug,
+    budget: Arc<WorldBudget>,
+    meter: Arc<UsageMeter>,
 }
 
 /// A call that the budgets allow.
-struct Admission {
+struct AdmittedCall {
     /// Held to the attempts and the reply that can be paid for.
     request: ModelRequest,
     ticket: Ticket,
@@ -55,7 +67,11 @@ impl MeteredModel {
     }
 
     /// Admits a call if the person's and the world's budgets allow it.
-    async fn admit(&self, request: &ModelRequest, tokens_in: u64) -> Result<Admission, ModelError> {
+    async fn admit(
+        &self,
+        request: &ModelRequest,
+        tokens_in: u64,
+    ) -> Result<AdmittedCall, ModelError> {
         let people = &self.meter.people;
         let mut request = request.clone();
         let most = TokenCount::new(tokens_in, request.tokens_out_max.into());
@@ -76,7 +92,7 @@ impl MeteredModel {
         let tokens = tokens_in + u64::from(request.tokens_out_max);
         let ticket = self.budget.admit(calls.into(), tokens).await?;
         request.attempts_max = Some(u32::try_from(ticket.calls).unwrap_or(calls));
-        Ok(Admission {
+        Ok(AdmittedCall {
             request,
             ticket,
             person,
@@ -116,7 +132,7 @@ impl Model for MeteredModel {
         let tokens_in = request.tokens() as u64;
         let count_refusal = |error: &ModelError| self.failed(self.today(), error.kind.as_str());
         let admitted = self.admit(request, tokens_in).await;
-        let Admission {
+        let AdmittedCall {
             request,
             ticket,
             person,
