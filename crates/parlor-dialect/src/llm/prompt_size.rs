@@ -12,6 +12,8 @@ const GUESSED_FOR: TimeDelta = TimeDelta::minutes(10);
 const PASSING_FOR: TimeDelta = TimeDelta::seconds(4);
 /// A shorter prompt is not refused for its length, whatever the provider says.
 const PROMPT_TOKENS_MIN: u32 = 256;
+/// Up to this much room for the reply is not suspected of making a request too long.
+const REPLY_TOKENS_USUAL: u32 = 2_048;
 /// Where room is short, the reply gets 1/n of the context.
 pub(super) const REPLY_SHARE: u32 = 4;
 
@@ -54,7 +56,7 @@ struct SizeLesson {
 pub(super) struct AcceptedSize {
     /// The largest prompt that was answered.
     worked: u32,
-    /// The context that the provider has named, and until when that is believed.
+    /// The context that replies are fitted to, named by the provider or guessed, and until when that is believed.
     stated: Option<(u32, DateTime<Utc>)>,
     lasting: Option<SizeLesson>,
     /// Taught by a prompt that was mostly one message, which says little about other people's.
@@ -88,6 +90,12 @@ impl AcceptedSize {
                 return true;
             }
             by_numbers = Some(fitting).filter(|fitting| *fitting < prompt);
+        }
+        if stated.is_none() && request.reply_sent > prompt.max(REPLY_TOKENS_USUAL) {
+            // Most of the request was room for the reply, which must not cost anybody their prompt.
+            let context = prompt.midpoint(request.reply_sent);
+            self.stated = Some((context, now + GUESSED_FOR));
+            return true;
         }
         if prompt <= PROMPT_TOKENS_MIN {
             return false;

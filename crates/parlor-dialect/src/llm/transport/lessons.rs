@@ -60,10 +60,7 @@ impl Transport {
             Some(Clue::OutOfMemory) => self.ran_out_of_memory(plan, &error, now),
             Some(Clue::StillReasoning) => self.reasoned_too_long(plan),
             Some(Clue::RanOut) => self.ran_out_of_tokens(plan),
-            Some(Clue::CannotStream) => {
-                self.learned.lock().settings.could_not_stream();
-                NextAttempt::AsUsual
-            }
+            Some(Clue::CannotStream) => self.sent_no_stream(),
             None => NextAttempt::AsUsual,
         };
         let mut failed = AttemptError::from(*error);
@@ -106,7 +103,7 @@ impl Transport {
             return NextAttempt::AsUsual;
         }
         self.learned.lock().settings.has_no_system_role = true;
-        tracing::info!(
+        tracing::warn!(
             model = self.name,
             provider_said = error.provider_said,
             "the model has no system role; that text goes into the first turn from now on"
@@ -168,6 +165,15 @@ impl Transport {
              which [llm] context_tokens_max would do from the start"
         );
         NextAttempt::Amended
+    }
+
+    fn sent_no_stream(&self) -> NextAttempt {
+        self.learned.lock().settings.could_not_stream();
+        tracing::warn!(
+            model = self.name,
+            "what the model sent is not a stream; the next replies are asked for whole"
+        );
+        NextAttempt::AsUsual
     }
 
     fn reasoned_too_long(&self, plan: &RequestPlan<'_>) -> NextAttempt {

@@ -60,16 +60,20 @@ async fn a_prompt_of_the_size_that_a_refusal_taught_is_answered() {
 
 #[tokio::test]
 async fn where_only_the_reply_has_too_much_room_it_gets_less_at_once() {
-    let provider = FakeProvider::start().await;
-    limit_to_6000(&provider, true);
-    let model = client(&provider, Provider::OpenAi, &options());
-    let mut asked = of_size(500);
-    asked.tokens_out_max = 9_000;
+    for names_numbers in [true, false] {
+        let provider = FakeProvider::start().await;
+        limit_to_6000(&provider, names_numbers);
+        let model = client(&provider, Provider::OpenAi, &options());
+        let mut asked = of_size(500);
+        asked.tokens_out_max = 9_000;
 
-    model.complete(&asked, None).await.unwrap();
-    model.complete(&asked, None).await.unwrap();
+        model.complete(&asked, None).await.unwrap();
+        model.complete(&asked, None).await.unwrap();
 
-    assert_eq!(provider.count(), 3);
+        assert_eq!(provider.count(), 3);
+        let learned = model.habits().prompt_tokens_max;
+        assert!(learned.is_none_or(|tokens| tokens > 4_000), "{learned:?}");
+    }
 }
 
 #[tokio::test]
