@@ -204,7 +204,8 @@ impl Splitter {
             ReplySection::Said => self.say(c),
             ReplySection::Thought(UNMARKED) => {
                 self.unspoken.push(c);
-                if ANSWERS.iter().any(|words| ends_with(&self.unspoken, words)) {
+                let ends = |words: &&str| words.ends_with(c) && ends_with(&self.unspoken, words);
+                if ANSWERS.iter().any(ends) {
                     self.answer();
                 }
             }

@@ -153,8 +153,10 @@ impl SpeakerNames {
                 before_remark.take_if(|_| has_remark),
                 before_action,
             ];
-            let is_turn = !is_part_of_sign(before, &line[start..])
-                && !(row == RowKind::Code && is_syntax(before, &line[start..]))
+            let after = &line[start..];
+            let is_harmless =
+                is_part_of_sign(before, after) || row == RowKind::Code && is_syntax(before, after);
+            let is_turn = !is_harmless
                 && candidates
                     .into_iter()
                     .flatten()

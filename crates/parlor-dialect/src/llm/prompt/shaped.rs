@@ -32,10 +32,12 @@ const SECTIONS: [&str; 10] = [
 /// What somebody else said.
 pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
-    let rows = closed_rows(&text).into_iter().map(|(row, kind)| {
-        let row = names.without_labels_in(&without_markers(row, kind), kind);
-        without_notes(&row, kind)
-    });
+    let rows = closed_rows(text.trim_start_matches('\n').trim_end())
+        .into_iter()
+        .map(|(row, kind)| {
+            let row = names.without_labels_in(&without_markers(row, kind), kind);
+            without_notes(&row, kind)
+        });
     without_whispers(&Vec::from_iter(rows).join("\n"))
 }
 
@@ -115,7 +117,7 @@ fn closed_rows(text: &str) -> Vec<(&str, RowKind)> {
     rows
 }
 
-/// With one kind of line break, a blank for what can't be seen, and no blank rows around it.
+/// With one kind of line break, and a blank for what can't be seen.
 fn visible(text: &str) -> String {
     let mut before = ' ';
     let text = text.replace("\r\n", "\n");
@@ -128,10 +130,7 @@ fn visible(text: &str) -> String {
             _ if c.is_control() || is_hidden(c) => ' ',
             _ => c,
         });
-    String::from_iter(chars)
-        .trim_start_matches('\n')
-        .trim_end()
-        .to_owned()
+    chars.collect()
 }
 
 /// Replaces the `<` of what a chat template or a model could take for a marker. `<div>` and `Vec<String>` stay.
@@ -205,6 +204,7 @@ mod tests {
     fn lists_tables_and_code_are_read_as_they_were_written() {
         assert_eq!(own(DOCUMENT, &names()), DOCUMENT);
         assert_eq!(from_dana(DOCUMENT), format!("Dana: {DOCUMENT}"));
+        assert_eq!(own("```\nif late:\n  ", &names()), "```\nif late:\n  ");
         let status = "Status\nDana: 12 HP\nBob Miller: 30 HP";
         assert_eq!(own(status, &names()), status);
     }
