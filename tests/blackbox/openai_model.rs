@@ -280,8 +280,9 @@ async fn settings_reach_the_model_and_its_ending_and_usage_come_back() {
     ] {
         let before = ross.provider.count();
         ross.provider.fail_next([Some(fault)]);
-        let said = choice(ross.ask(json!({ "max_tokens": 5 })).await);
-        assert_eq!(said["finish_reason"], finish);
+        let ended = ross.ask(json!({ "max_tokens": 5 })).await.expect(200);
+        assert_eq!(ended["choices"][0]["finish_reason"], finish);
+        assert_eq!(ended["usage"], answer["usage"]);
         assert_eq!(ross.provider.count(), before + 1);
     }
 }

@@ -4,11 +4,12 @@ use crate::gibberish::Gibberish;
 use crate::llm::dialect::LlmDialect;
 use crate::llm::tools::is_for_client;
 use async_trait::async_trait;
+use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
 use parlor_model::{Character, ConversationId, Prompt};
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
-use parlor_ports::error::{ModelObjection, PortError, PortResult};
+use parlor_ports::error::{PortError, PortResult};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -67,6 +68,11 @@ impl DialectWithFallback {
 
     async fn settle(&self, prompt: &Prompt, said: PortResult<Utterance>) -> PortResult<Utterance> {
         match said {
+            Ok(said) if said.is_filtered && self.may_stand_in(prompt) => Ok(Utterance {
+                is_filtered: true,
+                tokens: said.tokens,
+                ..self.fall_back(prompt, true).await?
+            }),
             Ok(said) => {
                 let text = match &self.first {
                     FirstChoice::Scripted(_) => said_to(&prompt.to, tidy(said.text)),
@@ -88,11 +94,16 @@ impl DialectWithFallback {
                 self.warn(&error);
                 Ok(Utterance {
                     trouble: Some(error.state()),
-                    is_filtered: error.objection() == Some(ModelObjection::Filtered),
                     ..self.fall_back(prompt, true).await?
                 })
             }
         }
+    }
+
+    /// True if a scripted line can take the place of a reply that was withheld from a client.
+    fn may_stand_in(&self, prompt: &Prompt) -> bool {
+        (self.fallback.is_some() || prompt.crisis.is_mentioned())
+            && !prompt.form().is_some_and(ReplyForm::needs_model)
     }
 
     /// A provider that is down fails every line, so only the first, second, fourth, eighth failure and so on are

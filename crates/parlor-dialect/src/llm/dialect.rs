@@ -125,6 +125,7 @@ impl LlmDialect {
             }
         };
         let said = self.ask(&**model, prompt, pieces).await;
+        let spent = said.as_ref().err().map(|error| error.spent);
         let said = said.map_err(|error| self.failed(error, prompt));
         if said
             .as_ref()
@@ -132,7 +133,7 @@ impl LlmDialect {
         {
             model.fell_back();
         }
-        said
+        said.or_else(|error| tools::withheld(&error, spent).ok_or(error))
     }
 
     async fn ask(

@@ -13,8 +13,8 @@ pub(super) use offer::add_form;
 use super::fault::{Clue, RequestFailure};
 use super::model::{ModelError, ModelFault, ModelRequest};
 use super::spec::{NamedModel, Provider};
-use parlor_model::Prompt;
 use parlor_model::client::{InterludeContent, ReplyForm};
+use parlor_model::{Prompt, TokenCount, Utterance};
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
 
@@ -75,6 +75,15 @@ pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObje
         }
         _ => None,
     }
+}
+
+/// To a client, a reply that a filter has withheld is an answer: one without words, which took tokens all the same.
+pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<Utterance> {
+    (error.objection() == Some(ModelObjection::Filtered)).then(|| Utterance {
+        is_filtered: true,
+        tokens: spent.filter(|spent| spent.total() > 0),
+        ..Utterance::new("")
+    })
 }
 
 /// True if the client must get `error` itself, and no scripted line in its place.

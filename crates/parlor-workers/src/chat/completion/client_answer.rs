@@ -9,7 +9,6 @@ use parlor_model::nameless::said_to;
 use parlor_model::{Prompt, Purpose, TokenCount};
 use parlor_ports::completion::{AnswerEnding, CharacterAnswer, CompletionError};
 use parlor_ports::dialect::Utterance;
-use parlor_ports::error::ModelObjection;
 use tokio::sync::mpsc;
 
 pub(super) async fn answer(
@@ -25,9 +24,7 @@ pub(super) async fn answer(
     let said = match greeting(prompt).filter(|_| !needs_model) {
         Some(text) => Utterance::new(text),
         // A scripted line comes whole, and may yet have to be cut.
-        None => speak(prepared, pieces.filter(|_| has_model))
-            .await
-            .or_else(wordless)?,
+        None => speak(prepared, pieces.filter(|_| has_model)).await?,
     };
     Ok(measured(said, prompt))
 }
@@ -42,20 +39,6 @@ async fn speak(
     // An error only means that the listener is gone.
     let show = |text| async move { drop(listener.send(text).await) };
     show_gathered(|pieces| prepared.speak(Some(pieces)), show).await
-}
-
-/// A reply that a filter has withheld is an answer, even without words.
-fn wordless(error: CompletionError) -> Result<Utterance, CompletionError> {
-    let CompletionError::NoWords { cause, .. } = &error else {
-        return Err(error);
-    };
-    match cause.objection() {
-        Some(ModelObjection::Filtered) => Ok(Utterance {
-            is_filtered: true,
-            ..Utterance::new("")
-        }),
-        _ => Err(error),
-    }
 }
 
 /// A model keeps to the limit of length and counts its tokens itself. For any other line both are estimated.
