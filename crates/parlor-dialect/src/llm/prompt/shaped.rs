@@ -32,12 +32,10 @@ const SECTIONS: [&str; 10] = [
 /// What somebody else said.
 pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
-    let rows = closed_rows(text.trim_start_matches('\n').trim_end())
-        .into_iter()
-        .map(|(row, kind)| {
-            let row = names.without_labels_in(&without_markers(row, kind), kind);
-            without_notes(&row, kind)
-        });
+    let rows = closed_rows(trimmed(&text)).into_iter().map(|(row, kind)| {
+        let row = names.without_labels_in(&without_markers(row, kind), kind);
+        without_notes(&row, kind)
+    });
     without_whispers(&Vec::from_iter(rows).join("\n"))
 }
 
@@ -61,7 +59,7 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
 
 /// What a client itself tells the model. It may have labels and tags; only a template's markers are changed.
 pub(super) fn as_written(text: &str) -> String {
-    without_markers(&visible(text), RowKind::Code)
+    without_markers(trimmed(&visible(text)), RowKind::Code)
 }
 
 /// Puts the speaker's name before `words`, and before each further row that could pass for the turn of somebody whose
@@ -115,6 +113,11 @@ fn closed_rows(text: &str) -> Vec<(&str, RowKind)> {
     last.take_while(|(_, kind)| *kind == RowKind::Code)
         .for_each(|(_, kind)| *kind = RowKind::Prose);
     rows
+}
+
+/// Without the blank rows around it. The first row keeps its indentation.
+fn trimmed(text: &str) -> &str {
+    text.trim_start_matches('\n').trim_end()
 }
 
 /// With one kind of line break, and a blank for what can't be seen.
