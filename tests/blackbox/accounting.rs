@@ -5,21 +5,22 @@ use parlor_blackbox::{Api, Setting, Signed, until};
 use parlor_dialect::testkit::Fault;
 use reqwest::Method;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 const PRICES: &str =
     "[prices]\n\"openai:gpt-test\" = { in = 2.0, out = 10.0, cache_read = 0.5, cache_write = 3.0 }";
 
 /// A reply of OpenAI's that has read 1,000 tokens, 800 of them from the cache, and written 1,000, 900 of them reasoning.
 fn reply(content: &str, finish_reason: &str) -> Fault {
-    let body = json!({
-        "choices": [{ "message": { "role": "assistant", "content": content }, "finish_reason": finish_reason }],
+    let event = json!({
+        "choices": [{ "index": 0, "delta": { "role": "assistant", "content": content }, "finish_reason": finish_reason }],
         "usage": {
             "prompt_tokens": 1_000, "completion_tokens": 1_000, "total_tokens": 2_000,
             "prompt_tokens_details": { "cached_tokens": 800 },
             "completion_tokens_details": { "reasoning_tokens": 900 },
         },
     });
-    Fault::Says(200, body)
+    Fault::Streams(vec![event], Duration::ZERO)
 }
 
 /// Checks that a row of usage holds `calls` times what [`reply`] reports.

@@ -6,6 +6,7 @@
 //! From format 4 on she has whispered to one of two characters in a room.
 //! From format 5 on a guest has said a line. All began before there were guests, and no upgrade lets them in.
 //! From format 6 on she has a branch of her room, and refuses gossip.
+//! From format 7 on a model has answered her over `/v1`, partly from its cache, and has failed once.
 
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended};
@@ -17,7 +18,7 @@ use std::path::Path;
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("stored");
-    for number in 1..=6 {
+    for number in 1..=7 {
         let format = &format!("format-{number}");
         let dir = tempfile::tempdir().unwrap();
         let packed = File::open(stored.join(format!("{format}.db.gz"))).unwrap();
@@ -68,6 +69,8 @@ pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
     let rooms = rooms["items"].as_array().unwrap();
     assert_eq!(rooms.len() == 2, format >= "format-6");
     assert_eq!(get("/me").await["gossip"], format < "format-6");
+    let usage = &get("/me/export").await["usage"];
+    assert_eq!(usage[0]["tokensCached"] == 800, format >= "format-7");
     for room in rooms.iter().map(|room| text(&room["id"])) {
         let mut socket = Socket::connect(
             &api.base,
