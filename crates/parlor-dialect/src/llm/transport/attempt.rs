@@ -306,7 +306,7 @@ impl<'a> ModelAttempt<'a> {
             ReplyEnd::Enough => return Ok(false),
             ReplyEnd::Closed if !has_events => {
                 let error = self.errors.error(ModelFault::Garbage, BROKE_OFF);
-                return Err(RequestFailure::from(error).with(Clue::CannotStream));
+                return Err(RequestFailure::processed(error).with(Clue::CannotStream));
             }
             ReplyEnd::Closed if facts.stop.is_none() => {
                 return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
