@@ -5,8 +5,12 @@ use super::clean::Stream;
 use super::model::{Completion, ReplySink};
 use super::repeats::{RepeatWatch, SaidBefore};
 use std::ops::ControlFlow;
+use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
+
+/// How long a watcher waits for a reply that may be reasoning, but shows no sign of it.
+const DOUBT_TIME_MAX: Duration = Duration::from_millis(150);
 
 /// Builds a line from a streaming reply.
 pub(super) struct LineDraft<'a> {
@@ -17,6 +21,8 @@ pub(super) struct LineDraft<'a> {
     watcher: Option<&'a mpsc::Sender<String>>,
     unsent: String,
     line: Option<String>,
+    /// When the first piece came.
+    began: Option<Instant>,
 }
 
 impl<'a> LineDraft<'a> {
@@ -32,6 +38,7 @@ impl<'a> LineDraft<'a> {
             watcher,
             unsent: String::new(),
             line: None,
+            began: None,
         }
     }
 
@@ -73,6 +80,11 @@ impl<'a> LineDraft<'a> {
 
 impl ReplySink for LineDraft<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
+        let is_waited_for = self.watcher.is_some() && self.stream.shown().is_empty();
+        if is_waited_for && self.began.get_or_insert_with(Instant::now).elapsed() >= DOUBT_TIME_MAX
+        {
+            self.stream.hurry();
+        }
         if let Some(more) = self.stream.feed(piece) {
             self.repeats.add(&more);
             self.unsent.push_str(&more);
@@ -95,6 +107,7 @@ impl ReplySink for LineDraft<'_> {
         self.stream.restart();
         self.repeats = self.before.watch();
         self.unsent.clear();
+        self.began = None;
         true
     }
 }

@@ -28,6 +28,8 @@ const OPENINGS: [&str; 16] = [
 /// How many bytes of a reply are read for hints before it is shown, by what is known of the model.
 const UNKNOWN_BYTES: usize = 480;
 const HARDLY_BYTES: usize = 160;
+/// For a reply that arrives slowly.
+const HURRIED_BYTES: usize = 24;
 /// For a model that does not think aloud, and only after one of [`OPENINGS`].
 const OPENING_BYTES: usize = 64;
 /// A weak hint makes that so many times longer.
@@ -71,6 +73,16 @@ impl Doubt {
             Self::Lasting | Self::Over => self,
         };
         if next == self { self } else { next.after(said) }
+    }
+
+    /// What is left of it if the person is not to wait any longer without a sign of reasoning.
+    pub(super) fn hurried(self, said: &str) -> Self {
+        let looks_spoken =
+            || Self::by_opening(said.trim_start()) == Self::Over && !may_be_thought(said);
+        match self {
+            Self::ByHints(_) if said.len() >= HURRIED_BYTES && looks_spoken() => Self::Over,
+            _ => self,
+        }
     }
 
     fn by_opening(said: &str) -> Self {

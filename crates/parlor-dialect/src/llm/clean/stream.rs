@@ -101,6 +101,11 @@ impl<'s> Stream<'s> {
         Some(more.to_owned())
     }
 
+    /// Shows the reply from the next piece on, unless something in it hints at reasoning.
+    pub fn hurry(&mut self) {
+        self.doubt = self.doubt.hurried(self.splitter.said());
+    }
+
     pub fn shown(&self) -> &str {
         &self.shown
     }

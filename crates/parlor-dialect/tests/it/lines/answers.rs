@@ -167,6 +167,44 @@ fn an_answer_is_shown_as_early_as_is_safe() {
 }
 
 #[test]
+fn a_slow_answer_is_not_kept_waiting_unless_it_looks_like_reasoning() {
+    let speakers = kael();
+    for (begun, thinks, is_shown) in [
+        (
+            "The oven is hot, and the dough ",
+            ThinksAloud::Unknown,
+            true,
+        ),
+        ("The oven is hot, and the dough ", ThinksAloud::Hardly, true),
+        (
+            "The oven is hot, and the dough ",
+            ThinksAloud::Perhaps,
+            false,
+        ),
+        (
+            "Okay, bread it is, and the dough ",
+            ThinksAloud::Unknown,
+            false,
+        ),
+        (
+            "Dana asks for bread, and the dough ",
+            ThinksAloud::Unknown,
+            false,
+        ),
+        ("The oven ", ThinksAloud::Unknown, false),
+    ] {
+        let mut stream = Stream::new(&speakers, MAX, thinks);
+        assert_eq!(stream.feed(begun), None, "{begun}");
+        stream.hurry();
+        assert_eq!(
+            stream.feed("has risen. ").is_some(),
+            is_shown,
+            "{begun}, {thinks:?}"
+        );
+    }
+}
+
+#[test]
 fn a_cut_answer_and_its_continuation_lose_nothing_at_the_seam() {
     let speakers = kael();
     for cut in ["She drew her sword and", "She drew her swo", "One.\n\n"] {

@@ -320,7 +320,9 @@ async fn a_prompt_that_has_nothing_to_leave_out_is_not_sent_again() {
             .provider
             .fail_where(|_| Some(refusal(413, "Request too large for this model")));
         assert_eq!(asking.ask().await, None, "{caller:?}");
-        assert_eq!(asking.provider.count(), 1, "{caller:?}");
+        // The long reply that companions want may be what is too much, so they ask for a shorter one.
+        let requests = 1 + u64::from(caller == Companions);
+        assert_eq!(asking.provider.count(), requests, "{caller:?}");
     }
 }
 
