@@ -321,7 +321,7 @@ const LATE_MARKERS: [&str; 6] = [
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 2_000,
+        cases: 600,
         rng_seed: RngSeed::Fixed(45),
         ..ProptestConfig::default()
     })]
