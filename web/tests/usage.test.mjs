@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { answered, newcomer, say, sitDown } from './guest.mjs';
-import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until, visit, worldFile } from './support.mjs';
 
 const SAID = 'This <b>model</b> is not available in your region.';
 const REPLY = {
-  choices: [{ message: { content: 'Good evening.' }, finish_reason: 'stop' }],
+  choices: [{ delta: { content: 'Good evening.' }, finish_reason: 'stop' }],
   usage: { prompt_tokens: 1000, completion_tokens: 100, prompt_tokens_details: { cached_tokens: 800 } },
 };
 
@@ -18,7 +18,8 @@ async function provider(t) {
   const server = createServer((request, response) => {
     const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     if (!request.url.endsWith('/chat/completions')) return send(404, {});
-    return calls++ === 0 ? send(200, REPLY) : send(400, { error: { message: SAID } });
+    if (calls++ > 0) return send(400, { error: { message: SAID } });
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${JSON.stringify(REPLY)}\n\ndata: [DONE]\n\n`);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
@@ -26,8 +27,8 @@ async function provider(t) {
 }
 
 test('the operator sees what a world for people costs, and others are told that it is hidden', async (t) => {
-  const prices = { PARLOR_PRICES: '{"openai:wren" = {in = 2.0, out = 10.0, cache_read = 0.5}}' };
-  const server = await Server.start(['companions'], ['--no-start', '--llm', await provider(t)], { ...QUIET, ...prices });
+  const prices = await worldFile('settings', '[prices]\n"openai:wren" = { in = 2.0, out = 10.0, cache_read = 0.5 }\n');
+  const server = await Server.start(['companions'], ['--no-start', '--llm', await provider(t), '--config', prices], QUIET);
   t.after(() => server.end());
   const browser = await openBrowser();
   t.after(() => browser.close());
