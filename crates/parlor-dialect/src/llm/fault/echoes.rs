@@ -15,6 +15,7 @@ const OPENERS: [char; 7] = ['"', '\'', '`', '“', '‘', '«', ':'];
 const CLOSERS: [char; 6] = ['"', '\'', '`', '”', '’', '»'];
 /// How keys begin. A gateway's error may hold one that Parlor doesn't know.
 const KEY_PREFIXES: [&str; 4] = ["sk-", "gsk_", "xai-", "AIza"];
+const KEY_BYTES_MIN: usize = 16;
 
 /// `said` as one short line without keys and without the text of `request`. `None` if it is empty.
 pub(super) fn for_operator(
@@ -25,8 +26,12 @@ pub(super) fn for_operator(
     let said = said.replace("\\n", " ");
     let words = said.split(|c: char| c.is_whitespace() || c.is_control());
     let words = words.filter(|word| !word.is_empty()).take(SHOWN_CHARS_MAX);
-    let words = words.map(|word| if is_key(word) { "***" } else { word });
-    let mut line = words.collect::<Vec<_>>().join(" ");
+    let words: Vec<_> = words.collect();
+    let shown = words.iter().enumerate().map(|(at, word)| {
+        let before = &words[at.saturating_sub(2)..at];
+        if is_key(word, before) { "***" } else { *word }
+    });
+    let mut line = shown.collect::<Vec<_>>().join(" ");
     if let Some(key) = key {
         line = key.hidden_in(&line);
     }
@@ -39,9 +44,12 @@ pub(super) fn for_operator(
     (!line.is_empty()).then_some(line)
 }
 
-fn is_key(word: &str) -> bool {
+/// True if `word` begins like a key, or is long and called one by the words `before` it.
+fn is_key(word: &str, before: &[&str]) -> bool {
     let word = word.trim_start_matches(|c: char| !c.is_alphanumeric());
+    let is_announced = before.iter().any(|one| one.to_lowercase().contains("key"));
     KEY_PREFIXES.iter().any(|prefix| word.starts_with(prefix))
+        || (is_announced && word.len() >= KEY_BYTES_MIN && !word.contains("://"))
 }
 
 /// Where the words of a text are. In scripts without spaces each character counts as one.
@@ -164,6 +172,7 @@ mod tests {
             ("Not allowed: plum", "Not allowed: [..]"),
             ("Saw zebra77 there", "Saw [..] there"),
             ("Flagged 欠他很多 here", "Flagged [..] here"),
+            ("Wrong key given: 0123456789abcdef", "Wrong key given: ***"),
             ("It is a bad key (sk-abc123)", "It is a bad key ***"),
         ] {
             assert_eq!(
