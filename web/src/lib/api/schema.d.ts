@@ -1176,7 +1176,7 @@ export interface paths {
         /**
          * Language model usage
          * @description Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the worlds' budgets
-         *     today. Days are in UTC.
+         *     today. Days are in UTC. Operators and administrators see every world, others those that they may enter.
          */
         get: operations["model_usage"];
         put?: never;
@@ -3313,7 +3313,17 @@ export interface components {
             replies: number;
             /**
              * Format: int64
-             * @description Tokens read, as the provider counts them.
+             * @description Of the tokens read, those that the provider put into its cache.
+             */
+            tokensCacheWritten: number;
+            /**
+             * Format: int64
+             * @description Of the tokens read, those that came from the provider's cache.
+             */
+            tokensCached: number;
+            /**
+             * Format: int64
+             * @description Tokens read, as the provider counts them, in failed requests too.
              */
             tokensIn: number;
             /**
@@ -3321,6 +3331,11 @@ export interface components {
              * @description Tokens written.
              */
             tokensOut: number;
+            /**
+             * Format: int64
+             * @description Of the tokens written, those that were reasoning.
+             */
+            tokensReasoning: number;
             /** @description The world's slug. */
             world: string;
         };
@@ -4096,6 +4111,22 @@ export interface components {
              * @description The 99th percentile, approximately.
              */
             p99: number | null;
+        };
+        /** @description The latest call to a model that failed. It holds no keys and no text of people. */
+        LatestFailure: {
+            /**
+             * Format: date-time
+             * @description When it ended.
+             */
+            at: string;
+            /** @description The kind of failure, such as `rate_limited`. */
+            kind: string;
+            /** @description What happened, and the remedy. */
+            message: string;
+            /** @description Provider and model. */
+            model: string;
+            /** @description The provider's own words; null if there were none. */
+            providerSaid: string | null;
         };
         /** @description A character's bond with another. */
         Liking: {
@@ -5187,7 +5218,7 @@ export interface components {
             account: string;
             /**
              * Format: int64
-             * @description Requests made, including those for summaries.
+             * @description Requests made, including failed ones and those for summaries.
              */
             calls: number;
             /**
@@ -5205,6 +5236,16 @@ export interface components {
             model: string;
             /**
              * Format: int64
+             * @description Of the tokens read, those that the provider put into its cache.
+             */
+            tokensCacheWritten: number;
+            /**
+             * Format: int64
+             * @description Of the tokens read, those that came from the provider's cache.
+             */
+            tokensCached: number;
+            /**
+             * Format: int64
              * @description Tokens read.
              */
             tokensIn: number;
@@ -5213,6 +5254,11 @@ export interface components {
              * @description Tokens written.
              */
             tokensOut: number;
+            /**
+             * Format: int64
+             * @description Of the tokens written, those that were reasoning.
+             */
+            tokensReasoning: number;
             /** @description The name they sign in with. */
             username: string;
         };
@@ -6307,8 +6353,15 @@ export interface components {
              *     and world.
              */
             crisisHelp: components["schemas"]["CrisisHelpShown"][];
+            /** @description Worlds are left out, because only operators and administrators may see their figures. */
+            hidesWorlds: boolean;
             /** @description By day (newest first), world and model. */
             items: components["schemas"]["DayUsage"][];
+            /**
+             * @description Why each model last failed in these days, in whichever world; newest first. Empty unless the caller is an
+             *     operator or an administrator.
+             */
+            latestFailures: components["schemas"]["LatestFailure"][];
         };
         /** @description The tokens that a backend passes on to its user. */
         UserTokens: {
