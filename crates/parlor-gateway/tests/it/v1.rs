@@ -66,6 +66,13 @@ impl CharacterCompletion for House {
                 show("Half ").await;
                 panic!("a mistake");
             }
+            "at length" => {
+                for _ in 0..5 {
+                    show("On ").await;
+                    tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+                }
+                return Ok(said("On On On On On to the end."));
+            }
             "change" => {
                 show("Half ").await;
                 return Ok(Said {
@@ -298,6 +305,14 @@ async fn what_another_dialect_says_follows_what_was_shown_and_is_marked() {
     assert_eq!(chunks.last().unwrap()["fallback"], true);
     let whole = post(&app, CHAT, &chat("change", &json!({}))).await.json();
     assert_eq!(whole["fallback"], true);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stream_that_keeps_flowing_has_no_deadline() {
+    let (_, app) = app();
+    let body = chat("at length", &json!({ "stream": true }));
+    let chunks = chunks(&post(&app, CHAT, &body).await);
+    assert_eq!(words(&chunks), "On On On On On to the end.");
 }
 
 #[tokio::test]

@@ -34,7 +34,7 @@ use serde_json::json;
 use std::time::Duration;
 
 const PATH_PREFIX: &str = "/v1/";
-/// The deadline for answering a chat or finishing its stream. A language model may be called more than once.
+/// The deadline for answering a chat, or for the next piece of its stream. A language model may be called more than once.
 const CHAT_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// The routes, which have their own deadlines.
