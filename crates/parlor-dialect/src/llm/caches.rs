@@ -132,7 +132,8 @@ mod tests {
 
     #[test]
     fn only_models_that_take_marks_get_them() {
-        let (anthropic, openai) = (Some(MarkStyle::Anthropic), Some(MarkStyle::OpenAi));
+        let anthropic = Some(MarkStyle::Anthropic);
+        let openai = Some(MarkStyle::OpenAi);
         for (spec, style) in [
             ("anthropic:any", anthropic),
             (

@@ -12,7 +12,7 @@
 //!
 //! # What to notice
 //! - A key is never printed. Errors and logs contain neither keys nor text.
-//! - Only `transport`, `wire`, `ollama` and `fault` know the client library.
+//! - Only `transport`, `wire`, `ollama`, `tools` and `fault` know the client library.
 //! - No behavior depends on a model's name, because names change every month. Only `caches` has to read it.
 //! - A model's reply is data. It decides nothing.
 

@@ -12,7 +12,7 @@ use super::tools;
 
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
 /// change of size reloads the model.
-const CONTEXT_TOKENS_MIN: u32 = 4_096;
+const WINDOW_TOKENS_MIN: u32 = 4_096;
 /// If this doesn't fit into memory, the model doesn't.
 const SHRUNK_TOKENS_MIN: u32 = 2_048;
 /// How long a lack of memory is remembered. Another program may have held it.
@@ -37,7 +37,7 @@ impl ContextWindow {
             .and_then(u32::checked_next_power_of_two);
         let grown = needed
             .unwrap_or(u32::MAX)
-            .max(CONTEXT_TOKENS_MIN)
+            .max(WINDOW_TOKENS_MIN)
             .max(self.asked);
         self.asked = own
             .unwrap_or(grown)

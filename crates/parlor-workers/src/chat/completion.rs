@@ -6,6 +6,7 @@
 //! error.
 
 mod client_answer;
+mod treatments;
 
 use crate::step::speak::unknown_dialect;
 use crate::step::{StepRunner, WorldRuntime};
@@ -32,15 +33,13 @@ use parlor_ports::completion::{
 };
 use parlor_ports::dialect::{ChatModel, PersonaOverflow, Utterance};
 use std::collections::HashMap;
-use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use tokio::sync::{Semaphore, mpsc};
+use treatments::Treatments;
 use uuid::Uuid;
 
 /// Maximum number of participants named to the character.
 const PARTICIPANTS_MAX: usize = 16;
-/// The cache of treatments keeps between this many and twice this many lines.
-const KNOWN_MAX: usize = 10_000;
 /// Lines come without times, so each is assumed to be this much older than the next.
 const BETWEEN_LINES: TimeDelta = TimeDelta::seconds(20);
 
@@ -49,30 +48,6 @@ pub struct CompletionService {
     runner: Arc<StepRunner>,
     slots: Semaphore,
     treatments: Mutex<Treatments>,
-}
-
-/// A cache of how recent lines treat their listener. In a chat, each line comes back with every later request.
-#[derive(Default)]
-struct Treatments {
-    hasher: RandomState,
-    new: HashMap<u64, Option<Treatment>>,
-    old: HashMap<u64, Option<Treatment>>,
-}
-
-impl Treatments {
-    fn of(&mut self, text: &str, listener: &str) -> Option<Treatment> {
-        let key = self.hasher.hash_one((text, listener));
-        if let Some(known) = self.new.get(&key) {
-            return *known;
-        }
-        let known = self.old.get(&key).copied();
-        let treatment = known.unwrap_or_else(|| Treatment::of(text, listener));
-        if self.new.len() >= KNOWN_MAX {
-            self.old = std::mem::take(&mut self.new);
-        }
-        self.new.insert(key, treatment);
-        treatment
-    }
 }
 
 impl CompletionService {
@@ -434,25 +409,4 @@ fn conversation_id(request: &CompletionRequest, person: &str) -> ConversationId 
     let first = request.lines.first().map_or("", |line| line.text.as_str());
     let chat = format!("{world}/{character}\n{person}\n{first}");
     ConversationId::derive(Uuid::nil(), &chat)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_treatment_is_remembered_and_forgotten_when_others_have_come() {
-        let mut known = Treatments::default();
-        let mut of = |text: &str| known.of(text, "Ross");
-        let text = "You are wonderful!";
-        assert_eq!(of(text), Some(Treatment::Kind));
-        for n in 0..KNOWN_MAX {
-            of(&n.to_string());
-        }
-        assert_eq!(of(text), Some(Treatment::Kind));
-        for n in 0..5 * KNOWN_MAX {
-            of(&n.to_string());
-        }
-        assert!(known.new.len() + known.old.len() <= 2 * KNOWN_MAX);
-    }
 }

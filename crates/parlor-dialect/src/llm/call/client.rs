@@ -196,7 +196,7 @@ impl ReplyReader for JsonReplyReader<'_> {
         let text = if self.is_seen || is_json(whole) {
             whole.to_owned()
         } else {
-            unfenced(without_reasoning(whole).trim()).to_owned()
+            unfenced(&without_reasoning(whole)).to_owned()
         };
         // After a second reply the client gets the model's own words, and can see what is wrong with them.
         let is_final = self.is_seen || reply.is_cut || self.asks_again;

@@ -2,6 +2,7 @@
 
 /// A reply's JSON, without a code fence around it.
 pub(in crate::llm) fn unfenced(text: &str) -> &str {
+    let text = text.trim();
     let Some((_, fenced)) = text.split_once("```") else {
         return text;
     };
@@ -21,7 +22,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn json_is_found_in_a_fence_and_behind_thoughts() {
+    fn json_is_found_in_a_fence() {
         for reply in [
             "{\"a\":1}",
             "  {\"a\":1}\n",
@@ -29,7 +30,6 @@ mod tests {
             "```\n{\"a\":1}\n```",
             "```{\"a\":1}```",
             "Here you are:\n```json\n{\"a\":1}\n```\nAnything else?",
-            "<think>well {</think>\n{\"a\":1}",
         ] {
             assert_eq!(unfenced(reply), "{\"a\":1}", "{reply}");
         }

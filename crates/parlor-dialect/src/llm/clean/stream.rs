@@ -83,7 +83,8 @@ impl<'s> Stream<'s> {
     /// Adds the next piece of the reply and returns any new text that can be shown.
     pub fn feed(&mut self, piece: &str) -> Option<String> {
         self.read(piece);
-        let (said, has_markers) = (self.splitter.said(), self.splitter.has_markers());
+        let said = self.splitter.said();
+        let has_markers = self.splitter.has_markers();
         self.doubt = match has_markers {
             true => Doubt::Over,
             false => self.doubt.after(said),

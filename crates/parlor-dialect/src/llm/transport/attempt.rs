@@ -104,7 +104,8 @@ impl<'a> ModelAttempt<'a> {
     }
 
     async fn ask(&mut self) -> Result<ReplyEnd, RequestFailure> {
-        let (transport, plan) = (self.transport, self.plan);
+        let transport = self.transport;
+        let plan = self.plan;
         let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
             .with_capture_raw_body(true);
         let chat = wire::chat_request(&plan.request, transport.model.provider());
@@ -130,7 +131,8 @@ impl<'a> ModelAttempt<'a> {
     }
 
     async fn stream(&mut self, sink: &mut dyn ReplySink) -> Result<ReplyEnd, RequestFailure> {
-        let (transport, plan) = (self.transport, self.plan);
+        let transport = self.transport;
+        let plan = self.plan;
         let watch = Arc::clone(&self.incoming.watch);
         let calls = Arc::clone(&self.incoming.calls);
         let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
@@ -229,7 +231,8 @@ impl<'a> ModelAttempt<'a> {
     }
 
     async fn open_ollama(&self) -> Result<reqwest::Response, RequestFailure> {
-        let (transport, plan) = (self.transport, self.plan);
+        let transport = self.transport;
+        let plan = self.plan;
         let model = transport.model.model();
         let body = ollama::body(&plan.request, model, &plan.settings, plan.window);
         let (url, _) = wire::addresses(&transport.model);

@@ -1,0 +1,197 @@
+//! Why a call to a language model failed.
+
+use parlor_model::TokenCount;
+use parlor_ports::PortError;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::time::Duration;
+
+/// Maximum length of a [`ModelError`]'s message, in characters.
+pub const MESSAGE_CHARS_MAX: usize = 300;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ModelFault {
+    /// The provider rejects the key, or requires one.
+    BadKey,
+    /// The provider has no such model, or not for this key.
+    UnknownModel,
+    /// Too many requests, or the provider's quota is used up.
+    RateLimited,
+    /// The provider is overloaded or failed.
+    ServerError,
+    /// The reply did not complete in time.
+    Timeout,
+    /// No connection, or it broke.
+    Unreachable,
+    /// A content filter withheld the reply.
+    Refused,
+    /// A reply that can't be read, or an empty one.
+    Garbage,
+    /// Too many calls failed; none is made for a while.
+    BreakerOpen,
+    /// The request is longer than the model can read.
+    TooLong,
+    /// The provider rejects the request as invalid.
+    BadRequest,
+    /// A budget is spent: the world's, a person's, or the credit at the provider.
+    BudgetSpent,
+}
+
+impl ModelFault {
+    /// Every kind, for tables and metrics.
+    pub const ALL: [Self; 12] = [
+        Self::BadKey,
+        Self::UnknownModel,
+        Self::RateLimited,
+        Self::ServerError,
+        Self::Timeout,
+        Self::Unreachable,
+        Self::Refused,
+        Self::Garbage,
+        Self::BreakerOpen,
+        Self::TooLong,
+        Self::BadRequest,
+        Self::BudgetSpent,
+    ];
+
+    /// The kind as one word, for metrics, logs and tables.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::BadKey => "bad_key",
+            Self::UnknownModel => "unknown_model",
+            Self::RateLimited => "rate_limited",
+            Self::ServerError => "server_error",
+            Self::Timeout => "timeout",
+            Self::Unreachable => "unreachable",
+            Self::Refused => "refused",
+            Self::Garbage => "garbage",
+            Self::BreakerOpen => "breaker_open",
+            Self::TooLong => "too_long",
+            Self::BadRequest => "bad_request",
+            Self::BudgetSpent => "budget_spent",
+        }
+    }
+
+    /// True when the same call may succeed later.
+    pub const fn is_retryable(self) -> bool {
+        matches!(
+            self,
+            Self::RateLimited
+                | Self::ServerError
+                | Self::Timeout
+                | Self::Unreachable
+                | Self::Garbage
+                | Self::BreakerOpen
+                | Self::BudgetSpent
+        )
+    }
+}
+
+impl fmt::Display for ModelFault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+/// Why a call failed. The message is one line of at most [`MESSAGE_CHARS_MAX`] characters, and contains no keys and
+/// no request or reply text.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
+pub struct ModelError {
+    pub kind: ModelFault,
+    /// What happened where, and how to fix it.
+    pub message: String,
+    /// How long the other side asks to wait, if it does.
+    pub retry_after: Option<Duration>,
+    /// How many requests were made before giving up.
+    pub requests: u32,
+    /// The tokens of all attempts.
+    pub spent: TokenCount,
+    /// The provider's own words, without keys or people's text. For the operator only.
+    pub provider_said: Option<String>,
+    /// The budget that is spent is the payer's own: others can still ask.
+    pub is_payers_budget: bool,
+}
+
+impl ModelError {
+    /// Creates an error with a one-line message: control characters become spaces, and long text is cut.
+    pub fn new(kind: ModelFault, message: impl fmt::Display) -> Self {
+        Self {
+            kind,
+            message: one_line(&message.to_string()),
+            retry_after: None,
+            requests: 0,
+            spent: TokenCount::default(),
+            provider_said: None,
+            is_payers_budget: false,
+        }
+    }
+
+    #[must_use]
+    pub fn with_retry_after(mut self, wait: Option<Duration>) -> Self {
+        self.retry_after = wait;
+        self
+    }
+
+    /// `account` of this error with the provider's own words after it. For the operator only.
+    pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
+        match &self.provider_said {
+            Some(said) => format!("{account}. It says: {said}"),
+            None => account.to_string(),
+        }
+    }
+
+    pub fn is_retryable(&self) -> bool {
+        self.kind.is_retryable()
+    }
+}
+
+impl From<ModelError> for PortError {
+    fn from(error: ModelError) -> Self {
+        if error.is_retryable() {
+            Self::retryable("language model", error)
+        } else {
+            Self::terminal("language model", error)
+        }
+    }
+}
+
+/// Collapses control characters and runs of whitespace into single spaces, and truncates at [`MESSAGE_CHARS_MAX`]
+/// characters.
+fn one_line(text: &str) -> String {
+    let words = text.split(|c: char| c.is_control() || c.is_whitespace());
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    let line = words.join(" ");
+    let mut excess = line.char_indices().skip(MESSAGE_CHARS_MAX - 1);
+    match excess.find(|(_, c)| *c != ' ') {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_is_one_line_and_bounded() {
+        let error = ModelError::new(
+            ModelFault::Garbage,
+            format!("first\n\tsecond\r\n{}", "é".repeat(1_000)),
+        );
+
+        assert!(error.message.starts_with("first second é"));
+        assert!(error.message.chars().count() <= MESSAGE_CHARS_MAX);
+        assert!(!error.message.contains(char::is_control));
+    }
+
+    #[test]
+    fn whether_to_try_again_reaches_the_port() {
+        for kind in ModelFault::ALL {
+            let port = PortError::from(ModelError::new(kind, "x"));
+
+            assert_eq!(port.is_retryable(), kind.is_retryable(), "{kind}");
+        }
+    }
+}
