@@ -23,7 +23,6 @@ use crate::llm::model::{CacheMark, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
-use parlor_model::client::ReplyForm;
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{ChatPrompt, Crisis, Prompt, PromptLine};

@@ -5,6 +5,7 @@ use crate::llm::clean::NOTE_BEGINS;
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, crisis, data, words};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::lore::LorePlace;
+use parlor_model::client::ReplyForm;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{ChatTask, PromptLine, Recollection};
 
