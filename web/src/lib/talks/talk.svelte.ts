@@ -8,6 +8,7 @@ import { Connection } from './connection';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
 import { lineOf, merged, renewed, type TalkLine, updated, type WireLine } from './lines';
 import { type Overtakers, saidSince } from './overtaking';
+import { acrossSeam } from './seam';
 
 /** Lines fetched when a talk is opened, and per page after that. */
 export const LINES_FIRST = 60;
@@ -46,7 +47,7 @@ export abstract class Talk {
   /** The character who is writing a line, its text so far and, once there is some, the id of the line that it answers. */
   typing = $state.raw<{ seat: number | null; text: string; answers: string | null } | null>(null);
   /** The line that is being regenerated or continued, and its text so far. */
-  rewriting = $state.raw<{ line: string; text: string } | null>(null);
+  rewriting = $state.raw<{ line: string; text: string; isAtSeam?: boolean } | null>(null);
   /** Why an answer is late, missing or not the model's, in words for the user. */
   trouble = $state<string | null>(null);
   /** What was refused, in words for the user. */
@@ -236,9 +237,11 @@ export abstract class Talk {
     if ('content' in frame) this.trouble = null;
     if (frame.type === 'rewriting') {
       const before = frame.continues ? this.lines.find(({ id }) => id === frame.line)?.text : undefined;
-      this.rewriting = { line: frame.line, text: before === undefined ? '' : `${before} ` };
+      this.rewriting = { line: frame.line, text: before ?? '', isAtSeam: before !== undefined };
     } else if (frame.type === 'rewrite_delta') {
-      if (this.rewriting?.line === frame.line) this.rewriting = { line: frame.line, text: this.rewriting.text + frame.content };
+      if (this.rewriting?.line !== frame.line) return;
+      const { line, text, isAtSeam } = this.rewriting;
+      this.rewriting = { line, text: isAtSeam ? acrossSeam(text, frame.content) : text + frame.content };
     } else if (frame.type === 'delta') {
       const { seat = null, answers = null, content } = frame;
       const before = this.typing?.seat === seat && this.typing.answers === answers ? this.typing.text : '';

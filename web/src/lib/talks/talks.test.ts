@@ -4,6 +4,7 @@ import { audienceInShort, lineOf, lineOfHash, merged, type Seating, type TalkLin
 import { linked } from './links';
 import { asBegun, saidSince } from './overtaking';
 import type { Member } from './rooms';
+import { acrossSeam } from './seam';
 import { excerpt, matches } from './search';
 import { pathOf, press, takePress, targetOf } from './target';
 import { LineWindow, SHOWN_FIRST, SHOWN_MAX } from './window.svelte';
@@ -110,6 +111,18 @@ describe('help', () => {
       'https://findahelpline.com',
     ]);
     expect(linked('Nobody.')).toEqual([{ text: 'Nobody.' }]);
+  });
+});
+
+describe('a line that is being continued', () => {
+  it.each([
+    ['She drew her sword and', ' charged', 'She drew her sword and charged'],
+    ['She drew her sword and', 'and charged', 'She drew her sword and charged'],
+    ['She drew her swo', 'sword', 'She drew her sword'],
+    ['One.\n\n', 'Two.', 'One.\n\nTwo.'],
+    ['One.', 'Two.', 'One. Two.'],
+  ])('has no word twice and no blank too many: %j + %j', (line, piece, whole) => {
+    expect(acrossSeam(line, piece)).toBe(whole);
   });
 });
 
