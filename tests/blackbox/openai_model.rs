@@ -98,7 +98,7 @@ async fn the_official_client_uses_tools_and_parses_answers_with_each_provider() 
         let ross = RossByModel::start(of, "test", "").await;
         ross.use_doors();
         let mut script = Command::new(&python);
-        script.args(["-c", include_str!("openai_client.py")]);
+        script.args(["-c", include_str!("openai_client_test.py")]);
         script.arg(format!("{}/v1", ross.api.base));
         script.arg(format!("{}/ross", ross.scratch.world.name));
 

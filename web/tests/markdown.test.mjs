@@ -151,8 +151,11 @@ for (const [what, start, part, selector] of LONG) {
       const everything = { subtree: true, childList: true, characterData: true, attributes: true };
       new MutationObserver(() => (seen.changes += 1)).observe(node, everything);
       new MutationObserver(() => (seen.drawings += 1)).observe(node.closest('.words'), everything);
-      const count = () => requestAnimationFrame(() => count((seen.frames += 1)));
-      count();
+      const count = () => {
+        seen.frames += 1;
+        requestAnimationFrame(count);
+      };
+      requestAnimationFrame(count);
       globalThis.seen = seen;
     });
     const rest = `${part.repeat((40_000 - opening.length) / part.length)}The end`;
