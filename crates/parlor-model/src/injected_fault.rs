@@ -1,5 +1,10 @@
 //! Faults that are injected on purpose, to see how a server handles them.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use crate::pace::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

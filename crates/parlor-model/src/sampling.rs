@@ -1,5 +1,10 @@
 //! How a language model chooses its words. A request, a character, a world and the server may each say so.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -15,12 +15,12 @@
 //! **The log of changes** is one sequence over `messages` and `happenings`, assigned inside the write transaction.
 //! SQLite allows one writer at a time across all processes, so sequence order is commit order.
 //!
-//! **Permanently deleted data** is erased from the files as well: [`erase`].
+//! **Permanently deleted data** is erased from the files as well: `erase`.
 //!
-//! **Ephemeral lines** (`?lines=passing`) never reach the database: [`ephemeral`].
+//! **Ephemeral lines** (`?lines=passing`) never reach the database: `ephemeral`.
 //!
-//! To change a column, add a file to `migrations/` (an applied one never changes), and update [`codec`], the queries
-//! beside it, and [`transfer`] if PostgreSQL stores it differently. A query lives in the module of its trait. Hot
+//! To change a column, add a file to `migrations/` (an applied one never changes), and update `codec`, the queries
+//! beside it, and `transfer` if PostgreSQL stores it differently. A query lives in the module of its trait. Hot
 //! queries are covered by the test that reads their plan (`plan.rs`).
 
 mod any_result;

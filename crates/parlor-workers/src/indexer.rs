@@ -2,7 +2,7 @@
 //!
 //! It works in small batches, each a transaction that also records its progress, so it may die at any point and
 //! several processes may each run one. When idle, a line is searchable about a second after it was said. Under load
-//! the indexer uses only a small share of the time ([`BUSY_PAUSE`]) and catches up later.
+//! the indexer uses only a small share of the time (`BUSY_PAUSE`) and catches up later.
 
 use crate::retry::Backoff;
 use parlor_model::Clock;

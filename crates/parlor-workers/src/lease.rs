@@ -1,12 +1,12 @@
 //! The lease: how one process shows the others that it is alive, and when they may conclude that it is not.
 //!
-//! A holder writes into the store until when it is to be taken for alive, and renews that ([`HeldLease`]). A lease also
+//! A holder writes into the store until when it is to be taken for alive, and renews that (`HeldLease`). A lease also
 //! runs out when the store is away, or when the one who looks at it was frozen, so nobody compares it with the time of
-//! day. They compare it with [`StoreContact::expired_before`], which stands still while this process is out of touch
+//! day. They compare it with `StoreContact::expired_before`, which stands still while this process is out of touch
 //! with the store, and afterwards for as long as the others need to renew.
 //!
 //! A holder can still be taken for dead, if it alone was frozen or cut off. Its next renewal tells it so
-//! ([`LeaseRenewal::has_lapsed`]), and it makes up for what happened meanwhile.
+//! (`LeaseRenewal::has_lapsed`), and it makes up for what happened meanwhile.
 
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;

@@ -1,5 +1,10 @@
 //! Arguments that the command line, its commands and the settings share.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "these comments are the command line's help"
+)]
+
 use crate::early_end::CallLimit;
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Args, Subcommand, ValueEnum};

@@ -1,6 +1,6 @@
 //! Lines from a Markov chain of words, trained on text.
 //!
-//! [`train`] counts which token follows each sequence of up to four others, [`file`] stores the counts, and [`trie`]
+//! `train` counts which token follows each sequence of up to four others, [`file`] stores the counts, and `trie`
 //! walks them. A line starts from a distinctive word of the heard line, if the model knows one, and grows in both
 //! directions: backward to a possible sentence start, and forward to a sentence end. If a sequence was never seen,
 //! or only ever had one continuation, a shorter one is used.

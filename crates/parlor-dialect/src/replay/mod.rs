@@ -5,7 +5,7 @@
 //! with the speaker's name, else from everybody.
 //!
 //! # Adding a dialect like it
-//! This one shows two things. Expensive work happens once, when the world is loaded ([`index`]), and the work per
+//! This one shows two things. Expensive work happens once, when the world is loaded (`index`), and the work per
 //! line is bounded, however large the file is.
 
 mod index;

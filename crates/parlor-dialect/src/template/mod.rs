@@ -22,8 +22,8 @@
 //! `[quote]`, which `[who]` said.
 //!
 //! # Adding a dialect like it
-//! What this one shows: [`sheet`] reads a form that people write, with every mistake named by its
-//! place; [`stance`] is the whole rule, a pure function of the prompt; this file puts them together.
+//! What this one shows: `sheet` reads a form that people write, with every mistake named by its
+//! place; `stance` is the whole rule, a pure function of the prompt; this file puts them together.
 
 mod line;
 mod phrasebook;

@@ -7,6 +7,11 @@
 //! What happens within a conversation is decided here, in the step, by the event's dice. The role that runs a bot
 //! decides, at its own pace, when the bot opens a conversation, with whom, and when it leaves.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use super::Mechanic;
 use crate::plan::{Plan, PlannedLine};
 use crate::scene::Scene;

@@ -5,6 +5,11 @@
 //! Everything here works on plain data. The role that runs the bots, or an experiment, decides who writes and reads,
 //! and when.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use super::MechanicSettings;
 pub use parlor_model::feed::By;
 use parlor_model::{Dice, EventId};

@@ -2,6 +2,11 @@
 //! an optional source refreshes it: a file, or a feed by URL. Topics from a source are used until they expire. If
 //! the source fails, the pool stays as it is.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use super::MechanicSettings;
 use chrono::{DateTime, Utc};
 use parlor_model::world::Topic;

@@ -7,6 +7,11 @@
 //! The rules are in [`crate::travel`]; this module has their settings. A language model may decide instead (`mind`),
 //! but if its decision doesn't match the people and places that are there, the rules decide.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use super::{MechanicSettings, NamedDialect};
 use parlor_model::world::check::Needs;
 use schemars::JsonSchema;

@@ -33,7 +33,7 @@ pub struct Person {
     pub sign_in: Uuid,
     /// When the token or cookie that they presented expires.
     pub expires_at: DateTime<Utc>,
-    /// The name that characters may call them. Only looked up for a [`NamedPerson`] or a cookie.
+    /// The name that characters may call them. Only looked up for a `NamedPerson` or a cookie.
     pub name: Option<String>,
 }
 

@@ -4,6 +4,11 @@
 //! Everything has a default, even what the schema requires: a file is first checked against the schema and its
 //! invalid values are removed, so that the rest can still be read and checked.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use super::answers::AnswersTable;
 use super::{
     Access, DialectKind, ExchangeKind, InboxKind, Llm, Topic, TriggerStart, WhenWatched, WorldStage,

@@ -1,5 +1,10 @@
 //! A world's settings for the language model behind its dialects of kind `llm`.
 
+#![expect(
+    rustdoc::broken_intra_doc_links,
+    reason = "editors show these comments, and brackets name a table"
+)]
+
 use super::World;
 use crate::sampling::Sampling;
 use schemars::JsonSchema;

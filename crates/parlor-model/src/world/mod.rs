@@ -1,5 +1,5 @@
 //! A world: cast, routing, memory, mechanics, dialects. [`World`] is the validated form that the rest of Parlor
-//! works with; [`file`] is the form that people write.
+//! works with; [`file`](mod@file) is the form that people write.
 
 pub mod answers;
 mod bots;

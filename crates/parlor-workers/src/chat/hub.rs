@@ -136,7 +136,7 @@ impl Hub {
     }
 
     /// Sends an update to everybody in its session. Each client gets every line once, in order: an early line waits
-    /// for those before it, or until [`Hub::behind`] has been acted on.
+    /// for those before it, or until `Hub::behind` has been acted on.
     pub fn publish(&self, push: &SessionPush) {
         let (SessionPush::Line(id, _)
         | SessionPush::Piece(id, ..)

@@ -7,9 +7,9 @@
 //! ```
 //!
 //! It is the step without the bus: the turns that characters are still to take are stored with the line that causes
-//! them, and taken by a process to which somebody is connected ([`speaker`]). Any number of processes may hold a room
-//! ([`local`]); each finds the others' changes in the store ([`watch`]). One that was taken for dead makes up for
-//! it ([`confirm`]).
+//! them, and taken by a process to which somebody is connected (`speaker`). Any number of processes may hold a room
+//! (`local`); each finds the others' changes in the store (`watch`). One that was taken for dead makes up for
+//! it (`confirm`).
 
 mod branch;
 mod confirm;

@@ -5,7 +5,7 @@
 //! dialogues are dropped first, then the oldest recalled lines, then the oldest lines of the conversation. The line
 //! to answer and the start of the persona are always kept.
 //!
-//! This applies between characters. Prompts for talking to a person have a different layout ([`chat`]).
+//! This applies between characters. Prompts for talking to a person have a different layout (`chat`).
 //!
 //! # What to notice
 //! - Other people's text is data. [`data`] ensures that it can't look like the structure around it.

@@ -4,7 +4,7 @@
 //! the prompt. The search is linear in the length of the conversation for any book: all plain keys are compiled into
 //! a few automata, and the regular expressions never backtrack.
 //!
-//! Books are read in the card format; [`forms`] converts those of other programs.
+//! Books are read in the card format; `forms` converts those of other programs.
 
 mod active;
 mod budget;
