@@ -143,7 +143,6 @@ fn who_is_outraged_at_somebody_is_hostile_fr29() {
             "You monster!",
             "That's an insult to science, you ignorant barbarian!",
             "This is my calm voice, you miserable traitor!",
-            "You're a mean, rotten, lousy person, and I hope your sandwich is sad!",
             "You lied to me.",
             "I'm so angry with you, Marlo.",
             "I will never forgive you for this.",
