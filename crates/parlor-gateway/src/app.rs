@@ -84,13 +84,17 @@ fn all_routes(app: &AppState) -> Router {
     // The prefix is the same for all worlds.
     let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
     let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
+    let documented = worlds.clone();
     let router = counted(routes::gateway(), app)
         .merge(health("gateway", options))
         .merge(by_auth(&options.sign_in, routes::auth()))
         .merge(guests(options))
         .merge(sign_ins::watch_router(app.clone()))
         .merge(characters(app))
-        .merge(docs::router(&document(&worlds), prefix.unwrap_or_default()))
+        .merge(docs::router(
+            move || document(&documented),
+            prefix.unwrap_or_default(),
+        ))
         .merge(chat_endpoint(app))
         .merge(rooms::connection::router(app.clone()))
         .fallback_service(beneath(triggers, options.web.then(|| app.clone())));

@@ -9,7 +9,7 @@ use axum::routing::{MethodRouter, get};
 use bytes::Bytes;
 use std::collections::HashMap;
 use std::io::{Cursor, Read};
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 use utoipa::openapi::OpenApi;
 use utoipa_swagger_ui_vendored::SWAGGER_UI_VENDORED;
 use zip::ZipArchive;
@@ -39,11 +39,15 @@ static FILES: LazyLock<HashMap<String, Bytes>> =
     LazyLock::new(|| unpack().expect("the archive is part of the program, and a test opens it"));
 
 /// `prefix` is the prefix of this server's names on the bus.
-pub(crate) fn router(document: &OpenApi, prefix: &str) -> Router {
-    let document = serde_json::to_vec_pretty(document).expect("a document has only string keys");
+pub(crate) fn router(document: impl FnOnce() -> OpenApi + Send + 'static, prefix: &str) -> Router {
+    let document = move || {
+        let text = serde_json::to_vec_pretty(&document());
+        Bytes::from(text.expect("a document has only string keys"))
+    };
+    let contract = contract(prefix);
     Router::new()
-        .route("/openapi.json", json(document.into()))
-        .route("/asyncapi.json", json(contract(prefix).into()))
+        .route("/openapi.json", json(document))
+        .route("/asyncapi.json", json(move || Bytes::from(contract)))
         .route("/docs", get(async || Redirect::to("/docs/")))
         .route("/docs/", get(async || file("index.html")))
         .route(
@@ -52,8 +56,13 @@ pub(crate) fn router(document: &OpenApi, prefix: &str) -> Router {
         )
 }
 
-fn json(document: Bytes) -> MethodRouter {
-    get(move || async { ([(header::CONTENT_TYPE, "application/json")], document) })
+/// The document is made when it is first asked for: that takes as long as a third of a server's start.
+fn json(make: impl FnOnce() -> Bytes + Send + 'static) -> MethodRouter {
+    let document = Arc::new(LazyLock::new(make));
+    get(move || async move {
+        let body = LazyLock::force(&document).clone();
+        ([(header::CONTENT_TYPE, "application/json")], body)
+    })
 }
 
 /// The contract for external bots, with the names that worlds have on this bus.
