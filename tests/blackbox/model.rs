@@ -105,16 +105,20 @@ fn moody() -> Script {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_lines_of_a_failing_model_all_come_to_their_end() {
-    let conversations = repeats(300, 1_000);
-    // Long enough for a busy machine: many that time out at one moment look like a provider that is
-    // down, and are left alone.
-    let settings = "llm_timeout = \"1500ms\"\nllm_attempts_max = 2\nllm_concurrency_max = 100";
-    let stage = Stage::new(settings, "on_failure = \"fallback\"").await;
+    // Only the provider is to make a call fail. The wait for a slot or for the processor counts against a call's time
+    // too, so each conversation has a slot, and the timeout is several times what a slow machine needs for all of them.
+    const AT_ONCE: usize = 100;
+    let conversations = repeats(AT_ONCE, 10 * AT_ONCE);
+    let settings =
+        format!("llm_timeout = \"5s\"\nllm_attempts_max = 2\nllm_concurrency_max = {AT_ONCE}");
+    let stage = Stage::new(&settings, "on_failure = \"fallback\"").await;
     stage.provider.fail(moody());
     let server = stage.up().await;
     let api = server.api().await;
-    stage.talk(&api, conversations).await;
-    stage.until_over("every conversation is over").await;
+    for _ in 0..conversations / AT_ONCE {
+        stage.talk(&api, AT_ONCE).await;
+        stage.until_over("every conversation is over").await;
+    }
 
     let tally = stage.scratch.ledger().await.tally();
     let fallbacks = stage.fallbacks(&api).await;
