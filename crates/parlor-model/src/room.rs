@@ -3,16 +3,22 @@
 //! Lines and turns refer to members by seat. Only [`RoomMember`] maps a seat to a member, so a person's name is
 //! deleted with their account.
 
+mod chat;
 mod former;
 mod merge;
+mod options;
 
+pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
 pub use merge::SeatMerge;
+pub use options::{NOTE_CHARS_MAX, TalkOptions};
 
 use crate::branch::TalkLineage;
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
+use crate::prompt::ChatTask;
 use crate::session::{LineChanges, LineEdit};
+use crate::world::World;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -51,6 +57,10 @@ pub struct RoomState {
     /// See [`TalkLineage::branched_from`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub branched_from: Vec<ConversationId>,
+    #[serde(skip_serializing_if = "TalkOptions::is_default")]
+    pub options: TalkOptions,
+    /// The lines up to this order were said while it was a chat. They are in no prompt while anybody else listens.
+    pub confided_through: u32,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.
@@ -168,6 +178,9 @@ pub struct RoomTurn {
     /// If set, the turn adds a version to this line instead of becoming a new line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rewrites: Option<MessageId>,
+    /// [`ChatTask::Continue`] goes on with the line in `rewrites`. A check-in has no cause.
+    #[serde(default, skip_serializing_if = "ChatTask::is_answer")]
+    pub task: ChatTask,
 }
 
 /// Why a character speaks.
@@ -248,6 +261,17 @@ impl RoomMember {
 }
 
 impl Room {
+    /// The greeting that opens the talk, and who says it: the first character, to the owner. It is no stored line.
+    /// Somebody who joins in is not greeted.
+    pub fn greeting(&self, world: &World) -> Option<(SeatNumber, String)> {
+        let first = self.members.iter().find(|member| !member.is_person());
+        let first = first.filter(|_| !self.state.joined_in)?;
+        let character = world.character(&first.character.as_ref()?.slug)?;
+        let owner = self.person(self.owner)?.name.clone();
+        let words = character.greeting(self.state.options.greeting, &[owner])?;
+        Some((first.seat, words))
+    }
+
     pub fn lineage(&self) -> TalkLineage {
         TalkLineage {
             id: self.id,

@@ -21,7 +21,7 @@ use addressing::{Addressing, is_question};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
-use parlor_model::{Character, Dice, LineChanges, MessageId, Pain, SpeakerRole, World};
+use parlor_model::{Character, ChatTask, Dice, LineChanges, MessageId, Pain, SpeakerRole, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -297,6 +297,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         due_at: line.at,
         host,
         rewrites: None,
+        task: ChatTask::Answer,
     }
 }
 

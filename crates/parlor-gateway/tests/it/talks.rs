@@ -3,6 +3,7 @@
 use crate::house::{House, TALK};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::TalkOptions;
 use parlor_model::{
     ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
 };
@@ -26,6 +27,8 @@ impl House {
             created_at: DateTime::UNIX_EPOCH,
             updated_at: DateTime::UNIX_EPOCH,
             ended_at: None,
+            branched_from: Vec::new(),
+            options: TalkOptions::default(),
         }
     }
 }

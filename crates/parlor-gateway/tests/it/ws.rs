@@ -11,6 +11,7 @@ use parlor_gateway::{
     serve,
 };
 use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::room::TalkOptions;
 use parlor_model::world::Access;
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
@@ -75,6 +76,8 @@ impl Chat for FakeChat {
                 created_at: noon(),
                 updated_at: noon(),
                 ended_at: None,
+                branched_from: Vec::new(),
+                options: TalkOptions::default(),
             },
             missed: Vec::new(),
             updates,

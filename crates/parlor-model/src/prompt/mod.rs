@@ -15,6 +15,7 @@ use crate::recallable::is_recallable;
 use crate::sampling::Sampling;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -72,7 +73,8 @@ pub struct Recollection {
 }
 
 /// What a character should write to a person.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum ChatTask {
     /// The next line.
     #[default]
@@ -81,6 +83,12 @@ pub enum ChatTask {
     Continue,
     /// An unprompted line, for the reason that the person gave.
     CheckIn(String),
+}
+
+impl ChatTask {
+    pub fn is_answer(&self) -> bool {
+        *self == Self::Answer
+    }
 }
 
 /// The extra parts of a prompt for a line addressed to a person.
@@ -93,6 +101,8 @@ pub struct ChatPrompt {
     pub stand_ins: Vec<usize>,
     /// To whom the whispered lines of [`Prompt::memory`] were said, by index.
     pub whispers: BTreeMap<usize, Vec<Name>>,
+    /// The author's note of the talk.
+    pub authors_note: String,
     /// A summary of what the character remembers about the person.
     pub summary: String,
     /// What the person said about themselves in lines too old for the prompt, best first.

@@ -5,9 +5,11 @@ mod line_changes;
 
 pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};
 
+use crate::branch::TalkLineage;
 use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::name::Slug;
+use crate::room::TalkOptions;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -41,6 +43,19 @@ pub struct Session {
     pub updated_at: DateTime<Utc>,
     /// When it was closed; `None` while it is active.
     pub ended_at: Option<DateTime<Utc>>,
+    /// See [`TalkLineage::branched_from`].
+    pub branched_from: Vec<ConversationId>,
+    pub options: TalkOptions,
+}
+
+impl Session {
+    pub fn lineage(&self) -> TalkLineage {
+        TalkLineage {
+            id: self.id,
+            created_at: self.created_at,
+            branched_from: self.branched_from.clone(),
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -76,9 +76,15 @@ impl MacroValues {
 impl Character {
     /// The first message of the character's card, which greets people it has not talked with yet.
     pub fn first_words(&self, to: &[Name]) -> Option<String> {
-        let card = self.card.as_ref()?;
+        self.greeting(0, to)
+    }
+
+    /// The card's first message (0), or one of its other greetings. `None` if it has none with this number.
+    pub fn greeting(&self, number: usize, to: &[Name]) -> Option<String> {
+        let mut greetings = self.card.as_ref()?.greetings(false);
+        let (_, text) = greetings.find(|(found, _)| *found == number)?;
         let filling = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));
-        let words = filling.fill("greeting", &card.fields().first_mes);
+        let words = filling.fill("greeting", text);
         let words = said_to(to, words.trim().to_owned());
         (!words.is_empty()).then_some(words)
     }

@@ -7,6 +7,7 @@ use crate::row::{count, envelope_data, first, ordinal, slug, strange, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::TalkOptions;
 use parlor_model::session::character_id;
 use parlor_model::{ConversationId, LineChanges, MessageId, OutboxRow, Session, SessionLine};
 use parlor_ports::PortResult;
@@ -406,5 +407,7 @@ fn session(row: &PgRow) -> Result<Session, Error> {
         created_at: row.try_get(8)?,
         updated_at: row.try_get(9)?,
         ended_at: row.try_get(10)?,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
     })
 }

@@ -12,6 +12,7 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::TalkOptions;
 use parlor_model::{ConversationId, MessageId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
@@ -319,5 +320,7 @@ fn session(row: &Row<'_>) -> rusqlite::Result<Session> {
         created_at: codec::time(row, 8)?,
         updated_at: codec::time(row, 9)?,
         ended_at: codec::optional_time(row, 10)?,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
     })
 }

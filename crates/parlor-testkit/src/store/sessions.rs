@@ -3,6 +3,7 @@
 use super::accounts::made;
 use super::fixture::{in_seconds, slug};
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::room::TalkOptions;
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
@@ -47,6 +48,8 @@ pub(super) fn session(n: u32, owner: Uuid) -> Session {
         created_at: at(i64::from(n)),
         updated_at: at(i64::from(n)),
         ended_at: None,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
     }
 }
 

@@ -7,6 +7,7 @@ use super::events::AnswerRequest;
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::check_in::LATE_MAX;
+use parlor_model::room::TalkOptions;
 use parlor_model::{
     AccountId, AnswerTask, ConversationId, ConversationStatus, EventId, MessageId, Session, Slug,
     SpeakerRole,
@@ -80,6 +81,8 @@ async fn ask(parts: &ChatParts, due: &KeptCheckIn, now: DateTime<Utc>) -> PortRe
                 created_at: now,
                 updated_at: now,
                 ended_at: Some(now),
+                branched_from: Vec::new(),
+                options: TalkOptions::default(),
             };
             store.begin_session(&session, now).await?;
             session

@@ -330,6 +330,7 @@ mod tests {
     use super::*;
     use crate::chat::limits::ChatOptions;
     use chrono::DateTime;
+    use parlor_model::room::TalkOptions;
     use parlor_model::{ConversationStatus, MessageId, Slug};
     use uuid::Uuid;
 
@@ -356,6 +357,8 @@ mod tests {
             created_at: DateTime::UNIX_EPOCH,
             updated_at: DateTime::UNIX_EPOCH,
             ended_at: None,
+            branched_from: Vec::new(),
+            options: TalkOptions::default(),
         }
     }
 

@@ -14,6 +14,7 @@ use crate::step::root_span::RootSpan;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::recallable::is_recallable;
+use parlor_model::room::TalkOptions;
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -179,6 +180,8 @@ impl ChatService {
             created_at: now,
             updated_at: now,
             ended_at: None,
+            branched_from: Vec::new(),
+            options: TalkOptions::default(),
         };
         let begun = self.store().begin_session(&session, self.lease_until());
         if !begun.await? {

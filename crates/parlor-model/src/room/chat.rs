@@ -1,0 +1,81 @@
+//! A chat is a talk with two seats, both of which hear every line. Its tables leave that unsaid.
+
+use super::{MemberStanding, Room, RoomCharacter, RoomLine, RoomMember, RoomState, SeatNumber};
+use crate::conversation::SpeakerRole;
+use crate::name::Name;
+use crate::session::{Session, SessionLine};
+use std::collections::BTreeMap;
+use uuid::Uuid;
+
+/// The seats of a chat, numbered as in a room that is made with one character.
+pub const CHARACTER_SEAT: SeatNumber = 1;
+pub const PERSON_SEAT: SeatNumber = 2;
+
+impl Room {
+    /// A chat with its two seats. It has no revision, and nobody is connected to it.
+    pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
+        let member = |seat, name| RoomMember {
+            seat,
+            name,
+            account: None,
+            character: None,
+            standing: MemberStanding::Seated,
+            hosts: Vec::new(),
+            had_seat: false,
+            known_as: BTreeMap::new(),
+        };
+        let character = RoomMember {
+            character: Some(RoomCharacter {
+                slug: session.character.clone(),
+                companion: None,
+            }),
+            ..member(CHARACTER_SEAT, character)
+        };
+        let person = RoomMember {
+            account: Some(session.owner),
+            ..member(PERSON_SEAT, person)
+        };
+        Self {
+            id: session.id,
+            world: session.world.clone(),
+            owner: session.owner,
+            revision: 0,
+            created_at: session.created_at,
+            updated_at: session.updated_at,
+            state: RoomState {
+                title: session.title.clone().unwrap_or_default(),
+                branched_from: session.branched_from.clone(),
+                options: session.options.clone(),
+                lines: session.lines,
+                seats: PERSON_SEAT,
+                ..RoomState::default()
+            },
+            members: vec![character, person],
+        }
+    }
+}
+
+impl RoomLine {
+    /// A line of the chat that `owner` has.
+    pub fn of_chat(line: SessionLine, owner: Uuid) -> Self {
+        let (seat, to) = match line.role {
+            SpeakerRole::Ai => (CHARACTER_SEAT, PERSON_SEAT),
+            SpeakerRole::User => (PERSON_SEAT, CHARACTER_SEAT),
+        };
+        Self {
+            id: line.id,
+            order: line.order,
+            seat,
+            role: line.role,
+            text: line.text,
+            to: vec![to],
+            audience: vec![CHARACTER_SEAT, PERSON_SEAT],
+            whisper: false,
+            fallback: line.fallback,
+            passes_on: None,
+            account: Some(owner),
+            at: line.at,
+            changes: line.changes,
+        }
+    }
+}
