@@ -3,11 +3,12 @@
 
 use crate::cache::SessionHolder;
 use crate::error::{PortError, PortResult};
+use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::mpsc;
 use uuid::Uuid;
 
 /// A person who wants to join.
@@ -49,31 +50,6 @@ pub struct JoinRequest {
     pub choice: SessionChoice,
     /// Whether to also stream the pieces of lines as they are generated.
     pub pieces: bool,
-}
-
-/// A connection of a session.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub struct SessionSlot {
-    pub session: ConversationId,
-    /// Distinguishes the connections within one process.
-    pub number: u64,
-}
-
-/// An update for somebody who has joined. Lines arrive in order, each once.
-#[derive(Debug, Clone, PartialEq)]
-pub enum SessionUpdate {
-    Line(SessionLine),
-    /// The character is writing an answer.
-    Typing,
-    /// A piece of the answer to a line; the complete line follows and is authoritative.
-    Piece {
-        /// The line that is answered.
-        answers: MessageId,
-        text: String,
-    },
-    Notice(SessionNotice),
-    /// The session was deleted; no more updates follow.
-    Gone,
 }
 
 /// An event in a session other than a new line. Delivered at most once, to those who are connected.
@@ -130,12 +106,8 @@ pub enum CommandResult {
 }
 
 pub struct JoinResult {
-    pub slot: SessionSlot,
-    pub session: Session,
-    /// Lines that they have missed, oldest first.
-    pub missed: Vec<SessionLine>,
-    /// Updates from now on. Ends with [`SessionUpdate::Gone`], or without it if they read too slowly.
-    pub updates: mpsc::Receiver<SessionUpdate>,
+    pub session: Arc<Session>,
+    pub connection: TalkConnection,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -183,7 +155,7 @@ pub trait Chat: Send + Sync {
     /// [`ChatError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
-        slot: SessionSlot,
+        slot: TalkSlot,
         visitor: &Visitor,
         id: MessageId,
         text: String,
@@ -206,10 +178,10 @@ pub trait Chat: Send + Sync {
     async fn count_line(&self, account: Uuid) -> Result<(), ChatError>;
 
     /// Leaves. The session is closed when nobody else is in it.
-    async fn leave(&self, slot: SessionSlot);
+    async fn leave(&self, slot: TalkSlot);
 
     /// Leaves temporarily, such as between two requests: the session is closed when its lease ends.
-    async fn step_out(&self, slot: SessionSlot);
+    async fn step_out(&self, slot: TalkSlot);
 
     /// Picks up characters that were just created elsewhere.
     async fn look_for_newcomers(&self);

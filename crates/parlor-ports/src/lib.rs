@@ -60,6 +60,7 @@ pub mod session_edits;
 pub mod sessions;
 pub mod store;
 pub mod stored_enum;
+pub mod talk;
 pub mod trace;
 pub mod transfer;
 pub mod travel;

@@ -3,13 +3,12 @@
 use crate::chat::{ChatError, Visitor};
 use crate::error::PortError;
 use crate::memories::Acquaintance;
-use crate::room_store::RoomLineFilter;
+use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber};
-use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Name, Slug};
+use parlor_model::{ConversationId, LineEdit, MessageId, Name, Slug};
 use std::sync::Arc;
-use tokio::sync::mpsc;
 use uuid::Uuid;
 
 /// Maximum number of rooms in which one person has a seat.
@@ -96,67 +95,6 @@ pub enum LastLine {
     Order(u32),
 }
 
-/// One connection to a room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RoomSlot {
-    pub room: ConversationId,
-    pub account: Uuid,
-    pub seat: SeatNumber,
-    /// True if they were a guest when they connected.
-    pub is_guest: bool,
-    /// Distinguishes the connections within one process.
-    pub number: u64,
-}
-
-/// What a connection is told. Lines come in their order, each once, and only those that its person heard.
-#[derive(Debug, Clone, PartialEq)]
-pub enum RoomUpdate {
-    /// New lines, oldest first. However many a process finds at once, they take one place in the connection's queue.
-    Lines(Vec<Arc<NamedRoomLine>>),
-    /// The room had given this connection up. No line follows until [`RoomApi::confirm`] is called.
-    Withheld,
-    /// A line has changed to this.
-    Changed(Arc<NamedRoomLine>),
-    /// A character writes another version of this line.
-    Rewriting(MessageId),
-    /// A piece of a line that is being regenerated or continued.
-    RewritePiece(MessageId, String),
-    /// Somebody joined or left; holds the current room.
-    Presence(Arc<Room>),
-    /// A character is writing a line.
-    Typing(SeatNumber, Name),
-    /// A piece of a character's line; the complete line follows and is authoritative.
-    Piece {
-        speaker: (SeatNumber, Name),
-        /// The line that is answered.
-        answers: MessageId,
-        text: String,
-    },
-    /// The status of the answer being written, and whether it is over.
-    Status(AnswerState, bool),
-    /// Earlier lines, names or the title have changed in ways that are not told one by one.
-    Outdated,
-    /// The room or the person's seat is gone; no more updates follow.
-    Gone,
-}
-
-/// Lines that somebody heard and doesn't have.
-#[derive(Debug, Default)]
-pub struct MissedLines {
-    /// Finds those before `latest`, if there are too many bytes to hold at once.
-    pub earlier: Option<RoomLineFilter>,
-    /// Oldest first.
-    pub latest: Vec<NamedRoomLine>,
-}
-
-pub struct RoomConnection {
-    pub slot: RoomSlot,
-    pub room: Arc<Room>,
-    pub missed: MissedLines,
-    /// Updates from now on. Ends with [`RoomUpdate::Gone`], or without it if they read too slowly.
-    pub updates: mpsc::Receiver<RoomUpdate>,
-}
-
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RoomError {
     /// There is no such room, or they have no seat in it.
@@ -240,13 +178,14 @@ pub trait RoomApi: Send + Sync {
     /// Deletes a room and disconnects everybody in it.
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError>;
 
-    /// Connects a person to the room's table.
+    /// Connects a person to the room's table. With `pieces`, lines are also sent as they are generated.
     async fn connect(
         &self,
         visitor: &Visitor,
         room: ConversationId,
         after: Option<LastLine>,
-    ) -> Result<RoomConnection, RoomError>;
+        pieces: bool,
+    ) -> Result<TalkConnection, RoomError>;
 
     /// Says a line. If it had been said before, returns that line and notifies nobody a second time.
     ///
@@ -254,17 +193,17 @@ pub trait RoomApi: Send + Sync {
     /// [`RoomError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
-        slot: RoomSlot,
+        slot: TalkSlot,
         line: SentRoomLine,
     ) -> Result<Option<NamedRoomLine>, RoomError>;
 
-    /// Confirms, after [`RoomUpdate::Withheld`], that a connection is still open and that all that its client has sent
+    /// Confirms, after `TalkUpdate::Withheld`, that a connection is still open and that all that its client has sent
     /// is handled. Its person joins the audience of the lines that they would have heard, and is sent them.
     ///
     /// # Errors
     /// [`RoomError`]; lines are then still withheld, so call it again.
-    async fn confirm(&self, slot: RoomSlot) -> Result<(), RoomError>;
+    async fn confirm(&self, slot: TalkSlot) -> Result<(), RoomError>;
 
     /// Ends a connection. A person leaves the table when their last connection ends.
-    async fn disconnect(&self, slot: RoomSlot);
+    async fn disconnect(&self, slot: TalkSlot);
 }

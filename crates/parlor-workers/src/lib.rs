@@ -7,7 +7,6 @@
 //! A role owns its loop and ends when its token is cancelled; its handle, if it has one, is cheap to clone.
 
 pub mod activity;
-mod answer_wait;
 pub mod bots;
 pub mod chat;
 pub mod companions;
@@ -24,6 +23,7 @@ pub mod retry;
 pub mod rooms;
 mod served_inboxes;
 pub mod step;
+pub mod talk;
 pub mod time_lapse;
 pub mod traffic;
 pub mod travel;

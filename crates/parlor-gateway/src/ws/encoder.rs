@@ -3,8 +3,9 @@
 use super::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::crisis::HelpThrottle;
-use parlor_model::{ConversationId, CrisisHelp};
-use parlor_ports::chat::{SessionNotice, SessionUpdate};
+use parlor_model::room::RoomLine;
+use parlor_model::{ConversationId, CrisisHelp, SpeakerRole};
+use parlor_ports::talk::connection::TalkUpdate;
 use std::sync::Arc;
 
 /// Tracks which frames one client understands, and where it was shown help.
@@ -31,35 +32,63 @@ impl FrameEncoder {
     }
 
     /// The frames for an update; there may be none.
-    pub(crate) fn frames(&mut self, update: &SessionUpdate) -> Vec<Utf8Bytes> {
+    pub(crate) fn frames(&mut self, update: &TalkUpdate) -> Vec<Utf8Bytes> {
         let session_id = self.session;
         let frame = match update {
-            SessionUpdate::Line(line) => ServerFrame::line(session_id, line),
-            SessionUpdate::Typing => ServerFrame::Typing { session_id },
-            SessionUpdate::Piece { answers, text } => ServerFrame::Delta {
+            TalkUpdate::Lines(lines) => {
+                return lines.iter().flat_map(|one| self.line(&one.line)).collect();
+            }
+            TalkUpdate::Typing(..) => ServerFrame::Typing { session_id },
+            TalkUpdate::Piece(piece) => ServerFrame::Delta {
                 session_id,
-                answers: *answers,
+                answers: piece.answers,
+                content: &piece.text,
+            },
+            _ if !self.has_notices => return Vec::new(),
+            TalkUpdate::Changed(one) => {
+                let frame = ServerFrame::changed(session_id, &one.line).text();
+                return [frame]
+                    .into_iter()
+                    .chain(self.help(&one.line, true))
+                    .collect();
+            }
+            &TalkUpdate::Rewriting { line, continues } => ServerFrame::Rewriting {
+                session_id,
+                line,
+                continues,
+            },
+            TalkUpdate::RewritePiece(line, text) => ServerFrame::RewriteDelta {
+                session_id,
+                line: *line,
                 content: text,
             },
-            SessionUpdate::Notice(notice) if self.has_notices => {
-                ServerFrame::notice(session_id, notice)
+            &TalkUpdate::Status { state, is_over } => {
+                ServerFrame::status(session_id, state, is_over)
             }
-            SessionUpdate::Notice(_) | SessionUpdate::Gone => return Vec::new(),
+            TalkUpdate::Presence(_)
+            | TalkUpdate::Outdated
+            | TalkUpdate::Withheld
+            | TalkUpdate::Gone => return Vec::new(),
         };
-        let help = self.help(update);
-        [frame.text()].into_iter().chain(help).collect()
+        vec![frame.text()]
     }
 
-    /// The crisis help frame, if this update calls for one. An edited line gets it however recently it was shown.
-    fn help(&mut self, update: &SessionUpdate) -> Option<Utf8Bytes> {
-        let (line, shown) = match update {
-            SessionUpdate::Line(line) => (line, &mut self.help_shown),
-            SessionUpdate::Notice(SessionNotice::Changed(line)) => {
-                (line, &mut HelpThrottle::default())
-            }
-            _ => return None,
-        };
-        let language = shown.with(self.crisis.as_deref()?, line)?;
+    /// The frames for a new line.
+    pub(crate) fn line(&mut self, line: &RoomLine) -> Vec<Utf8Bytes> {
+        let frame = ServerFrame::line(self.session, line).text();
+        [frame].into_iter().chain(self.help(line, false)).collect()
+    }
+
+    /// The crisis help frame, if this line calls for one. An edited line gets it however recently it was shown.
+    fn help(&mut self, line: &RoomLine, is_edited: bool) -> Option<Utf8Bytes> {
+        let crisis = self
+            .crisis
+            .as_deref()
+            .filter(|_| line.role == SpeakerRole::User)?;
+        let language = crisis.recognise(&line.text)?;
+        if !is_edited && !self.help_shown.is_due(line.order) {
+            return None;
+        }
         let frame = ServerFrame::Help {
             session_id: self.session,
             answers: line.id,

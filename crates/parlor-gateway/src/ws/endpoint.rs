@@ -122,7 +122,7 @@ impl ChatEndpoint {
         };
         let world = self.worlds.get(&joined.session.world);
         let crisis = world.and_then(|world| world.crisis.clone());
-        let (session, has_commands) = (joined.slot.session, query.has_commands());
+        let (session, has_commands) = (joined.session.id, query.has_commands());
         if access_log::may_log() {
             let character = &joined.session.character;
             tracing::info!(%session, character.slug = %character, "a client joined a session");

@@ -3,8 +3,9 @@
 use crate::problem::Problem;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, SecondsFormat, Utc};
-use parlor_model::{AnswerState, ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
-use parlor_ports::chat::{ChatError, SessionNotice};
+use parlor_model::room::RoomLine;
+use parlor_model::{AnswerState, ConversationId, LineChanges, MessageId, SpeakerRole};
+use parlor_ports::chat::ChatError;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -93,7 +94,7 @@ pub(crate) struct LineFrame<'a> {
 }
 
 impl<'a> LineFrame<'a> {
-    fn of(session_id: ConversationId, line: &'a SessionLine) -> Self {
+    fn of(session_id: ConversationId, line: &'a RoomLine) -> Self {
         Self {
             role: line.role,
             content: &line.text,
@@ -125,7 +126,7 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
 }
 
 impl<'a> ServerFrame<'a> {
-    pub(crate) fn line(session_id: ConversationId, line: &'a SessionLine) -> Self {
+    pub(crate) fn line(session_id: ConversationId, line: &'a RoomLine) -> Self {
         let said = LineFrame::of(session_id, line);
         match line.role {
             SpeakerRole::User => Self::Echo(said),
@@ -133,27 +134,16 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    pub(crate) fn notice(session_id: ConversationId, notice: &'a SessionNotice) -> Self {
-        match notice {
-            SessionNotice::Changed(line) => Self::Changed(LineFrame::of(session_id, line)),
-            &SessionNotice::Rewriting {
-                line, continues, ..
-            } => Self::Rewriting {
-                session_id,
-                line,
-                continues,
-            },
-            SessionNotice::RewritePiece { line, text } => Self::RewriteDelta {
-                session_id,
-                line: *line,
-                content: text,
-            },
-            &SessionNotice::Status { state, is_over } => Self::Status {
-                session_id,
-                state,
-                message: state_in_words(state),
-                over: is_over,
-            },
+    pub(crate) fn changed(session_id: ConversationId, line: &'a RoomLine) -> Self {
+        Self::Changed(LineFrame::of(session_id, line))
+    }
+
+    pub(crate) fn status(session_id: ConversationId, state: AnswerState, over: bool) -> Self {
+        Self::Status {
+            session_id,
+            state,
+            message: state_in_words(state),
+            over,
         }
     }
 
@@ -196,6 +186,7 @@ pub(super) fn time(time: DateTime<Utc>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use parlor_model::SessionLine;
     use serde_json::{Value, json};
 
     #[test]
@@ -209,6 +200,7 @@ mod tests {
             at: DateTime::UNIX_EPOCH,
             changes: LineChanges::default(),
         };
+        let line = RoomLine::of_chat(line, Uuid::nil());
         let session = ConversationId(Uuid::from_u128(1));
         let frame: Value =
             serde_json::from_str(ServerFrame::line(session, &line).text().as_str()).unwrap();
@@ -222,7 +214,7 @@ mod tests {
             "timestamp": "1970-01-01T00:00:00.000000Z",
         });
         assert_eq!(frame, expected);
-        let said = SessionLine {
+        let said = RoomLine {
             role: SpeakerRole::User,
             ..line
         };

@@ -11,7 +11,7 @@ use parlor_gateway::{
     serve,
 };
 use parlor_model::account::{Account, AccountRole, Username};
-use parlor_model::room::TalkOptions;
+use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
 use parlor_model::world::Access;
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
@@ -20,9 +20,9 @@ use parlor_model::{
 use parlor_ports::PortResult;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::chat::{
-    Chat, ChatError, CommandResult, JoinRequest, JoinResult, SessionChoice, SessionCommand,
-    SessionSlot, SessionUpdate, Visitor,
+    Chat, ChatError, CommandResult, JoinRequest, JoinResult, SessionChoice, SessionCommand, Visitor,
 };
+use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
 use parlor_ports::worlds::Worlds;
 use serde_json::Value;
 use std::sync::Arc;
@@ -42,7 +42,7 @@ const SOON: Duration = Duration::from_secs(20);
 #[derive(Default)]
 struct FakeChat {
     is_full: bool,
-    sender: Mutex<Option<mpsc::Sender<SessionUpdate>>>,
+    sender: Mutex<Option<mpsc::Sender<TalkUpdate>>>,
     left: AtomicUsize,
 }
 
@@ -58,35 +58,45 @@ impl Chat for FakeChat {
             SessionChoice::New(id) => id,
             SessionChoice::Resume { session, .. } => session,
         };
-        Ok(JoinResult {
-            slot: SessionSlot {
-                session: id,
-                number: 1,
-            },
-            session: Session {
-                id,
-                world: join.world,
-                character: join.character.clone(),
-                address: join.character,
-                owner: join.visitor.account,
-                username: join.visitor.username,
-                title: None,
-                status: ConversationStatus::Active,
-                lines: 0,
-                created_at: noon(),
-                updated_at: noon(),
-                ended_at: None,
-                branched_from: Vec::new(),
-                options: TalkOptions::default(),
-            },
-            missed: Vec::new(),
+        let slot = TalkSlot {
+            talk: id,
+            account: join.visitor.account,
+            seat: PERSON_SEAT,
+            is_guest: false,
+            number: 1,
+        };
+        let session = Arc::new(Session {
+            id,
+            world: join.world,
+            character: join.character.clone(),
+            address: join.character,
+            owner: join.visitor.account,
+            username: join.visitor.username,
+            title: None,
+            status: ConversationStatus::Active,
+            lines: 0,
+            created_at: noon(),
+            updated_at: noon(),
+            ended_at: None,
+            branched_from: Vec::new(),
+            options: TalkOptions::default(),
+        });
+        let room = Arc::new(Room::of_chat(&session, "Tony".into(), "Tom".into()));
+        let connection = TalkConnection {
+            slot,
+            room,
+            missed: MissedLines::default(),
             updates,
+        };
+        Ok(JoinResult {
+            session,
+            connection,
         })
     }
 
     async fn say(
         &self,
-        _: SessionSlot,
+        _: TalkSlot,
         _: &Visitor,
         id: MessageId,
         text: String,
@@ -94,11 +104,11 @@ impl Chat for FakeChat {
         Ok(said(id, text))
     }
 
-    async fn leave(&self, _: SessionSlot) {
+    async fn leave(&self, _: TalkSlot) {
         self.left.fetch_add(1, Ordering::SeqCst);
     }
 
-    async fn step_out(&self, _: SessionSlot) {}
+    async fn step_out(&self, _: TalkSlot) {}
 
     async fn command(
         &self,
@@ -135,6 +145,15 @@ fn said(id: MessageId, text: String) -> SessionLine {
         at: noon(),
         changes: Default::default(),
     }
+}
+
+fn told(line: SessionLine) -> TalkUpdate {
+    TalkUpdate::line(NamedRoomLine {
+        line: RoomLine::of_chat(line, TOM),
+        from: "Tony".into(),
+        to: Vec::new(),
+        audience: Vec::new(),
+    })
 }
 
 type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
@@ -288,7 +307,7 @@ async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
     let long = "x".repeat(1 << 20);
     let filling = async {
         while sender
-            .send(SessionUpdate::Line(said(MessageId(TOM), long.clone())))
+            .send(told(said(MessageId(TOM), long.clone())))
             .await
             .is_ok()
         {}
@@ -305,7 +324,7 @@ async fn a_session_that_is_deleted_ends_with_a_word() {
     let mut socket = connect(&chat, ChatLimits::default()).await;
     socket.next().await.unwrap().unwrap();
     let sender = chat.sender.lock().take().unwrap();
-    sender.send(SessionUpdate::Gone).await.unwrap();
+    sender.send(TalkUpdate::Gone).await.unwrap();
     assert_eq!(end(&mut socket).await, Some(4410));
 }
 
@@ -354,7 +373,7 @@ async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() 
             role: SpeakerRole::User,
             ..said(MessageId(Uuid::from_u128(order.into())), text.to_owned())
         };
-        sender.send(SessionUpdate::Line(line)).await.unwrap();
+        sender.send(told(line)).await.unwrap();
     }
     let mut frames = Vec::new();
     while frames.len() < 5 {

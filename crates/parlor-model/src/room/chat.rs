@@ -79,3 +79,18 @@ impl RoomLine {
         }
     }
 }
+
+impl From<RoomLine> for SessionLine {
+    /// What a chat's tables keep of a line.
+    fn from(line: RoomLine) -> Self {
+        Self {
+            id: line.id,
+            order: line.order,
+            role: line.role,
+            text: line.text,
+            fallback: line.fallback,
+            at: line.at,
+            changes: line.changes,
+        }
+    }
+}

@@ -11,17 +11,17 @@ use parlor_model::{
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
-use parlor_ports::chat::{
-    Chat, ChatError, JoinRequest, JoinResult, SessionChoice, SessionUpdate, Visitor,
-};
+use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
 use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::talk::connection::TalkUpdate;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::chat::{
-    ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, Hub, LocalCourier,
+    ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
     ResponderWorker,
 };
+use parlor_workers::talk::hub::ConnectionCounter;
 use parlor_workers::worker::character::Concurrency;
 use parlor_workers::{Relay, StepRunner};
 use std::sync::Arc;
@@ -78,7 +78,7 @@ impl Place {
         let runtimes = vec![runtime(&self.world, Duration::ZERO).unwrap()];
         let runner = Arc::new(StepRunner::new(runtimes, store.clone(), clock, false));
         let (service, relay) = Relay::new(runner.clone(), bus.clone(), true);
-        let hub = Arc::new(Hub::default());
+        let hub = Arc::new(ChatHub::new(ConnectionCounter::default()));
         let here = SessionHolder {
             instance: Uuid::from_u128(1),
             address: "here".to_owned(),
@@ -154,18 +154,23 @@ async fn say(
     text: &str,
 ) -> Result<SessionLine, ChatError> {
     let ann = ann();
-    let said = server.room.say(tab.slot, &ann, line(n), text.to_owned());
+    let said = server
+        .room
+        .say(tab.connection.slot, &ann, line(n), text.to_owned());
     said.await
 }
 
 /// The next line that somebody is told.
 async fn heard(joined: &mut JoinResult) -> SessionLine {
     loop {
-        let told = tokio::time::timeout(PATIENCE, joined.updates.recv()).await;
+        let told = tokio::time::timeout(PATIENCE, joined.connection.updates.recv()).await;
         match told.expect("a line should have come").expect("a seat") {
-            SessionUpdate::Line(line) => return line,
-            SessionUpdate::Notice(_) | SessionUpdate::Typing | SessionUpdate::Piece { .. } => {}
-            SessionUpdate::Gone => panic!("the session is there"),
+            TalkUpdate::Lines(lines) => {
+                assert_eq!(lines.len(), 1);
+                return lines[0].line.clone().into();
+            }
+            TalkUpdate::Gone => panic!("the session is there"),
+            _ => {}
         }
     }
 }
@@ -203,11 +208,11 @@ async fn a_person_is_answered_in_every_tab_cc16_cc32() {
     assert_eq!(orders(&stored), [1, 2]);
     assert_eq!(cache.lines(session(), 2, 5).await.unwrap(), Some(stored));
 
-    server.room.leave(tab.slot).await;
+    server.room.leave(tab.connection.slot).await;
     let held = server.store.session(session()).await.unwrap().unwrap();
     assert_eq!(held.status, ConversationStatus::Active);
     assert_eq!(held.title.as_deref(), Some("Hello, Tony!"));
-    server.room.leave(other_tab.slot).await;
+    server.room.leave(other_tab.connection.slot).await;
     let left = server.store.session(session()).await.unwrap().unwrap();
     assert_eq!(left.status, ConversationStatus::Closed);
 }
@@ -231,7 +236,8 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
         after: Some(line(1)),
     };
     let mut tab = joined(&server, resume).await;
-    let mut seen = tab.missed.clone();
+    let missed = tab.connection.missed.latest.iter();
+    let mut seen = Vec::from_iter(missed.map(|one| SessionLine::from(one.line.clone())));
     while seen.len() < 39 {
         seen.push(heard(&mut tab).await);
     }
@@ -285,8 +291,8 @@ async fn nobody_joins_what_is_not_theirs() {
 
     assert_eq!(server.room.delete(ann().account, session()).await, Ok(true));
     loop {
-        let told = tokio::time::timeout(PATIENCE, tab.updates.recv()).await;
-        if told.expect("the seat should have ended") == Some(SessionUpdate::Gone) {
+        let told = tokio::time::timeout(PATIENCE, tab.connection.updates.recv()).await;
+        if told.expect("the seat should have ended") == Some(TalkUpdate::Gone) {
             break;
         }
     }
@@ -315,7 +321,7 @@ async fn joins_at_once_keep_to_the_limit_and_those_refused_leave_no_session() {
         assert_eq!(stored.is_some(), result.is_ok());
     }
     let first = results.iter().flatten().next().unwrap();
-    server.room.leave(first.slot).await;
+    server.room.leave(first.connection.slot).await;
     joined(&server, SessionChoice::New(session())).await;
 }
 

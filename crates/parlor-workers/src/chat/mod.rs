@@ -10,8 +10,8 @@
 //!   the line to everybody in the session.
 //! - The [`responder`] (role `mind`) generates the answer with the character's dialect and sends it as an event.
 //! - The [`dispatcher`] stores answers and pushes them to the processes that hold the session.
-//! - The [`hub`] tracks which of this process's clients are in which session, and sends each of them every line once
-//!   and in order. Lines that it missed are read from the store.
+//! - The [hub](crate::talk::hub) sends each of this process's clients every line once and in order. Lines that it
+//!   missed are read from the store (`source`).
 //!
 //! Regenerating or continuing a line, and check-ins, take the same route as an event with a task
 //! ([`parlor_model::AnswerTask`]).
@@ -24,7 +24,6 @@ pub mod completion;
 pub mod dispatcher;
 mod events;
 pub(crate) mod guests;
-pub mod hub;
 pub(crate) mod limits;
 pub(crate) mod off_thread;
 mod pace;
@@ -33,12 +32,13 @@ pub(crate) mod pieces;
 pub(crate) mod quota;
 pub mod responder;
 pub mod service;
+pub(crate) mod source;
 mod writer;
 
 pub use dispatcher::{DispatcherOptions, DispatcherRole};
-pub use hub::{Hub, LocalCourier};
 pub use limits::ChatOptions;
 pub use parts::ChatParts;
 pub use quota::request_quota;
 pub use responder::ResponderWorker;
 pub use service::ChatService;
+pub use source::{ChatHub, ChatSource, LocalCourier};

@@ -1,6 +1,6 @@
 //! What the parts of a chat share.
 
-use super::hub::Hub;
+use super::source::ChatHub;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use parlor_ports::cache::{Cache, SessionHolder};
@@ -16,7 +16,7 @@ pub struct ChatParts {
     /// Speeds up lookups.
     pub cache: Arc<dyn Cache>,
     /// This process's clients.
-    pub hub: Arc<Hub>,
+    pub hub: Arc<ChatHub>,
     /// This process, as others address it.
     pub here: SessionHolder,
     /// Carries updates to other processes.

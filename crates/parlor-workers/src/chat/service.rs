@@ -7,14 +7,16 @@ use super::guests;
 use super::limits::ChatOptions;
 use super::parts::ChatParts;
 use super::quota::LineQuota;
+use super::source::FoundChat;
 use super::writer::{MessageWriter, WriterHandle};
-use crate::answer_wait::SLOW_AFTER;
 use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use crate::step::root_span::RootSpan;
+use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::nameless::NAMELESS;
 use parlor_model::recallable::is_recallable;
-use parlor_model::room::TalkOptions;
+use parlor_model::room::{Room, TalkOptions};
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -23,10 +25,11 @@ use parlor_model::{
 use parlor_ports::PortResult;
 use parlor_ports::chat::{
     Chat, ChatError, CommandResult, JoinRequest, JoinResult, SessionChoice, SessionCommand,
-    SessionNotice, SessionPush, SessionSlot, Visitor,
+    SessionNotice, SessionPush, Visitor,
 };
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
+use parlor_ports::talk::connection::TalkSlot;
 use parlor_ports::usage::count_crisis_help;
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -45,8 +48,6 @@ const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
 const PATIENCE: Duration = Duration::from_secs(1);
 /// Maximum number of sessions in one call to a port.
 const CALL_MAX: usize = 1_000;
-/// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
-const MISSED_MAX: u32 = 500;
 
 pub struct ChatService {
     parts: ChatParts,
@@ -263,7 +264,9 @@ impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
         let (hub, account) = (&self.parts.hub, join.visitor.account);
         // Taken before the session is begun or resumed, so that a refusal leaves none open.
-        let permit = hub.connections.admit(account, self.options)?;
+        let permit = hub
+            .connections
+            .admit(account, self.options.connection_limits())?;
         let world = self.parts.runner.worlds().get(&join.world);
         let me = world
             .as_ref()
@@ -279,26 +282,28 @@ impl Chat for ChatService {
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
-        let (slot, updates, is_first) = hub.subscribe(permit, &session, waits, join.pieces);
-        if is_first {
-            self.hold(&[session.id]).await;
-        }
-        Ok(JoinResult {
-            slot,
+        let person = join.visitor.name.as_deref().unwrap_or(NAMELESS);
+        let found = FoundChat {
+            room: Room::of_chat(&session, me.name.clone(), person.into()),
             session,
             missed,
-            updates,
-        })
+            waits,
+        };
+        let (joined, is_first) = hub.subscribe(permit, &join, found);
+        if is_first {
+            self.hold(&[joined.session.id]).await;
+        }
+        Ok(joined)
     }
 
     async fn say(
         &self,
-        slot: SessionSlot,
+        slot: TalkSlot,
         visitor: &Visitor,
         id: MessageId,
         text: String,
     ) -> Result<SessionLine, ChatError> {
-        let unknown = || ChatError::UnknownSession(slot.session);
+        let unknown = || ChatError::UnknownSession(slot.talk);
         let session = self.parts.hub.session(slot).ok_or_else(unknown)?;
         self.quota.take(visitor.account).await?;
         let world = self.parts.runner.worlds().get(&session.world);
@@ -334,24 +339,24 @@ impl Chat for ChatService {
         Ok(said)
     }
 
-    async fn leave(&self, slot: SessionSlot) {
-        if !self.parts.hub.unsubscribe(slot) {
+    async fn leave(&self, slot: TalkSlot) {
+        if !self.parts.hub.leave(slot) {
             return;
         }
-        let others = self.parts.cache.release(&self.parts.here, slot.session);
+        let others = self.parts.cache.release(&self.parts.here, slot.talk);
         // If the other holders are unknown, the session ends when its lease expires.
         if others.await == Ok(0) {
             let now = self.parts.runner.clock().now();
-            if let Err(error) = self.store().close_session(slot.session, now).await {
+            if let Err(error) = self.store().close_session(slot.talk, now).await {
                 tracing::debug!(%error, "a session could not be closed; its lease ends it");
             }
         }
     }
 
-    async fn step_out(&self, slot: SessionSlot) {
-        if self.parts.hub.unsubscribe(slot) {
+    async fn step_out(&self, slot: TalkSlot) {
+        if self.parts.hub.leave(slot) {
             // Otherwise this process counts as a holder until its lease expires.
-            let release = self.parts.cache.release(&self.parts.here, slot.session);
+            let release = self.parts.cache.release(&self.parts.here, slot.talk);
             let _ = release.await;
         }
     }

@@ -5,14 +5,18 @@ use super::RoomHost;
 use super::local::{CHANGE_TRIES_MAX, LocalRoom, LockedRoom, busy};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, SeatNumber};
-use parlor_ports::rooms::{RoomError, RoomSlot};
+use parlor_ports::rooms::RoomError;
+use parlor_ports::talk::connection::TalkSlot;
 use std::sync::Arc;
 
 impl RoomHost {
-    pub(super) async fn confirm(self: &Arc<Self>, slot: RoomSlot) -> Result<(), RoomError> {
-        let local = self.local_room(slot.room).await?;
+    pub(super) async fn confirm(self: &Arc<Self>, slot: TalkSlot) -> Result<(), RoomError> {
+        let local = self.local_room(slot.talk).await?;
         let locked = local.lock().await;
-        let Some(after) = local.listeners.withheld_after(slot) else {
+        let after = self
+            .hub
+            .with(slot.talk, |open| open.listeners.withheld_after(slot));
+        let Some(after) = after.flatten() else {
             return Ok(());
         };
         self.admit_to_missed(&local, &locked, slot.seat).await?;
@@ -20,7 +24,8 @@ impl RoomHost {
         let lines = locked.lines_between(after, room.state.lines).await?;
         let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
         let lines: Vec<_> = lines.collect();
-        local.listeners.release(slot, room, &lines);
+        self.hub
+            .with(slot.talk, |open| open.listeners.release(slot, room, &lines));
         self.speak_in(&local);
         Ok(())
     }

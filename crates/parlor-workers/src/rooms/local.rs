@@ -1,14 +1,15 @@
-//! A room as one process holds it: its latest state, who is connected here, and the one way to change it.
+//! A room as one process holds it: its latest state, and the one way to change it.
 
-use super::listeners::RoomListeners;
-use crate::chat::limits::ConnectionPermit;
+use super::source::RoomHub;
+use crate::talk::hub::NewListener;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::chat::ChatError;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::{RoomError, RoomSlot, RoomUpdate};
+use parlor_ports::rooms::RoomError;
 use parlor_ports::store::Store;
+use parlor_ports::talk::connection::TalkUpdate;
 use parlor_ports::{PortError, PortResult};
 use std::sync::Arc;
 use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
@@ -29,7 +30,7 @@ pub(super) struct LocalRoom {
     /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
     /// order.
     changing: Mutex<()>,
-    pub(super) listeners: RoomListeners,
+    hub: Arc<RoomHub>,
     /// Held by the task that takes the characters' turns.
     pub(super) speaking: Arc<Mutex<()>>,
 }
@@ -41,14 +42,14 @@ pub(super) struct LockedRoom<'a> {
 }
 
 impl LocalRoom {
-    pub(super) fn new(store: Arc<dyn Store>, room: Room, host: Uuid) -> Self {
+    pub(super) fn new(store: Arc<dyn Store>, hub: Arc<RoomHub>, room: Room, host: Uuid) -> Self {
         Self {
             id: room.id,
             host,
             store,
             room: watch::Sender::new(Some(Arc::new(room))),
             changing: Mutex::default(),
-            listeners: RoomListeners::default(),
+            hub,
             speaking: Arc::default(),
         }
     }
@@ -70,33 +71,26 @@ impl LocalRoom {
     }
 
     pub(super) fn has_listeners(&self) -> bool {
-        !self.listeners.is_empty()
+        self.hub.with(self.id, |_| ()).is_some()
     }
 
     /// Records in the room which members are connected to `host`, based on the local listeners.
     pub(super) fn note_connections(&self, room: &mut Room, host: Uuid) {
-        self.listeners.note_in(room, host);
-    }
-
-    /// Removes a local connection, without recording that in the room yet.
-    pub(super) fn unlisten(&self, slot: RoomSlot) {
-        self.listeners.remove(slot);
+        self.hub.note_in(room, host);
     }
 
     /// Sends an update to the local connections of these seats.
-    pub(super) fn send(&self, seats: &[SeatNumber], update: &RoomUpdate) {
-        self.listeners.send(seats, update);
+    pub(super) fn send(&self, seats: &[SeatNumber], update: &TalkUpdate) {
+        self.hub
+            .with(self.id, |open| open.listeners.tell(seats, update));
     }
 }
 
 impl LockedRoom<'_> {
     /// Subscribes a connection to all further changes.
-    pub(super) fn listen(
-        &self,
-        slot: RoomSlot,
-        permit: ConnectionPermit,
-    ) -> mpsc::Receiver<RoomUpdate> {
-        self.local.listeners.add(slot, permit)
+    pub(super) fn listen(&self, listener: NewListener) -> mpsc::Receiver<TalkUpdate> {
+        let hub = &self.local.hub;
+        hub.open(self.local.id, || (), |open| open.listeners.add(listener))
     }
 
     /// Changes the room, stores it with the line that `change` returns, and notifies local listeners. If another
@@ -120,7 +114,7 @@ impl LockedRoom<'_> {
             let is_changed = |member: &&RoomMember| before.member(member.seat) != Some(*member);
             let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
             if store.commit_room(&room, &changed, line.as_slice()).await? {
-                self.publish(&before, Some(room), line);
+                self.publish(&before, Some(room), Vec::from_iter(line));
                 return Ok(None);
             }
             self.refresh().await?;
@@ -184,8 +178,9 @@ impl LockedRoom<'_> {
             }
         }
         if let Some(room) = &room {
-            let listeners = &self.local.listeners;
-            listeners.withhold_from_struck(&before, room, self.local.host);
+            self.local
+                .hub
+                .withhold_from_struck(&before, room, self.local.host);
         }
         self.publish(&before, room, lines);
         Ok(())
@@ -207,52 +202,16 @@ impl LockedRoom<'_> {
         Ok(lines)
     }
 
-    fn publish(
-        &self,
-        before: &Room,
-        room: Option<Room>,
-        lines: impl IntoIterator<Item = RoomLine>,
-    ) {
-        let (local, room) = (self.local, room.map(Arc::new));
-        let keeps_seat = |seat: &SeatNumber| {
-            let member = room.as_ref().and_then(|room| room.member(*seat));
-            member.is_some_and(RoomMember::has_seat)
-        };
-        let seats = before.members.iter().map(|member| member.seat);
-        let (stay, gone): (Vec<_>, Vec<_>) = seats.partition(keeps_seat);
-        local.send(&gone, &RoomUpdate::Gone);
-        if let Some(room) = &room {
-            if !presence(room).eq(presence(before)) {
-                local.send(&stay, &RoomUpdate::Presence(room.clone()));
-            }
-            if is_outdated(before, room) {
-                local.send(&stay, &RoomUpdate::Outdated);
-            }
-            let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
-            let (new, changed): (Vec<_>, Vec<_>) =
-                lines.partition(|one| one.line.order > before.state.lines);
-            local.listeners.send_lines(&new);
-            for one in changed {
-                local.send(&one.line.audience, &RoomUpdate::Changed(one.clone()));
-            }
+    fn publish(&self, before: &Room, room: Option<Room>, lines: Vec<RoomLine>) {
+        let room = room.map(Arc::new);
+        match &room {
+            Some(room) => self.local.hub.publish_revision(before, room, lines),
+            None => self.local.hub.close(self.local.id),
         }
-        local.room.send_replace(room);
+        self.local.room.send_replace(room);
     }
 }
 
 pub(super) fn busy() -> RoomError {
     PortError::retryable("a room can't be changed", "too many changes at once").into()
-}
-
-/// True if a member's account is gone, and their lines with it, or more lines were edited than the room lists.
-fn is_outdated(before: &Room, room: &Room) -> bool {
-    let is_gone = |member: &RoomMember| room.member(member.seat).is_none();
-    let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
-    before.members.iter().any(is_gone) || edits > room.state.changed.len()
-}
-
-/// What members see of each other.
-fn presence(room: &Room) -> impl Iterator<Item = (SeatNumber, &str, bool)> {
-    room.seated()
-        .map(|member| (member.seat, member.name.as_str(), member.is_present()))
 }

@@ -17,11 +17,11 @@ mod forgetting;
 mod gossip;
 mod history;
 mod lines;
-mod listeners;
 mod local;
 mod memory;
 mod prompt;
 mod service;
+mod source;
 mod speaker;
 mod tact;
 mod take_back;
@@ -29,10 +29,11 @@ mod turn;
 mod watch;
 
 use crate::chat::completion::CompletionService;
-use crate::chat::limits::{ChatOptions, ConnectionCounter};
+use crate::chat::limits::ChatOptions;
 use crate::chat::quota::LineQuota;
 use crate::lease::{HeldLease, LeaseTerm};
 use crate::step::{StepRunner, WorldRuntime};
+use crate::talk::hub::ConnectionCounter;
 use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::RoomRules;
@@ -42,6 +43,7 @@ use parlor_ports::cache::Cache;
 use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::RoomError;
 use parlor_ports::store::Store;
+use source::RoomHub;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -64,7 +66,7 @@ struct RoomHost {
     ids: fn() -> Uuid,
     shutdown: CancellationToken,
     local_rooms: Mutex<HashMap<ConversationId, Arc<LocalRoom>>>,
-    connections: ConnectionCounter,
+    hub: Arc<RoomHub>,
     /// Covers all its connections.
     lease: HeldLease,
     /// The paused worlds, whose characters don't speak.
@@ -77,6 +79,7 @@ impl RoomService {
         runner: Arc<StepRunner>,
         cache: Arc<dyn Cache>,
         options: ChatOptions,
+        connections: ConnectionCounter,
         ids: fn() -> Uuid,
         shutdown: CancellationToken,
     ) -> Self {
@@ -90,7 +93,7 @@ impl RoomService {
             ids,
             shutdown,
             local_rooms: Mutex::default(),
-            connections: ConnectionCounter::default(),
+            hub: Arc::new(RoomHub::new(connections)),
             lease: HeldLease::new(LeaseTerm::ROOM_HOST),
             paused: Mutex::default(),
         }))

@@ -3,6 +3,7 @@
 use super::local::LocalRoom;
 use super::{RoomHost, RoomService, impossible, rules};
 use crate::chat::guests;
+use crate::talk::hub::{MISSED_MAX, NewListener};
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
 use parlor_model::room::{
@@ -14,17 +15,14 @@ use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
 use parlor_ports::rooms::{
-    JoinedTalk, LastLine, MissedLines, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi,
-    RoomCommand, RoomConnection, RoomError, RoomLineCommand, RoomLineResult, RoomSlot,
-    SentRoomLine,
+    JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
+    RoomError, RoomLineCommand, RoomLineResult, SentRoomLine,
 };
+use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
 use uuid::fmt::Simple;
-
-/// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
-const MISSED_MAX: u32 = 500;
 
 #[async_trait]
 impl RoomApi for RoomService {
@@ -169,9 +167,11 @@ impl RoomApi for RoomService {
         visitor: &Visitor,
         id: ConversationId,
         after: Option<LastLine>,
-    ) -> Result<RoomConnection, RoomError> {
+        pieces: bool,
+    ) -> Result<TalkConnection, RoomError> {
         let (host, account) = (&self.0, visitor.account);
-        let permit = host.connections.admit(account, host.options)?;
+        let limits = host.options.connection_limits();
+        let permit = host.hub.connections.admit(account, limits)?;
         let local = host.local_room(id).await?;
         let locked = local.lock().await;
         locked.refresh().await?;
@@ -180,15 +180,21 @@ impl RoomApi for RoomService {
         let runtime = host.runtime(&room.world)?;
         let rules = rules(&runtime)?;
         let missed = host.missed(&local, seat, after).await?;
+        let known_through = room.state.lines;
         let dead = host.dead_hosts(&[room]).await?;
-        let slot = RoomSlot {
-            room: id,
+        let slot = TalkSlot {
+            talk: id,
             account,
             seat,
             is_guest: visitor.is_guest(),
             number: permit.number,
         };
-        let updates = locked.listen(slot, permit);
+        let updates = locked.listen(NewListener {
+            permit,
+            seat,
+            known_through,
+            wants_pieces: pieces,
+        });
         let come = locked.change(|room| {
             room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
             rules
@@ -203,12 +209,11 @@ impl RoomApi for RoomService {
             }
             Ok(None)
         });
-        let room = come
-            .await
-            .and_then(|_| local.room())
-            .inspect_err(|_| local.unlisten(slot))?;
+        let room = come.await.and_then(|_| local.room()).inspect_err(|_| {
+            host.hub.leave(slot);
+        })?;
         host.speak_in(&local);
-        Ok(RoomConnection {
+        Ok(TalkConnection {
             slot,
             room,
             missed,
@@ -218,16 +223,16 @@ impl RoomApi for RoomService {
 
     async fn say(
         &self,
-        slot: RoomSlot,
+        slot: TalkSlot,
         line: SentRoomLine,
     ) -> Result<Option<NamedRoomLine>, RoomError> {
         let host = &self.0;
         host.quota.take(slot.account).await?;
-        let local = host.local_room(slot.room).await?;
+        let local = host.local_room(slot.talk).await?;
         let runtime = host.runtime(&local.room()?.world)?;
         if slot.is_guest {
             let world = &runtime.engine.world().name;
-            let spending = guests::line(slot.room, line.id);
+            let spending = guests::line(slot.talk, line.id);
             guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
         }
         let (rules, locked) = (rules(&runtime)?, local.lock().await);
@@ -271,16 +276,16 @@ impl RoomApi for RoomService {
         Ok(known.map(|line| room.named(line)))
     }
 
-    async fn confirm(&self, slot: RoomSlot) -> Result<(), RoomError> {
+    async fn confirm(&self, slot: TalkSlot) -> Result<(), RoomError> {
         self.0.confirm(slot).await
     }
 
-    async fn disconnect(&self, slot: RoomSlot) {
+    async fn disconnect(&self, slot: TalkSlot) {
         let host = &self.0;
-        let Ok(local) = host.local_room(slot.room).await else {
+        host.hub.leave(slot);
+        let Ok(local) = host.local_room(slot.talk).await else {
             return;
         };
-        local.unlisten(slot);
         // They will reconnect to the next server and miss nothing.
         if host.shutdown.is_cancelled() {
             return;
@@ -288,7 +293,7 @@ impl RoomApi for RoomService {
         let locked = local.lock().await;
         let left = locked.update(|room| local.note_connections(room, host.id));
         if let Err(error) = left.await {
-            tracing::debug!(%error, room = %slot.room, "a disconnect can't be recorded yet");
+            tracing::debug!(%error, room = %slot.talk, "a disconnect can't be recorded yet");
         }
         host.speak_in(&local);
     }

@@ -12,7 +12,8 @@ use parlor_model::AnswerState;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::Utterance;
-use parlor_ports::rooms::{RoomError, RoomUpdate};
+use parlor_ports::rooms::RoomError;
+use parlor_ports::talk::connection::{AnswerPiece, TalkUpdate};
 use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
@@ -74,7 +75,7 @@ impl RoomHost {
             return drop_turn(local, turn).await;
         };
         let audience = RoomRules::audience(&room, turn);
-        let send = |state, is_over| local.send(&audience, &RoomUpdate::Status(state, is_over));
+        let send = |state, is_over| local.send(&audience, &TalkUpdate::Status { state, is_over });
         let mut changes = local.changes();
         let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
         let unwanted = async {
@@ -159,20 +160,24 @@ async fn speak(
         local.send(&audience.unwrap_or_default(), &update);
     };
     send(match turn.rewrites {
-        Some(line) => RoomUpdate::Rewriting(line),
-        None => RoomUpdate::Typing(turn.speaker, name.clone()),
+        Some(line) => TalkUpdate::Rewriting {
+            line,
+            continues: false,
+        },
+        None => TalkUpdate::Typing(turn.speaker, name.clone()),
     });
     if prepared.model().is_none() {
         return prepared.speak(None).await;
     }
     let show = |text| {
         send(match turn.rewrites {
-            Some(line) => RoomUpdate::RewritePiece(line, text),
-            None => RoomUpdate::Piece {
-                speaker: (turn.speaker, name.clone()),
+            Some(line) => TalkUpdate::RewritePiece(line, text),
+            None => TalkUpdate::Piece(Arc::new(AnswerPiece {
+                seat: turn.speaker,
+                from: name.clone(),
                 answers: turn.cause,
                 text,
-            },
+            })),
         });
         ready(())
     };

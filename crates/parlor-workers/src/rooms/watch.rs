@@ -34,7 +34,14 @@ impl RoomHost {
         }
         let store = self.store();
         let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
-        let new = || Arc::new(LocalRoom::new(store.clone(), room, self.id));
+        let new = || {
+            Arc::new(LocalRoom::new(
+                store.clone(),
+                self.hub.clone(),
+                room,
+                self.id,
+            ))
+        };
         let mut local_rooms = self.local_rooms.lock();
         Ok(local_rooms.entry(id).or_insert_with(new).clone())
     }
@@ -77,7 +84,7 @@ impl RoomHost {
             let local_rooms: Vec<_> = self.local_rooms.lock().values().cloned().collect();
             for local in local_rooms {
                 if let Ok(room) = local.room() {
-                    local.listeners.check_waits(&room, now);
+                    self.hub.check_turns(&room, now);
                 }
             }
         }

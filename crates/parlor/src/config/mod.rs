@@ -181,7 +181,7 @@ pub(crate) struct Limits {
     pub(crate) body_bytes: usize,
     /// Most lines that one person may say to characters per minute.
     pub(crate) lines_per_minute: u64,
-    /// Most concurrent connections of one person to a chat-ws.
+    /// Most concurrent connections of one person to one process, to chats and rooms together.
     pub(crate) connections_per_person: usize,
     /// Most tokens that language models may read and write for one person per day.
     pub(crate) tokens_per_person_day: Option<u64>,

@@ -8,7 +8,7 @@ use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
 use parlor_ports::rooms::RoomApi;
 use parlor_workers::chat::{
-    ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, Hub, LocalCourier,
+    ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
     ResponderWorker,
 };
 use parlor_workers::rooms::RoomService;
@@ -26,7 +26,7 @@ impl Server {
         address: String,
         others: Option<Arc<dyn Courier>>,
     ) -> ChatParts {
-        let hub = Arc::new(Hub::default());
+        let hub = Arc::new(ChatHub::new(self.parts.connections.clone()));
         let here = SessionHolder {
             instance: random_id(),
             address,
@@ -58,7 +58,15 @@ impl Server {
     pub(super) fn start_rooms(&self) -> Arc<dyn RoomApi> {
         let (runner, cache) = (self.parts.runner.clone(), self.parts.cache.clone());
         let options = self.chat_options();
-        let rooms = RoomService::new(runner, cache, options, random_id, self.shutdown());
+        let connections = self.parts.connections.clone();
+        let rooms = RoomService::new(
+            runner,
+            cache,
+            options,
+            connections,
+            random_id,
+            self.shutdown(),
+        );
         self.lifecycle.helper(rooms.clone().watch());
         Arc::new(rooms)
     }

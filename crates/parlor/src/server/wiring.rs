@@ -24,6 +24,7 @@ use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::private;
 use parlor_ports::store::Store;
 use parlor_workers::replay::Recorder;
+use parlor_workers::talk::hub::ConnectionCounter;
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
 use prometheus_client::registry::Registry;
 use std::collections::HashMap;
@@ -40,6 +41,8 @@ pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
 
 /// The parts of a server process.
 pub(crate) struct ServerParts {
+    /// Counts the connections to chats and rooms together.
+    pub(crate) connections: ConnectionCounter,
     pub(crate) settings: Settings,
     pub(crate) worlds: Vec<Arc<World>>,
     pub(crate) seeds: Vec<u64>,
@@ -69,6 +72,7 @@ impl ServerParts {
     /// The same parts, without those that a process has only once.
     pub(crate) fn handles(&self) -> Self {
         Self {
+            connections: self.connections.clone(),
             settings: self.settings.clone(),
             worlds: self.worlds.clone(),
             seeds: self.seeds.clone(),
@@ -257,6 +261,7 @@ pub(crate) async fn assemble(
         _ => Err(ConnectObstacle::Recording),
     };
     Ok(ServerParts {
+        connections: ConnectionCounter::default(),
         settings,
         worlds,
         seeds,

@@ -9,9 +9,9 @@ use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::MessageId;
-use parlor_ports::chat::{
-    ChatError, CommandResult, JoinResult, SessionCommand, SessionUpdate, Visitor,
-};
+use parlor_model::room::RoomLine;
+use parlor_ports::chat::{ChatError, CommandResult, JoinResult, SessionCommand, Visitor};
+use parlor_ports::talk::connection::TalkUpdate;
 
 /// A person's socket in a session, and a record of what has been sent on it.
 pub(super) struct Connection {
@@ -31,24 +31,24 @@ impl Connection {
     /// Serves a connection until either side ends it. It is boxed, as the future would otherwise hold it twice.
     pub(super) async fn serve(mut self: Box<Self>, greeting: Utf8Bytes, signed_in: &SignInWatch) {
         let ended = self.run(greeting, signed_in).await;
-        self.endpoint.chat.leave(self.joined.slot).await;
+        self.endpoint.chat.leave(self.joined.connection.slot).await;
         Box::pin(self.socket.end(ended)).await;
     }
 
     /// Runs until there is a reason to close the connection.
     async fn run(&mut self, greeting: Utf8Bytes, signed_in: &SignInWatch) -> Result<(), Ending> {
         self.socket.send(greeting).await?;
-        for line in std::mem::take(&mut self.joined.missed) {
-            self.send_update(&SessionUpdate::Line(line)).await?;
+        for line in std::mem::take(&mut self.joined.connection.missed.latest) {
+            self.send_update(&TalkUpdate::line(line)).await?;
         }
         let mut signed_out = std::pin::pin!(signed_in.ended());
         loop {
             tokio::select! {
                 () = self.endpoint.shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
                 end = &mut signed_out => return Err(Some(end.into())),
-                update = self.joined.updates.recv() => {
+                update = self.joined.connection.updates.recv() => {
                     self.send_update(&update.ok_or(CloseReason::SLOW)?).await?;
-                    while let Ok(update) = self.joined.updates.try_recv() {
+                    while let Ok(update) = self.joined.connection.updates.try_recv() {
                         self.send_update(&update).await?;
                     }
                 }
@@ -60,10 +60,15 @@ impl Connection {
         }
     }
 
-    async fn send_update(&mut self, update: &SessionUpdate) -> Result<(), Ending> {
+    async fn send_update(&mut self, update: &TalkUpdate) -> Result<(), Ending> {
         match update {
-            SessionUpdate::Line(line) => self.last = self.last.max(line.order),
-            SessionUpdate::Gone => return Err(Some(CloseReason::GONE)),
+            TalkUpdate::Lines(lines) => {
+                self.last = lines
+                    .iter()
+                    .map(|one| one.line.order)
+                    .fold(self.last, u32::max);
+            }
+            TalkUpdate::Gone => return Err(Some(CloseReason::GONE)),
             _ => {}
         }
         for frame in self.encoder.frames(update) {
@@ -96,15 +101,17 @@ impl Connection {
     }
 
     async fn say(&mut self, id: Option<MessageId>, text: String) -> Result<(), Ending> {
-        let (chat, slot) = (&self.endpoint.chat, self.joined.slot);
+        let (chat, slot) = (&self.endpoint.chat, self.joined.connection.slot);
         let id = id.unwrap_or_else(|| MessageId((self.endpoint.ids)()));
         let reply = match chat.say(slot, &self.visitor, id, text).await {
             // The echo is broadcast to the session, but not repeated for a resent line.
-            Ok(line) if line.order <= self.last => ServerFrame::line(slot.session, &line).text(),
+            Ok(line) if line.order <= self.last => {
+                ServerFrame::line(slot.talk, &RoomLine::of_chat(line, slot.account)).text()
+            }
             Ok(_) | Err(ChatError::UnknownSession(_)) => return Ok(()),
             Err(error) => {
                 if let ChatError::Port(error) = &error {
-                    tracing::warn!(%error, session = %slot.session, "a line could not be saved");
+                    tracing::warn!(%error, session = %slot.talk, "a line could not be saved");
                 }
                 ServerFrame::failure(&error).text()
             }
@@ -115,7 +122,7 @@ impl Connection {
     /// Runs a command, and sends what is meant only for its sender. All other results reach them as they do
     /// everybody else.
     async fn command(&mut self, command: SessionCommand) -> Result<(), Ending> {
-        let (chat, session) = (&self.endpoint.chat, self.joined.slot.session);
+        let (chat, session) = (&self.endpoint.chat, self.joined.connection.slot.talk);
         let id = (self.endpoint.ids)();
         let reply = match chat.command(&self.visitor, session, id, command).await {
             Ok(CommandResult::Branched(branch)) => ServerFrame::Branched {

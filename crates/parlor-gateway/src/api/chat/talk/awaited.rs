@@ -3,7 +3,7 @@
 use super::connection::HubConnection;
 use parlor_model::{AnswerState, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
-use parlor_ports::chat::{SessionNotice, SessionUpdate};
+use parlor_ports::talk::connection::TalkUpdate;
 
 /// How many lines are read on each side of the line: earlier ones, whose answers may still arrive after it, and
 /// later ones, which may include its own answer.
@@ -49,28 +49,43 @@ impl AwaitedAnswer {
         };
         // Later lines arrive through the connection.
         for known in near.into_iter().filter(|near| near.order <= session.lines) {
-            awaited.observe(&SessionUpdate::Line(known));
+            awaited.observe_line(known);
         }
         Ok(awaited)
     }
 
-    pub(super) fn observe(&mut self, update: &SessionUpdate) {
-        let answer = match (update, self.line.role) {
-            _ if self.is_over => return,
-            (SessionUpdate::Line(line), SpeakerRole::User) if self.is_answered_by(line) => line,
-            (SessionUpdate::Notice(SessionNotice::Changed(line)), SpeakerRole::Ai)
-                if line.id == self.line.id
-                    && line.changes.revision > self.line.changes.revision =>
+    pub(super) fn observe(&mut self, update: &TalkUpdate) {
+        match update {
+            _ if self.is_over => {}
+            TalkUpdate::Lines(lines) => {
+                for one in lines {
+                    self.observe_line(one.line.clone().into());
+                }
+            }
+            TalkUpdate::Changed(one)
+                if self.line.role == SpeakerRole::Ai
+                    && one.line.id == self.line.id
+                    && one.line.changes.revision > self.line.changes.revision =>
             {
-                line
+                self.end_with(one.line.clone().into());
             }
-            (SessionUpdate::Notice(SessionNotice::Status { state, is_over }), _) => {
-                (self.state, self.is_over) = (Some(*state), *is_over);
-                return;
+            &TalkUpdate::Status { state, is_over } => {
+                self.state = Some(state);
+                self.is_over = is_over;
             }
-            _ => return,
-        };
-        (self.answer, self.is_over) = (Some(answer.clone()), true);
+            _ => {}
+        }
+    }
+
+    fn observe_line(&mut self, line: SessionLine) {
+        if !self.is_over && self.line.role == SpeakerRole::User && self.is_answered_by(&line) {
+            self.end_with(line);
+        }
+    }
+
+    fn end_with(&mut self, answer: SessionLine) {
+        self.answer = Some(answer);
+        self.is_over = true;
         self.state
             .take_if(|state| matches!(state, AnswerState::Writing | AnswerState::Slow));
     }

@@ -4,9 +4,8 @@ use crate::auth::{Person, SignInWatch};
 use crate::problem::Problem;
 use crate::ws::endpoint::ChatEndpoint;
 use parlor_model::{ConversationId, MessageId, Slug};
-use parlor_ports::chat::{
-    ChatError, JoinRequest, JoinResult, SessionChoice, SessionUpdate, Visitor,
-};
+use parlor_ports::chat::{ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::talk::connection::TalkUpdate;
 
 /// Leaves the session on drop, however the request ends.
 pub(super) struct HubConnection {
@@ -69,19 +68,19 @@ impl HubConnection {
     }
 
     /// The next update; `None` once the session or the sign-in has ended, or the server shuts down.
-    pub(super) async fn next(&mut self) -> Option<SessionUpdate> {
+    pub(super) async fn next(&mut self) -> Option<TalkUpdate> {
         tokio::select! {
             () = self.chat.shutdown.cancelled() => None,
             () = self.signed_in.signed_out() => None,
             _ = self.signed_in.ended(), if self.is_endless => None,
-            update = self.joined.updates.recv() => update.filter(|update| !matches!(update, SessionUpdate::Gone)),
+            update = self.joined.connection.updates.recv() => update.filter(|update| !matches!(update, TalkUpdate::Gone)),
         }
     }
 }
 
 impl Drop for HubConnection {
     fn drop(&mut self) {
-        let (chat, slot) = (self.chat.chat.clone(), self.joined.slot);
+        let (chat, slot) = (self.chat.chat.clone(), self.joined.connection.slot);
         tokio::spawn(async move { chat.step_out(slot).await });
     }
 }

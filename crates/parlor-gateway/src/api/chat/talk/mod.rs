@@ -25,7 +25,7 @@ use axum::response::Response;
 use axum::routing::{MethodFilter, on};
 use axum::{Json, Router};
 use connection::HubConnection;
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ConversationId, MessageId, Session};
 use parlor_ports::chat::{ChatError, SessionChoice, SessionCommand};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
@@ -106,7 +106,7 @@ pub(crate) async fn begin_session(
     let choice = SessionChoice::New(ConversationId((chat.ids)()));
     let partner = (world.name.clone(), character.slug.clone());
     let connection = HubConnection::join(&chat, &person, partner, choice, false).await?;
-    let mut session = SessionShape::of(connection.joined.session.clone(), &chat.worlds);
+    let mut session = SessionShape::of(Session::clone(&connection.joined.session), &chat.worlds);
     session.greeting = first_words(&character, &connection.visitor);
     Ok((StatusCode::CREATED, Json(session)))
 }
@@ -153,7 +153,12 @@ pub(crate) async fn say(
     let id = MessageId(body.id.unwrap_or_else(|| (chat.ids)()));
     let line = chat
         .chat
-        .say(connection.joined.slot, &connection.visitor, id, content)
+        .say(
+            connection.joined.connection.slot,
+            &connection.visitor,
+            id,
+            content,
+        )
         .await?;
     let awaited = AwaitedAnswer::answer_to(line, &connection).await?;
     Ok(answer::respond(connection, awaited, is_streamed).await)

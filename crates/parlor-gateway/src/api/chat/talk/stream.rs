@@ -5,11 +5,13 @@ use super::connection::HubConnection;
 use crate::api::events::{EVENT_STREAM, EVENT_STREAM_HEADERS};
 use crate::ws::encoder::FrameEncoder;
 use axum::body::Body;
+use axum::extract::ws::Utf8Bytes;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
 use parlor_model::SpeakerRole;
-use parlor_ports::chat::SessionUpdate;
+use parlor_model::room::RoomLine;
+use parlor_ports::talk::connection::TalkUpdate;
 use std::convert::Infallible;
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
@@ -41,17 +43,18 @@ pub(super) fn respond(mut connection: HubConnection, awaited: Option<AwaitedAnsw
     let world = connection.chat.worlds.get(&session.world);
     let crisis = world.and_then(|world| world.crisis.clone());
     let mut encoder = FrameEncoder::new(session.id, crisis, true);
-    let mut known = std::mem::take(&mut connection.joined.missed);
+    let missed = std::mem::take(&mut connection.joined.connection.missed.latest);
+    let mut known = Vec::from_iter(missed.into_iter().map(|one| one.line));
     if let Some(awaited) = &awaited
         && awaited.line.role == SpeakerRole::User
         && awaited.line.order <= session.lines
     {
-        known.push(awaited.line.clone());
-        known.extend(awaited.answer.clone());
+        let lines = [&awaited.line].into_iter().chain(&awaited.answer);
+        known.extend(lines.map(|line| RoomLine::of_chat(line.clone(), session.owner)));
     }
     let known = known
         .into_iter()
-        .map(|line| events(&mut encoder, &SessionUpdate::Line(line)));
+        .map(|line| line_events(&mut encoder, &line));
     let first = format!("{COMMENT}{}", known.collect::<String>());
     let live = SessionStream {
         connection,
@@ -84,12 +87,25 @@ impl SessionStream {
     }
 }
 
-/// One event per frame. A line's event carries the line's id, which a client uses to resume.
-fn events(encoder: &mut FrameEncoder, update: &SessionUpdate) -> String {
-    let id = match update {
-        SessionUpdate::Line(line) => format!("id: {}\n", line.id),
-        _ => String::new(),
-    };
-    let frames = encoder.frames(update).into_iter();
-    frames.fold(id, |text, frame| text + "data: " + frame.as_str() + "\n\n")
+/// One event per frame.
+fn events(encoder: &mut FrameEncoder, update: &TalkUpdate) -> String {
+    match update {
+        TalkUpdate::Lines(lines) => lines
+            .iter()
+            .map(|one| line_events(encoder, &one.line))
+            .collect(),
+        _ => with_data(String::new(), encoder.frames(update)),
+    }
+}
+
+/// A line's event carries the line's id, which a client uses to resume.
+fn line_events(encoder: &mut FrameEncoder, line: &RoomLine) -> String {
+    with_data(format!("id: {}\n", line.id), encoder.line(line))
+}
+
+fn with_data(head: String, frames: Vec<Utf8Bytes>) -> String {
+    let frames = frames.iter();
+    frames.fold(head, |text, frame| {
+        text + "data: " + frame.as_str() + "\n\n"
+    })
 }

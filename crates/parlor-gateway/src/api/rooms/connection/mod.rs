@@ -8,7 +8,7 @@ use crate::auth::{Person, SignInEnd};
 use crate::extract::{Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
-use crate::ws::frame::{ServerFrame, state_in_words};
+use crate::ws::frame::ServerFrame;
 use crate::ws::handshake;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, close};
 use axum::Router;
@@ -22,9 +22,8 @@ use parlor_model::crisis::HelpThrottle;
 use parlor_model::room::{NamedRoomLine, Room};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::chat::{ChatError, Visitor};
-use parlor_ports::rooms::{
-    LastLine, MissedLines, RoomApi, RoomConnection, RoomError, RoomLineResult, RoomSlot, RoomUpdate,
-};
+use parlor_ports::rooms::{LastLine, RoomApi, RoomError, RoomLineResult};
+use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
 use parlor_ports::usage::count_crisis_help;
 use serde::Deserialize;
 use std::sync::Arc;
@@ -93,7 +92,8 @@ async fn serve(
             rooms.accept(&visitor, invitation).await?;
         }
         let after = query.after.as_deref().map(last_line);
-        let connection = rooms.connect(&visitor, id, after).await;
+        let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
+        let connection = rooms.connect(&visitor, id, after, pieces).await;
         connection.map(|connection| (visitor, connection))
     };
     let (visitor, connection) = match Box::pin(connecting).await {
@@ -105,7 +105,6 @@ async fn serve(
         slot: connection.slot,
         visitor,
         world: connection.room.world.clone(),
-        is_streamed: matches!(query.stream.as_deref(), Some("1" | "true")),
         help_shown: HelpThrottle::default(),
         last: connection.room.state.lines,
         confirm_at: None,
@@ -142,10 +141,9 @@ struct RoomClient {
     app: AppState,
     rooms: Arc<dyn RoomApi>,
     socket: TimedSocket,
-    slot: RoomSlot,
+    slot: TalkSlot,
     visitor: Visitor,
     world: Slug,
-    is_streamed: bool,
     help_shown: HelpThrottle,
     /// The order of the latest line that was sent or skipped.
     last: u32,
@@ -171,7 +169,7 @@ impl RoomClient {
     /// Runs until there is a reason to close the connection.
     async fn talk(
         &mut self,
-        connection: RoomConnection,
+        connection: TalkConnection,
         person: &Person,
         resumed: bool,
         signed_out: impl Future<Output = SignInEnd>,
@@ -216,7 +214,7 @@ impl RoomClient {
     async fn confirm(&mut self) {
         self.confirm_at = None;
         if let Err(error) = self.rooms.confirm(self.slot).await {
-            tracing::debug!(%error, room = %self.slot.room, "missed lines can't be sent yet");
+            tracing::debug!(%error, room = %self.slot.talk, "missed lines can't be sent yet");
             self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
         }
     }
@@ -244,15 +242,15 @@ impl RoomClient {
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
         };
         self.socket.understood();
-        let (rooms, session_id) = (&self.rooms, slot.room);
+        let (rooms, session_id) = (&self.rooms, slot.talk);
         let done = match frame {
             RoomClientFrame::Line(line) => rooms.say(slot, line).await,
             RoomClientFrame::Command(command) => {
-                let done = rooms.command(slot.account, slot.room, command).await;
+                let done = rooms.command(slot.account, slot.talk, command).await;
                 done.map(|_| None)
             }
             RoomClientFrame::LineCommand(line, command) => {
-                let done = rooms.command_line(&self.visitor, slot.room, line, command);
+                let done = rooms.command_line(&self.visitor, slot.talk, line, command);
                 match done.await {
                     Ok(RoomLineResult::Branched(branch)) => {
                         let branch = branch.id;
@@ -271,73 +269,62 @@ impl RoomClient {
             Ok(_) => Ok(()),
             Err(error) => {
                 if let RoomError::Chat(ChatError::Port(error)) = &error {
-                    tracing::warn!(%error, room = %slot.room, "a room could not be changed");
+                    tracing::warn!(%error, room = %slot.talk, "a room could not be changed");
                 }
                 self.socket.send(failure(error)).await
             }
         }
     }
 
-    async fn send_update(&mut self, update: RoomUpdate) -> Result<(), Ending> {
-        let session_id = self.slot.room;
+    async fn send_update(&mut self, update: TalkUpdate) -> Result<(), Ending> {
+        let session_id = self.slot.talk;
         let text = match update {
-            RoomUpdate::Lines(lines) => {
+            TalkUpdate::Lines(lines) => {
                 for line in lines {
                     self.send_line(Arc::unwrap_or_clone(line), RoomFrame::line)
                         .await?;
                 }
                 return Ok(());
             }
-            RoomUpdate::Withheld => {
+            TalkUpdate::Withheld => {
                 self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
                 return Ok(());
             }
-            RoomUpdate::Changed(line) => {
+            TalkUpdate::Changed(line) => {
                 let changed = |line: NamedRoomLine| RoomFrame::Changed(line.into());
                 return self.send_line(Arc::unwrap_or_clone(line), changed).await;
             }
-            RoomUpdate::Gone => return Err(Some(CloseReason::ROOM_GONE)),
-            RoomUpdate::Piece { .. } | RoomUpdate::RewritePiece(..) if !self.is_streamed => {
-                return Ok(());
-            }
-            RoomUpdate::Rewriting(line) => ServerFrame::Rewriting {
+            TalkUpdate::Gone => return Err(Some(CloseReason::ROOM_GONE)),
+            TalkUpdate::Rewriting { line, continues } => ServerFrame::Rewriting {
                 session_id,
                 line,
-                continues: false,
+                continues,
             }
             .text(),
-            RoomUpdate::Presence(room) => {
+            TalkUpdate::Presence(room) => {
                 let members = RoomMemberShape::all(&room);
                 RoomFrame::Presence { members }.text(session_id)
             }
-            RoomUpdate::Outdated => RoomFrame::Outdated.text(session_id),
-            RoomUpdate::Typing(seat, from) => {
+            TalkUpdate::Outdated => RoomFrame::Outdated.text(session_id),
+            TalkUpdate::Typing(seat, from) => {
                 RoomFrame::Typing { from: &from, seat }.text(session_id)
             }
-            RoomUpdate::RewritePiece(line, text) => ServerFrame::RewriteDelta {
+            TalkUpdate::RewritePiece(line, text) => ServerFrame::RewriteDelta {
                 session_id,
                 line,
                 content: &text,
             }
             .text(),
-            RoomUpdate::Piece {
-                speaker: (seat, from),
-                answers,
-                text,
-            } => RoomFrame::Delta {
-                from: &from,
-                seat,
-                answers,
-                content: &text,
+            TalkUpdate::Piece(piece) => RoomFrame::Delta {
+                from: &piece.from,
+                seat: piece.seat,
+                answers: piece.answers,
+                content: &piece.text,
             }
             .text(session_id),
-            RoomUpdate::Status(state, over) => ServerFrame::Status {
-                session_id,
-                state,
-                message: state_in_words(state),
-                over,
+            TalkUpdate::Status { state, is_over } => {
+                ServerFrame::status(session_id, state, is_over).text()
             }
-            .text(),
         };
         self.socket.send(text).await
     }
@@ -365,7 +352,7 @@ impl RoomClient {
             return Ok(());
         };
         let help = ServerFrame::Help {
-            session_id: self.slot.room,
+            session_id: self.slot.talk,
             answers,
             language: &language.tag,
             content: &language.help,
@@ -381,6 +368,6 @@ impl RoomClient {
     }
 
     async fn send(&mut self, frame: &RoomFrame<'_>) -> Result<(), Ending> {
-        self.socket.send(frame.text(self.slot.room)).await
+        self.socket.send(frame.text(self.slot.talk)).await
     }
 }

@@ -1,0 +1,102 @@
+//! A connection to a talk, and what it is told.
+
+use crate::room_store::RoomLineFilter;
+use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::{AnswerState, ConversationId, MessageId, Name};
+use std::sync::Arc;
+use tokio::sync::mpsc;
+use uuid::Uuid;
+
+/// One connection to a talk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TalkSlot {
+    pub talk: ConversationId,
+    pub account: Uuid,
+    pub seat: SeatNumber,
+    /// True if they were a guest when they connected.
+    pub is_guest: bool,
+    /// Distinguishes the connections within one process.
+    pub number: u64,
+}
+
+/// What a connection is told. Lines come in their order, each once, and only those that its person heard.
+///
+/// Every connection has space for 32 of these from its start, so what is large is behind a pointer.
+#[derive(Debug, Clone, PartialEq)]
+pub enum TalkUpdate {
+    /// New lines, oldest first. However many a process finds at once, they take one place in the connection's queue.
+    Lines(Vec<Arc<NamedRoomLine>>),
+    /// A line has changed to this.
+    Changed(Arc<NamedRoomLine>),
+    /// A character is writing a line.
+    Typing(SeatNumber, Name),
+    /// Only for connections that asked for pieces.
+    Piece(Arc<AnswerPiece>),
+    /// A character is regenerating or continuing this line.
+    Rewriting {
+        line: MessageId,
+        /// True if the pieces are appended to its text instead of replacing it.
+        continues: bool,
+    },
+    /// A piece of a line that is being regenerated or continued. Only for connections that asked for pieces.
+    RewritePiece(MessageId, String),
+    /// The status of the answer being written.
+    Status {
+        state: AnswerState,
+        /// True if no more of the answer will arrive.
+        is_over: bool,
+    },
+    /// Somebody joined or left; holds the current room.
+    Presence(Arc<Room>),
+    /// Earlier lines, names or the title have changed in ways that are not told one by one.
+    Outdated,
+    /// The room had given this connection up. No line follows until [`crate::rooms::RoomApi::confirm`] is called.
+    Withheld,
+    /// The talk or the person's seat is gone; no more updates follow.
+    Gone,
+}
+
+impl TalkUpdate {
+    /// One new line.
+    pub fn line(line: NamedRoomLine) -> Self {
+        Self::Lines(vec![Arc::new(line)])
+    }
+}
+
+/// A piece of a character's line; the complete line follows and is authoritative.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AnswerPiece {
+    pub seat: SeatNumber,
+    pub from: Name,
+    /// The line that is answered.
+    pub answers: MessageId,
+    pub text: String,
+}
+
+/// Lines that somebody heard and doesn't have.
+#[derive(Debug, Default)]
+pub struct MissedLines {
+    /// Finds those before `latest`, if there are too many bytes to hold at once.
+    pub earlier: Option<RoomLineFilter>,
+    /// Oldest first.
+    pub latest: Vec<NamedRoomLine>,
+}
+
+pub struct TalkConnection {
+    pub slot: TalkSlot,
+    /// The talk as it was on connecting; a chat as [`Room::of_chat`] sees it.
+    pub room: Arc<Room>,
+    pub missed: MissedLines,
+    /// Updates from now on. Ends with [`TalkUpdate::Gone`], or without it if they read too slowly.
+    pub updates: mpsc::Receiver<TalkUpdate>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_update_is_small() {
+        assert!(size_of::<TalkUpdate>() <= 48);
+    }
+}

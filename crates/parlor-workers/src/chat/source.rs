@@ -1,0 +1,333 @@
+//! A chat as a source for the hub. Its lines are pushed at most once and in any order, so it keeps those that come
+//! early, and knows which to look for in the store.
+
+use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
+use async_trait::async_trait;
+use parlor_model::crisis::HelpThrottle;
+use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
+use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::cache::SessionHolder;
+use parlor_ports::chat::{Courier, JoinRequest, JoinResult, SessionNotice, SessionPush};
+use parlor_ports::talk::connection::{
+    AnswerPiece, MissedLines, TalkConnection, TalkSlot, TalkUpdate,
+};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// Maximum number of out-of-order lines buffered per session; further ones are read from the store.
+pub(crate) const EARLY_MAX: usize = 16;
+
+pub type ChatHub = TalkHub<ChatSource>;
+
+/// What this process knows of a chat that somebody is in.
+pub struct ChatSource {
+    /// As it was when this process's first client joined it.
+    session: Arc<Session>,
+    /// The same with its seats.
+    room: Arc<Room>,
+    /// The order of its latest line, as far as this process knows.
+    lines: u32,
+    /// Since when a person's line has been waiting for an answer.
+    unanswered_since: Option<Instant>,
+    /// The line being regenerated or continued, and its revision until that finishes.
+    rewriting: Option<(MessageId, u32)>,
+    /// Lines that arrived out of order for some client.
+    early: Vec<Arc<NamedRoomLine>>,
+    help_shown: HelpThrottle,
+}
+
+/// A chat as a client that joins it finds it in the store.
+pub(crate) struct FoundChat {
+    pub(crate) session: Session,
+    /// The same with its seats.
+    pub(crate) room: Room,
+    /// Oldest first.
+    pub(crate) missed: Vec<SessionLine>,
+    /// True if its latest line has no answer yet.
+    pub(crate) waits: bool,
+}
+
+impl ChatHub {
+    /// Subscribes a client to what follows `found`. The flag is true for this process's first client in the session.
+    pub(crate) fn subscribe(
+        &self,
+        permit: ConnectionPermit,
+        join: &JoinRequest,
+        found: FoundChat,
+    ) -> (JoinResult, bool) {
+        let (session, room) = (Arc::new(found.session), Arc::new(found.room));
+        let slot = TalkSlot {
+            talk: session.id,
+            account: session.owner,
+            seat: PERSON_SEAT,
+            is_guest: join.visitor.is_guest(),
+            number: permit.number,
+        };
+        let listener = NewListener {
+            permit,
+            seat: slot.seat,
+            known_through: session.lines,
+            wants_pieces: join.pieces,
+        };
+        let source = || ChatSource::new(session.clone(), room.clone());
+        let (updates, is_first) = self.open(slot.talk, source, |open| {
+            let is_first = open.listeners.is_empty();
+            let updates = open.listeners.add(listener);
+            open.note_newcomer(slot, session.lines, found.waits);
+            (updates, is_first)
+        });
+        let missed = MissedLines {
+            earlier: None,
+            latest: Vec::from_iter(found.missed.into_iter().map(|line| named(&room, line))),
+        };
+        let connection = TalkConnection {
+            slot,
+            room,
+            missed,
+            updates,
+        };
+        (
+            JoinResult {
+                session,
+                connection,
+            },
+            is_first,
+        )
+    }
+
+    /// The session as it was when this process's first client joined it; `None` once this client has left or was
+    /// dropped.
+    pub(crate) fn session(&self, slot: TalkSlot) -> Option<Arc<Session>> {
+        self.with(slot.talk, |open| {
+            let is_listening = open.listeners.is_listening(slot);
+            is_listening.then(|| open.source.session.clone())
+        })?
+    }
+
+    /// True if help should be shown with the line of this order, which mentions suicide or self-harm.
+    pub(super) fn shows_help(&self, session: ConversationId, order: u32) -> bool {
+        self.with(session, |open| open.source.help_shown.is_due(order)) == Some(true)
+    }
+
+    /// The sessions that somebody is in.
+    pub(super) fn session_ids(&self) -> Vec<ConversationId> {
+        self.survey(|id, _| Some(id))
+    }
+
+    /// Passes a push on to everybody in its session. An early line waits for those before it, or until
+    /// `ChatHub::behind` has been acted on.
+    pub fn publish(&self, push: &SessionPush) {
+        match push {
+            SessionPush::Line(id, line) => {
+                self.with(*id, |open| open.take_line(line.clone()));
+            }
+            SessionPush::Piece(id, answers, text) => {
+                self.with(*id, |open| open.take_piece(*answers, text.clone()));
+            }
+            SessionPush::Notice(id, notice) => {
+                self.with(*id, |open| open.take_notice(notice.clone()));
+            }
+            SessionPush::Gone(id) => self.close(*id),
+        }
+    }
+
+    /// Notifies everybody in the session that the character is typing.
+    pub(super) fn typing(&self, session: ConversationId) {
+        self.with(session, |open| {
+            let name = open.source.room.name_of(CHARACTER_SEAT);
+            let typing = TalkUpdate::Typing(CHARACTER_SEAT, name);
+            open.listeners.tell_all(&typing);
+        });
+    }
+
+    /// Updates the line counts of these sessions with counts obtained elsewhere.
+    pub(crate) fn update_line_counts(&self, counts: &[(ConversationId, u32)]) {
+        for (id, lines) in counts {
+            self.with(*id, |open| {
+                open.source.lines = open.source.lines.max(*lines)
+            });
+        }
+    }
+
+    /// Sends a "slow" status to clients that have waited `slow_after` without progress. Returns the lines being
+    /// rewritten, with their revisions, so that a missed change can be found in the store.
+    pub(crate) fn check_waits(
+        &self,
+        slow_after: Duration,
+    ) -> Vec<(ConversationId, MessageId, u32)> {
+        let now = Instant::now();
+        self.survey(|id, open| {
+            if open.source.is_answer_pending() {
+                open.listeners.check_waits(slow_after, now);
+            }
+            let (line, revision) = open.source.rewriting?;
+            Some((id, line, revision))
+        })
+    }
+
+    /// Sessions in which a client may have missed lines, each with the latest line sent to all its clients: those
+    /// known to have more lines, and those that have waited longer than `patience` for an answer.
+    pub(crate) fn behind(&self, patience: Duration) -> Vec<(ConversationId, u32)> {
+        let now = Instant::now();
+        self.survey(|id, open| {
+            let known = open.listeners.known_to_all()?;
+            let waits = open.source.unanswered_since;
+            let is_overdue = waits.is_some_and(|since| now - since > patience);
+            (known < open.source.lines || is_overdue).then_some((id, known))
+        })
+    }
+}
+
+fn named(room: &Room, line: SessionLine) -> NamedRoomLine {
+    room.named(RoomLine::of_chat(line, room.owner))
+}
+
+impl ChatSource {
+    fn new(session: Arc<Session>, room: Arc<Room>) -> Self {
+        Self {
+            lines: session.lines,
+            session,
+            room,
+            unanswered_since: None,
+            rewriting: None,
+            early: Vec::new(),
+            help_shown: HelpThrottle::default(),
+        }
+    }
+
+    fn is_answer_pending(&self) -> bool {
+        self.unanswered_since.is_some() || self.rewriting.is_some()
+    }
+
+    /// Notes what a notice says of the answer, and returns what clients are told of it.
+    fn follow(&mut self, notice: SessionNotice) -> TalkUpdate {
+        match notice {
+            SessionNotice::Changed(line) => {
+                self.rewriting
+                    .take_if(|(id, revision)| *id == line.id && *revision < line.changes.revision);
+                TalkUpdate::Changed(Arc::new(named(&self.room, line)))
+            }
+            SessionNotice::Rewriting {
+                line,
+                revision,
+                continues,
+            } => {
+                self.rewriting = Some((line, revision));
+                TalkUpdate::Rewriting { line, continues }
+            }
+            SessionNotice::RewritePiece { line, text } => TalkUpdate::RewritePiece(line, text),
+            SessionNotice::Status { state, is_over } => {
+                if state == AnswerState::Writing {
+                    self.unanswered_since = Some(Instant::now());
+                } else if is_over {
+                    self.unanswered_since = None;
+                    self.rewriting = None;
+                }
+                TalkUpdate::Status { state, is_over }
+            }
+        }
+    }
+}
+
+impl OpenTalk<ChatSource> {
+    /// Learns from a client that has found `lines` in the store, and `waits` if the latest has no answer.
+    fn note_newcomer(&mut self, slot: TalkSlot, lines: u32, waits: bool) {
+        if waits {
+            let writing = TalkUpdate::Status {
+                state: AnswerState::Writing,
+                is_over: false,
+            };
+            self.listeners.tell_one(slot, writing);
+        }
+        if waits && lines >= self.source.lines {
+            self.source
+                .unanswered_since
+                .get_or_insert_with(Instant::now);
+        }
+        self.source.lines = self.source.lines.max(lines);
+        self.note_pending();
+    }
+
+    fn take_piece(&mut self, answers: MessageId, text: String) {
+        let piece = AnswerPiece {
+            seat: CHARACTER_SEAT,
+            from: self.source.room.name_of(CHARACTER_SEAT),
+            answers,
+            text,
+        };
+        self.listeners.tell_all(&TalkUpdate::Piece(Arc::new(piece)));
+    }
+
+    fn take_notice(&mut self, notice: SessionNotice) {
+        let update = self.source.follow(notice);
+        self.note_pending();
+        self.listeners.tell_all(&update);
+    }
+
+    fn take_line(&mut self, line: SessionLine) {
+        let (order, source) = (line.order, &mut self.source);
+        if order >= source.lines {
+            source.lines = order;
+            source.unanswered_since = (line.role == SpeakerRole::User).then(Instant::now);
+        }
+        let line = Arc::new(named(&source.room, line));
+        self.tell_line(&line);
+        self.tell_early_lines();
+        let known = self.listeners.known_to_all().unwrap_or(u32::MAX);
+        let early = &mut self.source.early;
+        early.retain(|one| one.line.order > known);
+        let is_kept = early.iter().any(|one| one.line.order == order);
+        if order > known && !is_kept && early.len() < EARLY_MAX {
+            early.push(line);
+        }
+        self.note_pending();
+    }
+
+    /// Sends the early lines whose turn has come.
+    fn tell_early_lines(&mut self) {
+        while let Some(known) = self.listeners.known_to_all()
+            && let early = &mut self.source.early
+            && let Some(at) = early.iter().position(|one| one.line.order == known + 1)
+        {
+            let line = early.remove(at);
+            self.tell_line(&line);
+        }
+    }
+
+    fn tell_line(&mut self, named: &Arc<NamedRoomLine>) {
+        let order = named.line.order;
+        self.listeners
+            .tell_lines(std::slice::from_ref(named), order..=order);
+    }
+
+    fn note_pending(&mut self) {
+        let is_pending = self.source.is_answer_pending();
+        self.listeners.await_answer(|_| is_pending);
+    }
+}
+
+/// Delivers updates for this process to its hub, and all others through another courier.
+pub struct LocalCourier {
+    /// This process.
+    pub here: SessionHolder,
+    pub hub: Arc<ChatHub>,
+    /// The courier for other processes; `None` if there are none.
+    pub others: Option<Arc<dyn Courier>>,
+}
+
+#[async_trait]
+impl Courier for LocalCourier {
+    async fn hand(&self, to: &SessionHolder, push: Vec<SessionPush>) -> PortResult<()> {
+        if to.instance == self.here.instance {
+            for one in &push {
+                self.hub.publish(one);
+            }
+            return Ok(());
+        }
+        match &self.others {
+            Some(others) => others.hand(to, push).await,
+            None => Ok(()),
+        }
+    }
+}

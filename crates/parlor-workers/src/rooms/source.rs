@@ -1,0 +1,104 @@
+//! A room as a source for the hub: what its connections are told of each revision, and what the room is told of them.
+
+use crate::talk::hub::{SLOW_AFTER, TalkHub, TalkListeners};
+use chrono::{DateTime, Utc};
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurnKind, SeatNumber};
+use parlor_ports::talk::connection::TalkUpdate;
+use std::sync::Arc;
+use std::time::Instant;
+use uuid::Uuid;
+
+/// The hub keeps nothing of a room but its connections: the rest is in [`super::local::LocalRoom`].
+pub(super) type RoomHub = TalkHub<()>;
+
+impl RoomHub {
+    /// Tells a room's connections how it differs from `before`. `lines` are the new and the changed ones.
+    pub(super) fn publish_revision(&self, before: &Room, room: &Arc<Room>, lines: Vec<RoomLine>) {
+        let seats = before.members.iter().map(|member| member.seat);
+        let has_seat = |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::has_seat);
+        let (stay, gone): (Vec<_>, Vec<_>) = seats.partition(has_seat);
+        let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
+        let (new, changed): (Vec<_>, Vec<_>) =
+            lines.partition(|one| one.line.order > before.state.lines);
+        self.with(room.id, |open| {
+            let listeners = &mut open.listeners;
+            listeners.tell(&gone, &TalkUpdate::Gone);
+            if !presence(room).eq(presence(before)) {
+                listeners.tell(&stay, &TalkUpdate::Presence(room.clone()));
+            }
+            if is_outdated(before, room) {
+                listeners.tell(&stay, &TalkUpdate::Outdated);
+            }
+            listeners.tell_lines(&new, before.state.lines + 1..=room.state.lines);
+            for one in changed {
+                listeners.tell_all(&TalkUpdate::Changed(one));
+            }
+        });
+    }
+
+    /// Withholds lines from the connections whose person has `host` in `before`, but no longer in `room`.
+    pub(super) fn withhold_from_struck(&self, before: &Room, room: &Room, host: Uuid) {
+        let is_listed = |member: &RoomMember| member.hosts.contains(&host);
+        let is_struck = |member: &RoomMember| member.has_seat() && !is_listed(member);
+        self.with(room.id, |open| {
+            open.listeners.withhold(|seat| {
+                before.member(seat).is_some_and(is_listed)
+                    && room.member(seat).is_some_and(is_struck)
+            });
+        });
+    }
+
+    /// Records in the room which members are connected to `host`, which is this process.
+    pub(super) fn note_in(&self, room: &mut Room, host: Uuid) {
+        let noted = self.with(room.id, |open| note_listeners(room, &open.listeners, host));
+        if noted.is_none() {
+            note_listeners(room, &TalkListeners::default(), host);
+        }
+    }
+
+    /// Tells those for whom a turn has long been due that their answer is slow, whichever process writes it.
+    pub(super) fn check_turns(&self, room: &Room, now: DateTime<Utc>) {
+        let turns = room.state.turns.iter();
+        let due = turns.filter(|turn| turn.kind != RoomTurnKind::Gossip && turn.due_at <= now);
+        let waiting: Vec<_> = due
+            .flat_map(|turn| RoomRules::audience(room, turn))
+            .collect();
+        self.with(room.id, |open| {
+            open.listeners.await_answer(|seat| waiting.contains(&seat));
+            open.listeners.check_waits(SLOW_AFTER, Instant::now());
+        });
+    }
+}
+
+fn note_listeners(room: &mut Room, listeners: &TalkListeners, host: Uuid) {
+    let people = room.seated().filter(|member| member.is_person());
+    for seat in people.map(|member| member.seat).collect::<Vec<_>>() {
+        if !listeners.has_seat(seat) {
+            RoomRules::disconnect(room, seat, host);
+            continue;
+        }
+        // What they missed was owed to a connection that has ended since.
+        if !listeners.withholds_from(seat) {
+            RoomRules::end_lapse(room, seat, host);
+        }
+        if let Some(member) = room.member_mut(seat)
+            && !member.hosts.contains(&host)
+        {
+            member.hosts.push(host);
+        }
+    }
+}
+
+/// True if a member's account is gone, and their lines with it, or more lines were edited than the room lists.
+fn is_outdated(before: &Room, room: &Room) -> bool {
+    let is_gone = |member: &RoomMember| room.member(member.seat).is_none();
+    let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
+    before.members.iter().any(is_gone) || edits > room.state.changed.len()
+}
+
+/// What members see of each other.
+fn presence(room: &Room) -> impl Iterator<Item = (SeatNumber, &str, bool)> {
+    room.seated()
+        .map(|member| (member.seat, member.name.as_str(), member.is_present()))
+}

@@ -1,0 +1,144 @@
+//! The connections of one process to one talk.
+
+use super::listener::{Listener, NewListener};
+use parlor_model::AnswerState;
+use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_ports::talk::connection::{TalkSlot, TalkUpdate};
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::mpsc;
+
+#[derive(Default)]
+pub(crate) struct TalkListeners(Vec<Listener>);
+
+/// Who is there.
+impl TalkListeners {
+    pub(crate) fn add(&mut self, new: NewListener) -> mpsc::Receiver<TalkUpdate> {
+        let (listener, updates) = Listener::new(new);
+        // Most talks have one, and `push` alone makes space for four.
+        self.0.reserve_exact(1);
+        self.0.push(listener);
+        updates
+    }
+
+    pub(super) fn remove(&mut self, slot: TalkSlot) {
+        self.0.retain(|one| one.permit.number != slot.number);
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn has_seat(&self, seat: SeatNumber) -> bool {
+        self.0.iter().any(|one| one.seat == seat)
+    }
+
+    /// False once this connection has left, or gets nothing more.
+    pub(crate) fn is_listening(&mut self, slot: TalkSlot) -> bool {
+        self.find(slot).is_some_and(|one| one.is_listening())
+    }
+
+    /// The order up to which everybody who still listens has their lines.
+    pub(crate) fn known_to_all(&self) -> Option<u32> {
+        let listening = self.0.iter().filter(|one| one.is_listening());
+        listening.map(|one| one.known_through).min()
+    }
+
+    fn find(&mut self, slot: TalkSlot) -> Option<&mut Listener> {
+        self.0
+            .iter_mut()
+            .find(|one| one.permit.number == slot.number)
+    }
+}
+
+/// What they are told.
+impl TalkListeners {
+    /// Sends each connection those of these lines that its person heard and that it doesn't have. `lines` are all that
+    /// exist with these `orders`, oldest first; a connection that lacks an earlier one gets none of them.
+    pub(crate) fn tell_lines(&mut self, lines: &[Arc<NamedRoomLine>], orders: RangeInclusive<u32>) {
+        for listener in &mut self.0 {
+            if orders.contains(&(listener.known_through + 1)) {
+                listener.send_lines(lines, *orders.end());
+            }
+        }
+    }
+
+    /// Sends an update other than new lines to the connections of these seats.
+    pub(crate) fn tell(&mut self, seats: &[SeatNumber], update: &TalkUpdate) {
+        for listener in self.0.iter_mut().filter(|one| seats.contains(&one.seat)) {
+            listener.send(update.clone());
+        }
+    }
+
+    /// Like [`Self::tell`], for every seat. A changed line still reaches only those who heard it.
+    pub(crate) fn tell_all(&mut self, update: &TalkUpdate) {
+        for listener in &mut self.0 {
+            listener.send(update.clone());
+        }
+    }
+
+    /// Like [`Self::tell`], for one connection.
+    pub(crate) fn tell_one(&mut self, slot: TalkSlot, update: TalkUpdate) {
+        if let Some(listener) = self.find(slot) {
+            listener.send(update);
+        }
+    }
+
+    /// Notes for which seats an answer is pending.
+    pub(crate) fn await_answer(&mut self, is_pending: impl Fn(SeatNumber) -> bool) {
+        for listener in &mut self.0 {
+            listener.wait.set_pending(is_pending(listener.seat));
+        }
+    }
+
+    /// Tells those who have waited `slow_after` without a sign that their answer is slow.
+    pub(crate) fn check_waits(&mut self, slow_after: Duration, now: Instant) {
+        for listener in &mut self.0 {
+            if listener.wait.has_become_slow(slow_after, now) {
+                listener.send(TalkUpdate::Status {
+                    state: AnswerState::Slow,
+                    is_over: false,
+                });
+            }
+        }
+    }
+}
+
+/// Connections of which it is not sure what their person heard.
+impl TalkListeners {
+    /// Sends no more lines to the connections of these seats, until each is released.
+    pub(crate) fn withhold(&mut self, is_meant: impl Fn(SeatNumber) -> bool) {
+        for listener in &mut self.0 {
+            if !listener.is_withheld && is_meant(listener.seat) {
+                listener.is_withheld = true;
+                listener.send(TalkUpdate::Withheld);
+            }
+        }
+    }
+
+    pub(crate) fn withholds_from(&self, seat: SeatNumber) -> bool {
+        self.0.iter().any(|one| one.seat == seat && one.is_withheld)
+    }
+
+    /// The order after which lines are withheld from this connection, if they are.
+    pub(crate) fn withheld_after(&mut self, slot: TalkSlot) -> Option<u32> {
+        let listener = self.find(slot)?;
+        listener.is_withheld.then_some(listener.known_through)
+    }
+
+    /// Sends a connection who is there and the lines that were withheld, and from now on everything again.
+    pub(crate) fn release(
+        &mut self,
+        slot: TalkSlot,
+        room: Arc<Room>,
+        lines: &[Arc<NamedRoomLine>],
+    ) {
+        if let Some(listener) = self.find(slot) {
+            let through = room.state.lines;
+            listener.is_withheld = false;
+            listener.send(TalkUpdate::Presence(room));
+            listener.send_lines(lines, through);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! When somebody who waits for an answer is told that it is slow.
+
+use parlor_model::{AnswerState, SpeakerRole};
+use parlor_ports::talk::connection::TalkUpdate;
+use std::time::{Duration, Instant};
+
+/// After this long without a sign of the answer.
+pub(crate) const SLOW_AFTER: Duration = Duration::from_secs(6);
+
+#[derive(Debug, Default)]
+pub(super) struct AnswerWait {
+    is_pending: bool,
+    /// Since when they have had neither a sign nor a word of why.
+    silent_since: Option<Instant>,
+}
+
+impl AnswerWait {
+    /// Starts counting when an answer becomes pending, and stops when none is.
+    pub(super) fn set_pending(&mut self, is_pending: bool) {
+        if is_pending != self.is_pending {
+            self.is_pending = is_pending;
+            self.silent_since = is_pending.then(Instant::now);
+        }
+    }
+
+    /// Only a character's words are a sign of an answer: people who go on talking don't put `slow` off.
+    pub(super) fn note(&mut self, update: &TalkUpdate) {
+        if !self.is_pending {
+            return;
+        }
+        match update {
+            TalkUpdate::Lines(lines)
+                if lines.iter().any(|one| one.line.role == SpeakerRole::Ai) =>
+            {
+                self.restart();
+            }
+            TalkUpdate::Piece(_)
+            | TalkUpdate::RewritePiece(..)
+            | TalkUpdate::Status { is_over: true, .. }
+            | TalkUpdate::Status {
+                state: AnswerState::Writing,
+                ..
+            } => self.restart(),
+            TalkUpdate::Lines(_) | TalkUpdate::Typing(..) | TalkUpdate::Rewriting { .. } => {
+                self.silent_since.get_or_insert_with(Instant::now);
+            }
+            // They have been told why it takes long.
+            TalkUpdate::Status { .. } => self.silent_since = None,
+            _ => {}
+        }
+    }
+
+    /// True once for each silence that lasts `slow_after`.
+    pub(super) fn has_become_slow(&mut self, slow_after: Duration, now: Instant) -> bool {
+        let is_long = |since: &mut Instant| now - *since >= slow_after;
+        self.silent_since.take_if(is_long).is_some()
+    }
+
+    fn restart(&mut self) {
+        self.silent_since = Some(Instant::now());
+    }
+}
