@@ -69,18 +69,28 @@ impl Scene {
         bond(&self.me.name, others, remembered.chain(&self.recalled))
     }
 
-    /// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.
     fn line(&self, message: &Message) -> PromptLine {
-        let is_known = message.conversation_kind == ConversationKind::Session;
-        PromptLine {
-            from: message.from.clone(),
-            text: message.text.clone(),
-            kind: message.kind,
-            sentiment: if is_known || !self.shows_feelings {
-                message.sentiment
-            } else {
-                Treatment::of_line(message).map_or(0.0, Treatment::sentiment)
-            },
+        match self.shows_feelings {
+            true => prompt_line(message),
+            false => line_with(message, message.sentiment),
         }
+    }
+}
+
+/// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.
+pub fn prompt_line(message: &Message) -> PromptLine {
+    if message.conversation_kind == ConversationKind::Session {
+        return line_with(message, message.sentiment);
+    }
+    let treatment = Treatment::of_line(message);
+    line_with(message, treatment.map_or(0.0, Treatment::sentiment))
+}
+
+fn line_with(message: &Message, sentiment: f64) -> PromptLine {
+    PromptLine {
+        from: message.from.clone(),
+        text: message.text.clone(),
+        kind: message.kind,
+        sentiment,
     }
 }

@@ -4,7 +4,7 @@
 use crate::conversation::SpeakerRole;
 use crate::crisis::{CrisisHelp, GENTLE_LINES};
 use crate::id::ConversationId;
-use crate::session::SessionLine;
+use crate::room::RoomLine;
 use crate::words;
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
@@ -16,20 +16,7 @@ const QUOTED_WORDS: usize = 4;
 #[derive(Debug, Clone, Copy)]
 pub struct LineInTalk<'a> {
     pub talk: ConversationId,
-    /// The person who said it or whom it answers; `None` if it is neither a person's line nor an answer.
-    pub person: Option<Uuid>,
-    pub line: &'a SessionLine,
-}
-
-impl LineInTalk<'_> {
-    /// A line of a chat, whose one person needs no id.
-    pub fn of_chat((talk, line): &(ConversationId, SessionLine)) -> LineInTalk<'_> {
-        LineInTalk {
-            talk: *talk,
-            person: Some(Uuid::nil()),
-            line,
-        }
-    }
+    pub line: &'a RoomLine,
 }
 
 /// False if the text speaks of suicide or self-harm.
@@ -55,7 +42,9 @@ pub fn retain_recallable<T>(
     let mut talks: HashMap<ConversationId, TalkSoFar> = HashMap::new();
     let mut quotable = HashSet::new();
     lines.retain(|one| {
-        let LineInTalk { talk, person, line } = in_talk(one);
+        let LineInTalk { talk, line } = in_talk(one);
+        // The person who said it or whom it answers.
+        let person = line.account.filter(|_| line.passes_on.is_none());
         let talk = talks.entry(talk).or_default();
         if line.role == SpeakerRole::Ai {
             return talk.is_plain_answer(person) && is_recallable(phrases, &line.text);
@@ -116,7 +105,7 @@ fn word_runs(text: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{LineChanges, MessageId};
+    use crate::{LineChanges, MessageId, SessionLine};
     use SpeakerRole::{Ai, User};
     use chrono::DateTime;
 
@@ -132,10 +121,13 @@ mod tests {
                 at: DateTime::UNIX_EPOCH,
                 changes: LineChanges::default(),
             };
-            (ConversationId(Uuid::from_u128(*talk)), line)
+            let talk = ConversationId(Uuid::from_u128(*talk));
+            (talk, RoomLine::of_chat(line, Uuid::nil()))
         };
-        let mut lines = said.iter().map(line).collect();
-        retain_recallable(&CrisisHelp::default(), &mut lines, LineInTalk::of_chat);
+        let mut lines: Vec<_> = said.iter().map(line).collect();
+        retain_recallable(&CrisisHelp::default(), &mut lines, |(talk, line)| {
+            LineInTalk { talk: *talk, line }
+        });
         lines.into_iter().map(|(_, line)| line.text).collect()
     }
 

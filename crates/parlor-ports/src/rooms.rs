@@ -141,7 +141,7 @@ pub trait RoomApi: Send + Sync {
     async fn create(&self, owner: &Visitor, new: NewRoom)
     -> Result<(Arc<Room>, String), RoomError>;
 
-    /// The lines in which a person told a character of themselves in rooms and which it recalls, best first.
+    /// The lines in which a person told a character of themselves, in any talk, and which it recalls, best first.
     async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError>;
 
     /// Replaces the room's invitation with a new one, which removed members may accept too.

@@ -10,7 +10,7 @@ pub use self::line_words::KnownWords;
 
 use self::line_words::{HashedWords, WordHash, is_informative};
 use crate::conversation::SpeakerRole;
-use crate::session::SessionLine;
+use crate::room::RoomLine;
 use crate::words;
 use foldhash::{HashMap, HashSet};
 use std::sync::Arc;
@@ -35,18 +35,13 @@ pub struct PastTalks<'a> {
 }
 
 struct PastLine<'a> {
-    line: &'a SessionLine,
+    line: &'a RoomLine,
     words: Arc<HashedWords>,
 }
 
 impl<'a> PastTalks<'a> {
     /// Indexes `lines`. Duplicate texts count once, and fallback lines are ignored.
-    pub fn new(lines: impl IntoIterator<Item = &'a SessionLine>) -> Self {
-        Self::with(&KnownWords::default(), lines)
-    }
-
-    /// The same, for whoever indexes the same lines again and again.
-    pub fn with(known: &KnownWords, lines: impl IntoIterator<Item = &'a SessionLine>) -> Self {
+    pub fn with(known: &KnownWords, lines: impl IntoIterator<Item = &'a RoomLine>) -> Self {
         let mut texts = HashSet::default();
         let spoken = lines.into_iter().filter(|line| !line.fallback);
         let distinct = spoken.filter_map(|line| {
@@ -62,7 +57,7 @@ impl<'a> PastTalks<'a> {
     }
 
     /// The lines relevant to `said`, best first. The participants' `names` do not trigger recall.
-    pub fn recall(&self, said: &str, names: &[&str]) -> Vec<&'a SessionLine> {
+    pub fn recall(&self, said: &str, names: &[&str]) -> Vec<&'a RoomLine> {
         let names: HashSet<_> = names.iter().flat_map(|name| words::query(name)).collect();
         let rare_max = (self.lines.len() / RARE_SHARE).max(FEW_LINES);
         let mut asked = words::query(said);
@@ -87,11 +82,12 @@ impl<'a> PastTalks<'a> {
         })
     }
 
-    /// The person's lines that reveal most about them, best first.
-    pub fn disclosures(&self) -> Vec<&'a SessionLine> {
+    /// Of a person's lines, those that reveal most about them, best first.
+    pub fn disclosures(&self, is_theirs: impl Fn(&RoomLine) -> bool) -> Vec<&'a RoomLine> {
         self.best(DISCLOSURES_MAX, |past| {
             let stems = &past.words.stems;
-            if past.line.role != SpeakerRole::User || past.is_question() || stems.is_empty() {
+            let is_theirs = past.line.role == SpeakerRole::User && is_theirs(past.line);
+            if !is_theirs || past.is_question() || stems.is_empty() {
                 return 0.0;
             }
             let mut rarities: Vec<_> = stems.iter().map(|stem| self.rarity(stem)).collect();
@@ -102,7 +98,7 @@ impl<'a> PastTalks<'a> {
     }
 
     /// On equal scores, the later line comes first.
-    fn best(&self, most: usize, score: impl Fn(&PastLine<'a>) -> f64) -> Vec<&'a SessionLine> {
+    fn best(&self, most: usize, score: impl Fn(&PastLine<'a>) -> f64) -> Vec<&'a RoomLine> {
         let scored = self.lines.iter().rev().map(|past| (score(past), past.line));
         let mut scored: Vec<_> = scored.filter(|(score, _)| *score > 0.0).collect();
         scored.sort_by(|a, b| b.0.total_cmp(&a.0));
@@ -131,12 +127,12 @@ impl PastLine<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{LineChanges, MessageId};
+    use crate::{LineChanges, MessageId, SessionLine};
     use chrono::DateTime;
     use uuid::Uuid;
 
     /// The person tells these, and then there is much small talk.
-    fn talks(told: &[&str]) -> Vec<SessionLine> {
+    fn talks(told: &[&str]) -> Vec<RoomLine> {
         let small_talk = (0..60).map(|n| format!("Nice weather today, for the {n} time."));
         let texts = told.iter().map(|text| (*text).to_owned()).chain(small_talk);
         let line = |text| SessionLine {
@@ -148,7 +144,10 @@ mod tests {
             at: DateTime::UNIX_EPOCH,
             changes: LineChanges::default(),
         };
-        texts.map(line).collect()
+        let lines = texts.map(line);
+        lines
+            .map(|line| RoomLine::of_chat(line, Uuid::nil()))
+            .collect()
     }
 
     #[test]
@@ -168,7 +167,7 @@ mod tests {
             "And the cat?",
         ];
         let lines = talks(&told);
-        let past = PastTalks::new(&lines);
+        let past = PastTalks::with(&KnownWords::default(), &lines);
         for (told, asked) in told.into_iter().zip(asked) {
             assert_eq!(past.recall(asked, &[])[0].text, told);
         }
@@ -178,7 +177,7 @@ mod tests {
     #[test]
     fn what_somebody_tells_of_themselves_comes_before_small_talk() {
         let lines = talks(&["Do I like herring?", "I repair church organs."]);
-        let disclosures = PastTalks::new(&lines).disclosures();
+        let disclosures = PastTalks::with(&KnownWords::default(), &lines).disclosures(|_| true);
         assert_eq!(disclosures[0].text, "I repair church organs.");
         assert!(
             disclosures

@@ -53,13 +53,17 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
     let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
     let card = prompt.speaker.card.as_deref().filter(|_| is_mine);
     let greeting = card.and_then(|card| card.choose_greeting(in_group, filling.lasting));
+    let greeting = match &prompt.chat {
+        Some(chat) => chat.greeting,
+        None => greeting.map(|(index, _)| index),
+    };
     let all_said = prompt.order.saturating_sub(1);
     let talk = LoreContext {
         lines: &lines,
         speakers: &speakers,
         said: all_said / prompt.present.len().max(2) as u32,
         all_said,
-        greeting: greeting.map(|(index, _)| index),
+        greeting,
         filling: Some(filling),
     };
     active(book, &talk, LORE_TOKENS_MAX)

@@ -95,12 +95,14 @@ impl ChatTask {
 #[derive(Debug, Clone, Default)]
 pub struct ChatPrompt {
     pub task: ChatTask,
-    /// True if the line is stored in a session, where it can be continued and older lines are recalled.
+    /// True if the line is stored in a talk, where it can be continued and older lines are recalled.
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
     pub stand_ins: Vec<usize>,
     /// To whom the whispered lines of [`Prompt::memory`] were said, by index.
     pub whispers: BTreeMap<usize, Vec<Name>>,
+    /// The number of the card's greeting that opened the talk, if it is known.
+    pub greeting: Option<usize>,
     /// The author's note of the talk.
     pub authors_note: String,
     /// A summary of what the character remembers about the person.

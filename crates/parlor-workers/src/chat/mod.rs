@@ -20,15 +20,12 @@
 //! store is the source of truth: the cache, the courier and the registry of holders only speed things up.
 
 mod check_ins;
-pub mod completion;
 pub mod dispatcher;
 mod events;
 pub(crate) mod guests;
 pub(crate) mod limits;
-pub(crate) mod off_thread;
 mod pace;
 mod parts;
-pub(crate) mod pieces;
 pub(crate) mod quota;
 pub mod responder;
 pub mod service;

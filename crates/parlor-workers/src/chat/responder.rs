@@ -11,15 +11,14 @@
 
 mod answer;
 mod history;
-mod memory;
+mod turn;
 mod writing;
 
 use self::answer::Responder;
-use self::memory::MemoryService;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
-use crate::chat::completion::CompletionService;
 use crate::step::PreparedStep;
+use crate::talk::answer::Answerer;
 use crate::worker::character::{Concurrency, Lane};
 use futures::future::OptionFuture;
 use parlor_model::{ConversationId, OutboxRow, Slug, World};
@@ -92,10 +91,9 @@ impl ResponderWorker {
         let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
         let responder = Arc::new(Responder {
             world: self.world,
-            completion: CompletionService::new(self.parts.runner.clone(), usize::MAX),
+            answerer: Answerer::new(self.parts.runner.clone()),
             speaking: Semaphore::new(at_once),
             paused: Mutex::default(),
-            memory: Arc::new(MemoryService::new(self.parts.runner.store().clone())),
             parts: self.parts,
         });
         let mut queue = SessionQueue {

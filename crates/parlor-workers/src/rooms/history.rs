@@ -1,9 +1,9 @@
 //! The lines of its own room that a character answers from.
 
-use super::forgetting::Forgetting;
-use super::turn::TurnContext;
 use crate::chat::limits::HISTORY_BYTES_MAX;
-use parlor_model::World;
+use crate::memory::Forgetting;
+use crate::step::WorldRuntime;
+use crate::talk::answer::{TalkHistory, TurnContext, chat_model};
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
@@ -18,55 +18,61 @@ const LONG_BLOCK_LINES: u32 = 20;
 /// The fewest lines of history that are read for a scripted dialect, which knows a person only from these.
 const SCRIPTED_LINES_MIN: u32 = 60;
 
-pub(super) struct RoomHistory {
-    /// The latest lines, oldest first, and then the one to answer.
-    pub(super) lines: Vec<RoomLine>,
-    /// All that was read, oldest first: also older lines, and gossip about those who listen.
-    pub(super) heard: Vec<RoomLine>,
-}
-
-impl RoomHistory {
-    /// What the character heard before the line with the order `before`.
-    pub(super) async fn load(
-        store: &dyn Store,
-        world: &World,
-        context: &TurnContext<'_>,
-        before: u32,
-        has_model: bool,
-    ) -> PortResult<Self> {
-        let mut filter = HeardLineFilter {
-            room: context.room.id,
-            character: context.turn.speaker,
-            listeners: Vec::new(),
-            gossip_about: Vec::new(),
-            before,
-            lines_max: MODEL_LINES_MAX,
-            bytes_max: HISTORY_BYTES_MAX,
-        };
-        if has_model {
-            filter.gossip_about = context.listeners();
-        } else {
-            // A scripted dialect can't keep a secret.
-            filter.listeners = context.people.iter().map(|one| one.seat).collect();
-            filter.lines_max = world.memory.window.max(SCRIPTED_LINES_MIN);
-        }
-        let mut heard = store.heard_lines(&filter).await?;
-        let after = if has_model { start(&heard, before) } else { 0 };
-        heard.retain(|line| context.is_own_memory(line));
-        let latest = heard.iter().filter(|line| {
-            line.order > after && line.passes_on.is_none() && line.id != context.turn.cause
-        });
-        let mut lines: Vec<_> = latest.cloned().collect();
-        // As in a chat, a talk that a person continues still has their own latest lines.
-        let asker = context.account_at(context.turn.asker);
-        let people = lines.iter().filter_map(|line| line.account);
-        let others = people.filter(|person| Some(*person) != asker).collect();
-        let forgetting = Forgetting::load(store, context, others).await?;
-        lines.retain(|line| !forgetting.covers(line.account, line.at));
-        // Dialects answer the last line.
-        lines.push(context.cause.clone());
-        Ok(Self { lines, heard })
+/// What the character heard before the line with the order `before`. It ends with `last`, since dialects answer or
+/// continue the last line.
+pub(super) async fn load_history(
+    store: &dyn Store,
+    runtime: &WorldRuntime,
+    context: &TurnContext<'_>,
+    before: u32,
+    last: Vec<RoomLine>,
+) -> PortResult<TalkHistory> {
+    let mut filter = HeardLineFilter {
+        room: context.room.id,
+        character: context.turn.speaker,
+        listeners: Vec::new(),
+        gossip_about: Vec::new(),
+        before,
+        lines_max: MODEL_LINES_MAX,
+        bytes_max: HISTORY_BYTES_MAX,
+    };
+    let has_model = chat_model(runtime, &context.me).is_some();
+    if has_model {
+        filter.gossip_about = context.listeners();
+    } else {
+        // A scripted dialect can't keep a secret.
+        let seats = context.audience.iter().copied();
+        filter.listeners = seats
+            .filter(|seat| context.account_at(*seat).is_some())
+            .collect();
+        filter.lines_max = runtime.engine.world().memory.window.max(SCRIPTED_LINES_MIN);
     }
+    let mut heard = store.heard_lines(&filter).await?;
+    let after = if has_model { start(&heard, before) } else { 0 };
+    let is_whole = after == 0 && heard.first().map_or(before, |line| line.order) == 1;
+    // What was said while the room was a chat is for those two alone.
+    let confided_through = context.room.state.confided_through;
+    let is_shared = |line: &RoomLine| {
+        let mut listeners = context.audience.iter();
+        line.order > confided_through || listeners.all(|seat| line.audience.contains(seat))
+    };
+    heard.retain(|line| {
+        context.is_own_memory(line) && is_shared(line) && last.iter().all(|one| one.id != line.id)
+    });
+    let is_latest = |line: &RoomLine| line.order > after && line.passes_on.is_none();
+    let (mut lines, others): (Vec<_>, Vec<_>) = heard.into_iter().partition(is_latest);
+    // A talk that a person continues still has their own latest lines.
+    let asker = context.account_at(context.turn.asker);
+    let people = lines.iter().filter_map(|line| line.account);
+    let people = people.filter(|person| Some(*person) != asker).collect();
+    let forgetting = Forgetting::load(store, context, people).await?;
+    lines.retain(|line| !forgetting.covers(line.account, line.at));
+    lines.extend(last);
+    Ok(TalkHistory {
+        lines,
+        others,
+        is_whole,
+    })
 }
 
 /// The order after which a model's history starts.

@@ -13,31 +13,26 @@
 
 mod branch;
 mod confirm;
-mod forgetting;
 mod gossip;
 mod history;
 mod lines;
 mod local;
-mod memory;
 mod prompt;
 mod service;
 mod source;
 mod speaker;
-mod tact;
 mod take_back;
-mod turn;
 mod watch;
 
-use crate::chat::completion::CompletionService;
 use crate::chat::limits::ChatOptions;
 use crate::chat::quota::LineQuota;
 use crate::lease::{HeldLease, LeaseTerm};
 use crate::step::{StepRunner, WorldRuntime};
+use crate::talk::answer::Answerer;
 use crate::talk::hub::ConnectionCounter;
 use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::past_talks::KnownWords;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
 use parlor_ports::chat::ChatError;
@@ -58,8 +53,7 @@ struct RoomHost {
     /// Distinguishes this process from others, including its predecessors.
     id: Uuid,
     runner: Arc<StepRunner>,
-    completion: CompletionService,
-    known_words: Arc<KnownWords>,
+    answerer: Answerer,
     quota: LineQuota,
     options: ChatOptions,
     /// Generates random ids, which must be unguessable because invitations are made from them.
@@ -85,8 +79,7 @@ impl RoomService {
     ) -> Self {
         Self(Arc::new(RoomHost {
             id: ids(),
-            completion: CompletionService::new(runner.clone(), usize::MAX),
-            known_words: Arc::default(),
+            answerer: Answerer::new(runner.clone()),
             quota: LineQuota::new(cache, options.lines_per_minute_max),
             runner,
             options,

@@ -74,7 +74,10 @@ impl RoomApi for RoomService {
     }
 
     async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError> {
-        Ok(self.0.told(of).await?)
+        let Some(world) = self.0.runner.worlds().get(&of.world) else {
+            return Ok(Vec::new());
+        };
+        Ok(self.0.answerer.memory().told(world, of).await?)
     }
 
     async fn invite(

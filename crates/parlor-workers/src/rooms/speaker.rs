@@ -5,8 +5,7 @@
 
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
-use crate::chat::completion::PreparedAnswer;
-use crate::chat::pieces::show_gathered;
+use crate::talk::answer::PreparedAnswer;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::AnswerState;
 use parlor_model::room::{Room, RoomTurn};
@@ -166,9 +165,6 @@ async fn speak(
         },
         None => TalkUpdate::Typing(turn.speaker, name.clone()),
     });
-    if prepared.model().is_none() {
-        return prepared.speak(None).await;
-    }
     let show = |text| {
         send(match turn.rewrites {
             Some(line) => TalkUpdate::RewritePiece(line, text),
@@ -181,7 +177,7 @@ async fn speak(
         });
         ready(())
     };
-    show_gathered(|pieces| prepared.speak(Some(pieces)), show).await
+    prepared.write(show).await
 }
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {

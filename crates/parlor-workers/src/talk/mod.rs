@@ -1,3 +1,4 @@
 //! What chats and rooms have in common.
 
+pub(crate) mod answer;
 pub mod hub;

@@ -157,7 +157,8 @@ impl<'a> ChatLayout<'a> {
         let always = self.moving_lore.iter().filter(|lore| lore.constant);
         let always: usize = always.map(|lore| estimate(&lore.text)).sum();
         let reminder = estimate(&self.reminder());
-        NOTE_TOKENS + reminder + self.memory_tokens + by_keys.min(budget.tokens) + always
+        let note = self.authors_note().map_or(0, |note| estimate(&note));
+        NOTE_TOKENS + reminder + note + self.memory_tokens + by_keys.min(budget.tokens) + always
     }
 
     /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the

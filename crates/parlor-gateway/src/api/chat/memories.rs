@@ -9,8 +9,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
-use parlor_model::past_talks::{LINES_MAX, PAST_BYTES_MAX, PastTalks};
-use parlor_model::recallable::{LineInTalk, is_recallable, retain_recallable};
+use parlor_model::recallable::is_recallable;
 use parlor_model::session::character_id;
 use parlor_model::world::PeopleMemory;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
@@ -84,8 +83,7 @@ pub(crate) async fn read_memory(
 }
 
 async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
-    let store = &app.store;
-    let mut memory = store.memory(of).await?;
+    let mut memory = app.store.memory(of).await?;
     let world = app.worlds.get(&of.world);
     let Some(world) = world.filter(|world| world.memory.people == PeopleMemory::Always) else {
         return Ok(Json(MemoryShape::of(&app.worlds, of, &memory)));
@@ -94,19 +92,8 @@ async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<Memor
         memory.void_summary();
     }
     let mut shape = MemoryShape::of(&app.worlds, of, &memory);
-    let past = store.past_lines(of, memory.since, LINES_MAX, PAST_BYTES_MAX);
-    let mut past = past.await?;
-    let choosing = tokio::task::spawn_blocking(move || {
-        retain_recallable(&world.crisis_phrases, &mut past, LineInTalk::of_chat);
-        let talks = PastTalks::new(past.iter().map(|(_, line)| line));
-        let told = talks.disclosures();
-        told.iter().map(|line| line.text.clone()).collect()
-    });
-    shape.told = choosing.await.map_err(|_| Problem::internal())?;
     if let Some(rooms) = &app.rooms {
-        let mut in_rooms = rooms.told(of).await?;
-        in_rooms.retain(|text| !shape.told.contains(text));
-        shape.told.append(&mut in_rooms);
+        shape.told = rooms.told(of).await?;
     }
     Ok(Json(shape))
 }

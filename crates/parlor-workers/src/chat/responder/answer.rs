@@ -1,22 +1,21 @@
 //! Generates a character's answer to one line, or carries out another task about it.
 
-use super::history::{SessionHistory, known_lines, person_of};
-use super::memory::MemoryService;
+use super::history::SessionHistory;
+use super::turn::ChatTurn;
 use super::writing::{Interruption, stream_answer};
 use super::{ResponseOutcome, commit_step};
-use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
 use crate::chat::parts::ChatParts;
 use crate::step::spans::StepSpans;
 use crate::step::speak::SPEECHLESS;
 use crate::step::{PreparedStep, unknown_character};
+use crate::talk::answer::{Answerer, chat_model};
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AnswerState, AnswerTask, ChatTask, Envelope, EventBody, EventId, MessageId, OutboxRow, Purpose,
-    SessionEvent, Slug, World,
+    AnswerState, Envelope, EventBody, EventId, MessageId, OutboxRow, SessionEvent, Slug, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::bus::{Delivery, Verdict};
-use parlor_ports::completion::{CompletionError, CompletionRequest};
+use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::Utterance;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -28,8 +27,7 @@ const PAUSE_CACHED_FOR: Duration = Duration::from_millis(50);
 pub(super) struct Responder {
     pub(super) world: Slug,
     pub(super) parts: ChatParts,
-    pub(super) completion: CompletionService,
-    pub(super) memory: Arc<MemoryService>,
+    pub(super) answerer: Answerer,
     pub(super) speaking: Semaphore,
     /// The pause state last read from the store, and when it was read.
     pub(super) paused: Mutex<Option<(bool, Instant)>>,
@@ -55,10 +53,12 @@ impl Responder {
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
         let history = SessionHistory::load(&self.parts, &world, said, self.has_model(&event));
-        let Some(history) = StepSpans::during(&mut spans, delivered, "load", history).await else {
+        let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
+        else {
             return commit_step(runner.done_with(delivered));
         };
-        let (answer, asked) = (self.answer(&world, &event, said, &history), Instant::now());
+        let asked = Instant::now();
+        let answer = self.answer(&event, said, &mut history);
         let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
             Ok(Some(answer)) => answer,
             Ok(None) => return commit_step(runner.done_with(delivered)),
@@ -102,76 +102,34 @@ impl Responder {
     /// The character's answer; `None` if it is no longer wanted.
     async fn answer(
         &self,
-        world: &World,
         event: &Envelope,
         said: &SessionEvent,
-        history: &SessionHistory,
+        history: &mut SessionHistory,
     ) -> Result<Option<Utterance>, CompletionError> {
         let _permit = self.speaking.acquire().await;
-        let mut prepared = self.prepare(world, event, said, history).await?;
-        let (Some(session), Some(_)) = (&history.session, prepared.model()) else {
-            return prepared.speak(None).await.map(Some);
-        };
-        let recalling = self
-            .memory
-            .add_to_prompt(world, session, history, &mut prepared);
-        let unsummarized = recalling.await?;
-        let answer = match stream_answer(&self.parts, said, history, &prepared).await {
-            Ok(answer) => answer?,
-            Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
+        let unknown =
+            || CompletionError::UnknownCharacter(event.world.clone(), event.recipient.clone());
+        let runtime = self.parts.runner.runtime(&event.world);
+        let runtime = runtime.ok_or_else(unknown)?;
+        let me = runtime.engine.world().character(&event.recipient);
+        let turn = ChatTurn::of(event, said, history, me.ok_or_else(unknown)?.clone());
+        let lines = history.take_lines(turn.owner());
+        let context = turn.context();
+        let prepared = self.answerer.prepare(runtime, &context, lines).await?;
+        if prepared.model().is_none() {
+            return prepared.write_whole().await.map(Some);
+        }
+        match stream_answer(&self.parts, said, event.time, history, &prepared).await {
+            Ok(answer) => answer.map(Some),
+            Err(Interruption::Stopped(Some(seen))) => Ok(Some(Utterance::new(seen))),
             Err(Interruption::Stopped(None)) => {
                 let stopped = AnswerState::Stopped;
-                self.parts.notify_status(session.id, stopped, true).await;
-                return Ok(None);
+                let session = said.session_id;
+                self.parts.notify_status(session, stopped, true).await;
+                Ok(None)
             }
-            Err(Interruption::Unwanted) => return Ok(None),
-        };
-        if let Some(unsummarized) = unsummarized.filter(|_| answer.trouble.is_none()) {
-            self.memory.renew_summary(unsummarized, prepared);
+            Err(Interruption::Unwanted) => Ok(None),
         }
-        Ok(Some(answer))
-    }
-
-    /// Builds the part of the prompt that comes from the session itself.
-    async fn prepare(
-        &self,
-        world: &World,
-        event: &Envelope,
-        said: &SessionEvent,
-        history: &SessionHistory,
-    ) -> Result<PreparedAnswer, CompletionError> {
-        let me = world.character(&event.recipient).map(|me| &**me);
-        let asked = CompletionRequest {
-            id: event.id.0,
-            world: event.world.clone(),
-            character: event.recipient.clone(),
-            person: person_of(said).map(str::to_owned),
-            lines: known_lines(me, person_of(said), history),
-            note: None,
-            seed: None,
-            payer: history.session.as_ref().map(|session| session.owner),
-            sampling: parlor_model::Sampling::default(),
-            client: None,
-        };
-        let mut prepared = self.completion.prepare(&asked).await?;
-        let prompt = &mut prepared.prompt;
-        let task = match &said.task {
-            Some(AnswerTask::Continue { .. }) => ChatTask::Continue,
-            Some(AnswerTask::CheckIn { reason }) => {
-                prompt.purpose = Purpose::Open;
-                prompt.leave_answered();
-                ChatTask::CheckIn(reason.clone())
-            }
-            _ => ChatTask::Answer,
-        };
-        let greetings = asked.lines.len() - history.lines.len();
-        let stand_ins = (greetings..)
-            .zip(&history.lines)
-            .filter(|(_, line)| line.fallback);
-        let chat = prompt.chat.get_or_insert_default();
-        (chat.task, chat.in_session) = (task, true);
-        chat.stand_ins = stand_ins.map(|(place, _)| place).collect();
-        Ok(prepared)
     }
 
     /// True if a language model speaks for the character, so that the answer may be streamed.

@@ -2,31 +2,26 @@
 
 use crate::chat::limits::HISTORY_BYTES_MAX;
 use crate::chat::parts::ChatParts;
-use parlor_model::nameless::NAMELESS;
+use crate::talk::answer::TalkHistory;
+use parlor_model::room::RoomLine;
 use parlor_model::{
-    AnswerState, AnswerTask, Character, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
-    World,
+    AnswerState, AnswerTask, MessageId, Session, SessionEvent, SessionLine, SpeakerRole, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
-use parlor_ports::completion::{HistoryLine, HistorySpeaker};
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
-use std::time::Duration;
+use uuid::Uuid;
 
 /// A model gets between two and three blocks of this size from a long session, so that the start of its history
 /// rarely moves.
 const BLOCK_LINES: u32 = 500;
-/// A line up to this many characters long is often only half of what a person wants to say, so the model is asked a
-/// moment later.
-const SHORT_CHARS_MAX: usize = 80;
-const NEXT_LINE_WITHIN: Duration = Duration::from_millis(400);
 
 /// The input to an answer.
 pub(super) struct SessionHistory {
     /// Oldest first, without deleted lines. The last is the one to answer or continue.
-    pub(super) lines: Vec<SessionLine>,
+    lines: Vec<SessionLine>,
     /// True if the lines start at the beginning of the session.
     is_whole: bool,
     /// The id of the line being written.
@@ -58,10 +53,17 @@ impl SessionHistory {
             let latest = || reader.latest(world.memory.window.max(1));
             return runner.retry_forever("history", latest).await;
         }
-        if said.task.is_none() && said.content.chars().count() <= SHORT_CHARS_MAX {
-            tokio::time::sleep(NEXT_LINE_WITHIN).await;
-        }
         runner.retry_forever("history", || reader.current()).await
+    }
+
+    /// Hands the lines over as those of the talk that `owner` has.
+    pub(super) fn take_lines(&mut self, owner: Uuid) -> TalkHistory {
+        let lines = self.lines.drain(..);
+        TalkHistory {
+            lines: lines.map(|line| RoomLine::of_chat(line, owner)).collect(),
+            others: Vec::new(),
+            is_whole: self.is_whole,
+        }
     }
 
     fn new(mut lines: Vec<SessionLine>, answer: MessageId, seen: u32) -> Self {
@@ -213,78 +215,5 @@ impl HistoryReader<'_> {
             let _ = self.parts.cache.add_lines(&latest).await;
         }
         Ok(lines)
-    }
-}
-
-/// The name of the person who wrote a line, if they gave one.
-pub(super) fn person_of(said: &SessionEvent) -> Option<&str> {
-    Some(said.username.as_str()).filter(|name| !name.is_empty())
-}
-
-/// The lines of a session as the character knows them. The card's greeting comes before the first line, since people
-/// see it there and answer it.
-pub(super) fn known_lines(
-    me: Option<&Character>,
-    person: Option<&str>,
-    history: &SessionHistory,
-) -> Vec<HistoryLine> {
-    let greeting = me
-        .filter(|_| history.is_whole)
-        .and_then(|me| me.first_words(&[person.unwrap_or(NAMELESS).into()]));
-    let greeting = greeting.map(|text| HistoryLine {
-        by: HistorySpeaker::Character,
-        text,
-    });
-    let lines = history.lines.iter().map(|line| HistoryLine {
-        by: match line.role {
-            SpeakerRole::Ai => HistorySpeaker::Character,
-            SpeakerRole::User => HistorySpeaker::Person(None),
-        },
-        text: line.text.clone(),
-    });
-    greeting.into_iter().chain(lines).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use chrono::DateTime;
-    use parlor_model::LineChanges;
-    use parlor_model::card::Card;
-    use std::sync::Arc;
-    use uuid::Uuid;
-
-    fn line(order: u32) -> SessionLine {
-        SessionLine {
-            id: MessageId(Uuid::from_u128(order.into())),
-            order,
-            role: SpeakerRole::User,
-            text: "Thank you for the tea.".to_owned(),
-            fallback: false,
-            at: DateTime::UNIX_EPOCH,
-            changes: LineChanges::default(),
-        }
-    }
-
-    fn history(order: u32) -> SessionHistory {
-        SessionHistory::new(vec![line(order)], MessageId(Uuid::nil()), order)
-    }
-
-    #[test]
-    fn a_greeting_is_the_characters_first_line_where_the_talk_is_known_from_its_begin() {
-        let card = br#"{"name":"Marla","first_mes":"Tea, {{user}}?"}"#;
-        let card = Arc::new(Card::from_json(card).unwrap());
-        let marla = card.character(card.slug());
-        let said = |person, order| {
-            let lines = known_lines(Some(&marla), person, &history(order));
-            lines.into_iter().map(|line| line.text).collect::<Vec<_>>()
-        };
-        assert_eq!(
-            said(Some("Ann"), 1),
-            ["Tea, Ann?", "Thank you for the tea."]
-        );
-        assert_eq!(said(None, 1)[0], "Tea?");
-        assert_eq!(said(Some("Ann"), 9), ["Thank you for the tea."]);
-        assert_eq!(known_lines(None, None, &history(1)).len(), 1);
     }
 }

@@ -1,27 +1,33 @@
 //! Streams a model's answer to the session, and reacts to what the person does meanwhile.
 
 use super::history::SessionHistory;
-use crate::chat::completion::PreparedAnswer;
 use crate::chat::parts::ChatParts;
-use crate::chat::pieces::show_gathered;
+use crate::talk::answer::PreparedAnswer;
+use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::{SessionEvent, SpeakerRole};
+use parlor_model::{SessionEvent, SessionLine, SpeakerRole};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{SessionNotice, SessionPush};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::Utterance;
 use std::time::{Duration, Instant};
+use tokio::sync::Notify;
 
 /// How long it is taken as known which processes hold the session. The person may reconnect to another one.
 const HOLDERS_KNOWN_FOR: Duration = Duration::from_secs(1);
 /// How often the store is polled for the person's actions, which may happen in any process.
 const POLL_EVERY: Duration = Duration::from_millis(250);
+/// A line that follows this soon is the rest of what the person was saying: the answer begins again, though some of it
+/// was shown.
+const SAME_BREATH: TimeDelta = TimeDelta::seconds(1);
+/// How many lines that came after the history are searched for one of the person's.
+const NEW_LINES_MAX: u32 = 4;
 
 /// Why a model's answer was cut short.
 pub(super) enum Interruption {
     /// The person stopped it, after seeing this much of the line.
     Stopped(Option<String>),
-    /// The session is gone, or the person wrote again before anything was shown; the next answer covers both lines.
+    /// The session is gone, or the person wrote again at once or before anything was shown; the next answer covers both lines.
     Unwanted,
 }
 
@@ -29,20 +35,30 @@ pub(super) enum Interruption {
 pub(super) async fn stream_answer(
     parts: &ChatParts,
     said: &SessionEvent,
+    said_at: DateTime<Utc>,
     history: &SessionHistory,
     prepared: &PreparedAnswer,
 ) -> Result<Result<Utterance, CompletionError>, Interruption> {
     let streamer = AnswerStreamer {
         parts,
         said,
+        said_at,
         history,
+        overtaken: Notify::new(),
         shown: Mutex::default(),
         holders: Mutex::default(),
     };
-    let speak = |pieces| prepared.speak(Some(pieces));
-    let writing = show_gathered(speak, |text| streamer.show(text));
+    let writing = async {
+        let answer = prepared.write(|text| streamer.show(text)).await;
+        match streamer.is_overtaken().await {
+            true => Err(Interruption::Unwanted),
+            false => Ok(answer),
+        }
+    };
     tokio::select! {
-        answer = writing => Ok(answer),
+        biased;
+        () = streamer.overtaken.notified() => Err(Interruption::Unwanted),
+        answer = writing => answer,
         interruption = streamer.interruption() => Err(interruption),
     }
 }
@@ -51,7 +67,10 @@ pub(super) async fn stream_answer(
 struct AnswerStreamer<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
+    said_at: DateTime<Utc>,
     history: &'a SessionHistory,
+    /// Ends the writing, if the person turns out to have written again when the first piece is to be shown.
+    overtaken: Notify,
     shown: Mutex<String>,
     /// The processes that hold the session, and when that was looked up.
     holders: Mutex<Option<(Vec<SessionHolder>, Instant)>>,
@@ -60,6 +79,10 @@ struct AnswerStreamer<'a> {
 impl AnswerStreamer<'_> {
     async fn show(&self, text: String) {
         let (session, line) = (self.said.session_id, self.said.message_id);
+        if self.is_unseen() && self.is_overtaken().await {
+            self.overtaken.notify_one();
+            return std::future::pending().await;
+        }
         self.shown.lock().push_str(&text);
         let push = if self.history.is_rewritten {
             SessionPush::Notice(session, SessionNotice::RewritePiece { line, text })
@@ -99,7 +122,7 @@ impl AnswerStreamer<'_> {
                 Ok(Some(state)) if state.has_stopped(self.said) => {
                     return Interruption::Stopped(self.seen());
                 }
-                Ok(Some(state)) if self.is_overtaken(state.lines).await => {
+                Ok(Some(state)) if state.lines > self.history.seen && self.is_overtaken().await => {
                     return Interruption::Unwanted;
                 }
                 // If the store is unavailable, poll again.
@@ -116,17 +139,22 @@ impl AnswerStreamer<'_> {
         (!shown.is_empty()).then(|| format!("{shown}{}", if breaks_off { "…" } else { "" }))
     }
 
-    /// True if the person has written again, now that the session has `lines` lines, and has seen none of this
-    /// answer.
-    async fn is_overtaken(&self, lines: u32) -> bool {
-        let is_unseen = || self.shown.lock().is_empty();
-        let (session, seen) = (self.said.session_id, self.history.seen);
-        if self.history.is_rewritten || lines <= seen || !is_unseen() {
+    fn is_unseen(&self) -> bool {
+        self.shown.lock().is_empty()
+    }
+
+    /// True if the person has written again, in the same breath or before they saw any of this answer. While the
+    /// store is away, the answer stands.
+    async fn is_overtaken(&self) -> bool {
+        if self.history.is_rewritten {
             return false;
         }
         let store = self.parts.runner.store();
-        let new = store.session_lines(session, seen, lines - seen).await;
-        let mut new = new.iter().flatten();
-        new.any(|line| line.role == SpeakerRole::User) && is_unseen()
+        let new = store.session_lines(self.said.session_id, self.history.seen, NEW_LINES_MAX);
+        let new = new.await.unwrap_or_default();
+        let is_theirs =
+            |line: &&SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
+        let next = new.iter().find(is_theirs);
+        next.is_some_and(|next| self.is_unseen() || next.at - self.said_at <= SAME_BREATH)
     }
 }

@@ -4,6 +4,7 @@ use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, crisis, data, words};
 use crate::llm::tokens::{estimate, head};
+use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::NAMELESS;
@@ -81,6 +82,7 @@ impl ChatLayout<'_> {
         }
         parts.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
         parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
+        parts.extend(self.authors_note());
         parts.extend(cue);
         if !prompt.form().is_some_and(ReplyForm::needs_model) {
             parts.push(self.reminder());
@@ -88,6 +90,16 @@ impl ChatLayout<'_> {
         parts.extend(crisis::rule(prompt, &whom));
         parts.extend(self.client.form_rule());
         format!("{NOTE_BEGINS} {}]", parts.join("\n"))
+    }
+
+    /// What the owner of the talk wants kept in mind. It stands near the end, where models heed it most.
+    pub(super) fn authors_note(&self) -> Option<String> {
+        let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
+        let note = MacroValues::of(self.prompt).fill("authors_note", note);
+        Some(format!(
+            "Author's note: {}",
+            data::noted(&note, &self.names)
+        ))
     }
 
     /// The instruction that asks for a line when the person has not just spoken.

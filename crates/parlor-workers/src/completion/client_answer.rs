@@ -1,7 +1,6 @@
 //! The answer to a program that brings its own talk: who gives it, how it ended, and how many tokens it took.
 
-use super::PreparedAnswer;
-use crate::chat::pieces::show_gathered;
+use crate::talk::answer::PreparedAnswer;
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
@@ -23,8 +22,7 @@ pub(super) async fn answer(
     }
     let said = match greeting(prompt).filter(|_| !needs_model) {
         Some(text) => Utterance::new(text),
-        // A scripted line comes whole, and may yet have to be cut.
-        None => speak(prepared, pieces.filter(|_| has_model)).await?,
+        None => speak(prepared, pieces).await?,
     };
     Ok(measured(said, prompt))
 }
@@ -34,11 +32,11 @@ async fn speak(
     listener: Option<mpsc::Sender<String>>,
 ) -> Result<Utterance, CompletionError> {
     let Some(listener) = &listener else {
-        return prepared.speak(None).await;
+        return prepared.write_whole().await;
     };
     // An error only means that the listener is gone.
     let show = |text| async move { drop(listener.send(text).await) };
-    show_gathered(|pieces| prepared.speak(Some(pieces)), show).await
+    prepared.write(show).await
 }
 
 /// A model keeps to the limit of length and counts its tokens itself. For any other line both are estimated.

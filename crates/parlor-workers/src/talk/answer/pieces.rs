@@ -14,7 +14,7 @@ const PIECES_MAX: usize = 1 << 18;
 
 /// Runs `speak`, and shows what it sends: at once after a pause and at the end, and otherwise together with what
 /// follows within a moment. Everything has been shown when this returns.
-pub(crate) async fn show_gathered<Said, Speaking, Showing>(
+pub(super) async fn show_gathered<Said, Speaking, Showing>(
     speak: impl FnOnce(mpsc::Sender<String>) -> Speaking,
     mut show: impl FnMut(String) -> Showing,
 ) -> Said

@@ -1,7 +1,7 @@
 //! What people have had a character forget: their own lines, the answers to them, and gossip about them. It goes by
 //! the person and the time of a line, so it holds for copies in branches too.
 
-use super::turn::TurnContext;
+use crate::talk::answer::TurnContext;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
@@ -10,11 +10,11 @@ use uuid::Uuid;
 
 /// For each person, the time until which one character has forgotten them.
 #[derive(Default)]
-pub(super) struct Forgetting(HashMap<Uuid, DateTime<Utc>>);
+pub(crate) struct Forgetting(HashMap<Uuid, DateTime<Utc>>);
 
 impl Forgetting {
     /// What the character whose turn it is has forgotten of these people.
-    pub(super) async fn load(
+    pub(crate) async fn load(
         store: &dyn Store,
         context: &TurnContext<'_>,
         people: HashSet<Uuid>,
@@ -28,7 +28,7 @@ impl Forgetting {
     }
 
     /// True if a line that was said `at` this time by, to or about `person` is forgotten.
-    pub(super) fn covers(&self, person: Option<Uuid>, at: DateTime<Utc>) -> bool {
+    pub(crate) fn covers(&self, person: Option<Uuid>, at: DateTime<Utc>) -> bool {
         let until = person.and_then(|person| self.0.get(&person));
         until.is_some_and(|until| at <= *until)
     }

@@ -1,0 +1,91 @@
+//! An event on the bus as a turn in a talk with two seats.
+
+use super::history::SessionHistory;
+use crate::talk::answer::TurnContext;
+use parlor_model::likeness::look_alike;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions};
+use parlor_model::{
+    AnswerTask, Character, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
+};
+use std::sync::Arc;
+use uuid::Uuid;
+
+pub(super) struct ChatTurn {
+    room: Room,
+    turn: RoomTurn,
+    me: Arc<Character>,
+}
+
+impl ChatTurn {
+    pub(super) fn of(
+        event: &Envelope,
+        said: &SessionEvent,
+        history: &SessionHistory,
+        me: Arc<Character>,
+    ) -> Self {
+        // A person with the character's own name would be mistaken for it.
+        let has_name = !said.username.is_empty() && !look_alike(&said.username, &me.name);
+        let person = if has_name { &said.username } else { NAMELESS };
+        let room_of = |session| Room::of_chat(session, me.name.clone(), person.into());
+        let room = match &history.session {
+            Some(session) => room_of(session),
+            None => room_of(&unread_session(event, said)),
+        };
+        let turn = RoomTurn {
+            // The dice go by it, and each new version of a line has an event of its own.
+            id: MessageId(event.id.0),
+            kind: RoomTurnKind::Answer,
+            speaker: CHARACTER_SEAT,
+            to: PERSON_SEAT,
+            cause: said.message_id,
+            asker: PERSON_SEAT,
+            audience: vec![PERSON_SEAT, CHARACTER_SEAT],
+            whisper: false,
+            lines_left: 0,
+            due_at: event.time,
+            host: Uuid::nil(),
+            rewrites: history.is_rewritten.then_some(history.answer),
+            task: match &said.task {
+                Some(AnswerTask::Continue { .. }) => ChatTask::Continue,
+                Some(AnswerTask::CheckIn { reason }) => ChatTask::CheckIn(reason.clone()),
+                _ => ChatTask::Answer,
+            },
+        };
+        Self { room, turn, me }
+    }
+
+    pub(super) fn owner(&self) -> Uuid {
+        self.room.owner
+    }
+
+    pub(super) fn context(&self) -> TurnContext<'_> {
+        TurnContext {
+            room: &self.room,
+            turn: &self.turn,
+            speaker: &self.room.members[0],
+            me: self.me.clone(),
+            audience: self.turn.audience.clone(),
+        }
+    }
+}
+
+/// What the event tells of its session. A scripted answer needs no more, and so under load asks no store.
+fn unread_session(event: &Envelope, said: &SessionEvent) -> Session {
+    Session {
+        id: said.session_id,
+        world: event.world.clone(),
+        character: event.recipient.clone(),
+        address: event.recipient.clone(),
+        owner: Uuid::nil(),
+        username: String::new(),
+        title: None,
+        status: ConversationStatus::Active,
+        lines: said.order,
+        created_at: event.time,
+        updated_at: event.time,
+        ended_at: None,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
+    }
+}

@@ -1,0 +1,53 @@
+//! The care that a character takes, going by the lines that it heard.
+
+use super::heard::{HeardLine, HeardTalk};
+use parlor_engine::rooms::GENTLE_ROOM_LINES;
+use parlor_model::room::SeatNumber;
+use parlor_model::{Crisis, Tact, World};
+use std::collections::BTreeSet;
+
+impl HeardTalk<'_> {
+    /// Whether the person addressed has spoken of a crisis, or else another person.
+    pub(super) fn crisis(&self, world: &World) -> Crisis {
+        let Some(help) = &world.crisis else {
+            return Crisis::Unwatched;
+        };
+        let own = help.look_back(talk_with(self.to_seat, &self.lines));
+        if own.is_mentioned() {
+            return own;
+        }
+        let recent = &self.lines[self.lines.len().saturating_sub(GENTLE_ROOM_LINES as usize)..];
+        let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
+        let mut others = people.into_iter().filter(|seat| *seat != self.to_seat);
+        let overheard = others.find_map(|seat| match help.look_back(talk_with(seat, recent)) {
+            Crisis::Spoken(language) | Crisis::Earlier(language) => Some(language),
+            _ => None,
+        });
+        overheard.map_or(Crisis::Unspoken, Crisis::Overheard)
+    }
+
+    /// The person addressed is consoled for their own pain; that of others calls for care.
+    pub(super) fn tact(&self, world: &World) -> Tact {
+        let own = world.tact(talk_with(self.to_seat, &self.lines));
+        let is_all = talk_with(self.to_seat, &self.lines).count() == self.lines.len();
+        if is_all || !matches!(own, Tact::Usual) {
+            return own;
+        }
+        let lines = self.lines.iter().rev();
+        match world.tact(lines.map(|line| (line.person.is_some(), line.text))) {
+            Tact::Usual => Tact::Usual,
+            Tact::Careful | Tact::Consoling(_) => Tact::Careful,
+        }
+    }
+}
+
+/// What a person said and what was said to them, newest first, each line flagged if it is theirs.
+fn talk_with<'a>(
+    seat: SeatNumber,
+    heard: &'a [HeardLine<'a>],
+) -> impl Iterator<Item = (bool, &'a str)> {
+    heard.iter().rev().filter_map(move |line| {
+        let is_theirs = line.person == Some(seat);
+        (is_theirs || line.to.contains(&seat)).then_some((is_theirs, line.text))
+    })
+}

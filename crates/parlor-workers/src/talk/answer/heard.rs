@@ -1,0 +1,110 @@
+//! A talk as one character has heard it, wherever its lines come from.
+
+use super::treatments::Treatments;
+use chrono::{DateTime, Utc};
+use parlor_engine::mood;
+use parlor_engine::treatment::Treatment;
+use parlor_model::recall::Reminder;
+use parlor_model::room::SeatNumber;
+use parlor_model::{
+    Character, ChatPrompt, ConversationId, Dice, MessageKind, Name, Prompt, PromptLine, Purpose,
+    World,
+};
+use std::sync::Arc;
+
+pub(crate) struct HeardLine<'a> {
+    pub(crate) from: Name,
+    pub(crate) text: &'a str,
+    /// True if the character who is about to speak said it.
+    pub(crate) is_own: bool,
+    /// The seat of the person who said it; `None` for a character's line.
+    pub(crate) person: Option<SeatNumber>,
+    /// Who is addressed.
+    pub(crate) to: &'a [SeatNumber],
+}
+
+pub(crate) struct HeardTalk<'a> {
+    pub(crate) id: ConversationId,
+    pub(crate) me: &'a Arc<Character>,
+    /// Whom the character is about to address.
+    pub(crate) to: Name,
+    pub(crate) to_seat: SeatNumber,
+    /// Who will hear it, and the character.
+    pub(crate) present: Vec<Name>,
+    /// Oldest first. The last is the one that is answered or continued.
+    pub(crate) lines: Vec<HeardLine<'a>>,
+}
+
+impl HeardTalk<'_> {
+    /// How each line treats the character; `None` for its own lines, and for those too old to matter.
+    pub(super) fn treatments(&self, known: &mut Treatments) -> Vec<Option<Treatment>> {
+        let too_old = self.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
+        let treatments = self.lines.iter().enumerate().map(|(place, line)| {
+            let matters = place >= too_old && !line.is_own;
+            matters.then(|| known.of(line.text, &self.me.name))?
+        });
+        treatments.collect()
+    }
+
+    pub(super) fn prompt(
+        &self,
+        world: &World,
+        treatments: &[Option<Treatment>],
+        dice: Dice,
+        now: DateTime<Utc>,
+    ) -> Prompt {
+        let treated = || self.lines.iter().zip(treatments.iter().copied());
+        let memory = treated().map(|(line, treatment)| PromptLine {
+            from: line.from.clone(),
+            text: line.text.to_owned(),
+            kind: MessageKind::Line,
+            sentiment: treatment.map_or(0.0, Treatment::sentiment),
+        });
+        let by = |who: Option<&Name>| -> Vec<_> {
+            let theirs = treated()
+                .filter(|(line, _)| !line.is_own && who.is_none_or(|name| line.from == *name));
+            theirs.map(|(_, treatment)| treatment).collect()
+        };
+        let purpose = match self.lines.is_empty() {
+            true => Purpose::Open,
+            false => Purpose::Reply,
+        };
+        Prompt {
+            setting: world.setting(),
+            conversation: Some(self.id),
+            to: vec![self.to.clone()],
+            present: self.present.clone(),
+            memory: memory.collect(),
+            mood: mood::treated(by(None)),
+            bond: mood::bond_treated(by(Some(&self.to))),
+            order: u32::try_from(self.lines.len() + 1).unwrap_or(u32::MAX),
+            at: Some(now),
+            chat: Some(Box::new(ChatPrompt {
+                crisis_phrases: Some(world.crisis_phrases.clone()),
+                ..ChatPrompt::default()
+            })),
+            ..Prompt::new(self.me.clone(), purpose, dice)
+        }
+    }
+
+    /// What the character may recall of its world: its exchanges with the rest of the cast, or with the one addressed.
+    /// Other people's lines stay private.
+    pub(super) fn reminder(&self, world: &World, now: DateTime<Utc>) -> Option<Reminder> {
+        let heard = self.lines.last().filter(|_| world.memory.recall > 0)?;
+        let words = Reminder::words_of(heard.text, &[&self.me.name, &self.to]);
+        if words.is_empty() {
+            return None;
+        }
+        let cast = world.cast.iter().map(|character| &character.name);
+        let others = cast.filter(|name| **name != self.me.name);
+        Some(Reminder {
+            world: world.name.clone(),
+            viewer: self.me.name.clone(),
+            with: others.chain([&self.to]).cloned().collect(),
+            words,
+            known: Vec::new(),
+            at: now,
+            limit: world.memory.recall,
+        })
+    }
+}

@@ -1,0 +1,120 @@
+//! The one way to a character's answer, in a chat, in a room and for a program that brings its own talk.
+//!
+//! ```text
+//! turn, lines heard ─▶ prompt, with care ─▶ memories ─▶ dialect ─▶ pieces, then the whole line
+//! ```
+//!
+//! The caller reads the lines from its tables, and stores the answer in them.
+
+mod care;
+mod heard;
+mod pieces;
+mod prepared;
+mod treatments;
+mod turn;
+
+pub(crate) use self::heard::{HeardLine, HeardTalk};
+pub(crate) use self::prepared::{PreparedAnswer, chat_model};
+pub(crate) use self::turn::{TalkHistory, TurnContext};
+
+use self::treatments::Treatments;
+use crate::memory::TalkMemory;
+use crate::step::{StepRunner, WorldRuntime};
+use parking_lot::Mutex;
+use parlor_engine::companions::CompanionRules;
+use parlor_engine::scene::prompt_line;
+use parlor_model::prompt::lore_for;
+use parlor_model::recallable::is_recallable;
+use parlor_model::{Dice, Prompt, Recollection, World};
+use parlor_ports::PortResult;
+use std::sync::Arc;
+
+pub(crate) struct Answerer {
+    runner: Arc<StepRunner>,
+    memory: Arc<TalkMemory>,
+    treatments: Mutex<Treatments>,
+}
+
+impl Answerer {
+    pub(crate) fn new(runner: Arc<StepRunner>) -> Self {
+        Self {
+            memory: Arc::new(TalkMemory::new(runner.store().clone())),
+            runner,
+            treatments: Mutex::default(),
+        }
+    }
+
+    pub(crate) fn memory(&self) -> &TalkMemory {
+        &self.memory
+    }
+
+    /// Prepares a turn in a stored talk.
+    pub(crate) async fn prepare(
+        &self,
+        runtime: Arc<WorldRuntime>,
+        context: &TurnContext<'_>,
+        history: TalkHistory,
+    ) -> PortResult<PreparedAnswer> {
+        let world = runtime.engine.world().clone();
+        let greeting = history.is_whole.then(|| context.room.greeting(&world));
+        let greeting = greeting.flatten();
+        let talk = context.heard_talk(greeting.as_ref(), &history.lines);
+        let greetings = usize::from(greeting.is_some());
+        let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
+        let mut prompt = self.prompt(&world, &talk, dice).await?;
+        context.complete(&mut prompt, &history.lines, greetings);
+        prompt.lore = lore_for(&prompt);
+        let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
+        let Some(model) = chat_model(&runtime, &context.me) else {
+            if context.account_at(context.turn.to).is_none() {
+                // A scripted dialect uses different lines when it addresses another character.
+                prepared.prompt.chat = None;
+            }
+            return Ok(prepared);
+        };
+        let prompt = &mut prepared.prompt;
+        prompt.guarded_names = context.guarded_names(&world);
+        let unseen = model.lines_out_of_sight(prompt).await;
+        let unseen = unseen.saturating_sub(greetings);
+        let recalling = self
+            .memory
+            .add_to_prompt(&world, context, history, unseen, prompt);
+        prepared.due_summary = recalling.await?.map(Arc::new);
+        Ok(prepared)
+    }
+
+    /// What every prompt for people is made of: the lines, how they have treated the character, the care that they
+    /// call for, and what they remind it of in its world. The lore is left for last, since it depends on all else.
+    pub(crate) async fn prompt(
+        &self,
+        world: &World,
+        talk: &HeardTalk<'_>,
+        dice: Dice,
+    ) -> PortResult<Prompt> {
+        let now = self.runner.clock().now();
+        let treatments = talk.treatments(&mut self.treatments.lock());
+        let mut prompt = talk.prompt(world, &treatments, dice, now);
+        prompt.crisis = talk.crisis(world);
+        prompt.tact = talk.tact(world);
+        if prompt.is_gentle() {
+            // A person in pain is not answered with a mood or a bond.
+            prompt.mood = None;
+            prompt.bond = None;
+        }
+        let Some(reminder) = talk.reminder(world, now) else {
+            return Ok(prompt);
+        };
+        let mut recalled = self.runner.store().remind(&reminder).await?;
+        recalled.retain(|line| world.may_remember(talk.me, line));
+        recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
+        // Where people have companions, the world's lines under this name are those of other people's.
+        if !recalled.is_empty() && matches!(CompanionRules::of(world), Ok(None)) {
+            let recollections = recalled.iter().map(|message| Recollection {
+                line: prompt_line(message),
+                at: message.created_at,
+            });
+            prompt.recalled = recollections.collect();
+        }
+        Ok(prompt)
+    }
+}

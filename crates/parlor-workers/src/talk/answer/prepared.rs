@@ -1,0 +1,77 @@
+//! An answer whose prompt is ready, and how it is written.
+
+use super::pieces::show_gathered;
+use crate::memory::DueSummary;
+use crate::step::WorldRuntime;
+use crate::step::speak::unknown_dialect;
+use parlor_model::{Character, Prompt};
+use parlor_ports::completion::CompletionError;
+use parlor_ports::dialect::{ChatModel, Utterance};
+use std::sync::Arc;
+use tokio::sync::mpsc;
+
+/// A character's prompt, and the runtime whose dialect answers it.
+pub(crate) struct PreparedAnswer {
+    pub(crate) runtime: Arc<WorldRuntime>,
+    pub(crate) prompt: Prompt,
+    pub(super) due_summary: Option<Arc<DueSummary>>,
+}
+
+impl PreparedAnswer {
+    pub(crate) fn new(runtime: Arc<WorldRuntime>, prompt: Prompt) -> Self {
+        Self {
+            runtime,
+            prompt,
+            due_summary: None,
+        }
+    }
+
+    /// The language model that speaks for the character, if one does.
+    pub(crate) fn model(&self) -> Option<&dyn ChatModel> {
+        chat_model(&self.runtime, &self.prompt.speaker)
+    }
+
+    /// Writes the answer. A model's is shown as it comes; a scripted one comes whole. Dropping this ends the call.
+    pub(crate) async fn write<Showing: Future<Output = ()>>(
+        &self,
+        show: impl FnMut(String) -> Showing,
+    ) -> Result<Utterance, CompletionError> {
+        if self.model().is_none() {
+            return self.write_whole().await;
+        }
+        show_gathered(|pieces| self.speak(Some(pieces)), show).await
+    }
+
+    /// Writes the answer for somebody who doesn't read along.
+    pub(crate) async fn write_whole(&self) -> Result<Utterance, CompletionError> {
+        self.speak(None).await
+    }
+
+    async fn speak(
+        &self,
+        pieces: Option<mpsc::Sender<String>>,
+    ) -> Result<Utterance, CompletionError> {
+        let name = &self.prompt.speaker.dialect;
+        let said = match (self.runtime.dialects.get(name), pieces) {
+            (Some(dialect), Some(pieces)) => dialect.speak_in_pieces(&self.prompt, &pieces).await,
+            (Some(dialect), None) => dialect.speak(&self.prompt).await,
+            (None, _) => Err(unknown_dialect(name)),
+        };
+        let said = said.map_err(|cause| CompletionError::NoWords {
+            character: self.prompt.speaker.slug.clone(),
+            cause,
+        })?;
+        if let Some(due) = self.due_summary.clone().filter(|_| said.trouble.is_none()) {
+            due.renew(self.runtime.clone(), self.prompt.clone());
+        }
+        Ok(said)
+    }
+}
+
+/// The language model that speaks for a character, if one does.
+pub(crate) fn chat_model<'a>(
+    runtime: &'a WorldRuntime,
+    me: &Character,
+) -> Option<&'a dyn ChatModel> {
+    runtime.dialects.get(&me.dialect)?.chat_model(me)
+}
