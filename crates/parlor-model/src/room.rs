@@ -10,7 +10,7 @@ mod options;
 
 pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
 pub use merge::SeatMerge;
-pub use options::{NOTE_CHARS_MAX, TalkOptions};
+pub use options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
 
 use crate::branch::TalkLineage;
 use crate::conversation::SpeakerRole;
@@ -54,6 +54,9 @@ pub struct RoomState {
     /// See [`Room::title_giver`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub titled_by: Option<SeatNumber>,
+    /// The people who had left when the title was given, and must not learn it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missed_title: Vec<SeatNumber>,
     /// See [`TalkLineage::branched_from`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub branched_from: Vec<ConversationId>,
@@ -261,15 +264,12 @@ impl RoomMember {
 }
 
 impl Room {
-    /// The greeting that opens the talk, and who says it: the first character, to the owner. It is no stored line.
-    /// Somebody who joins in is not greeted.
+    /// The greeting that opens the talk, and who says it: [`Self::greeter`], to the owner. It is no stored line.
     pub fn greeting(&self, world: &World) -> Option<(SeatNumber, String)> {
-        let first = self.members.iter().find(|member| !member.is_person());
-        let first = first.filter(|_| !self.state.joined_in)?;
-        let character = world.character(&first.character.as_ref()?.slug)?;
+        let (seat, character) = self.greeter(world)?;
         let owner = self.person(self.owner)?.name.clone();
         let words = character.greeting(self.state.options.greeting, &[owner])?;
-        Some((first.seat, words))
+        Some((seat, words))
     }
 
     pub fn lineage(&self) -> TalkLineage {

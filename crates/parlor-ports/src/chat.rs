@@ -5,6 +5,7 @@ use crate::cache::SessionHolder;
 use crate::error::{PortError, PortResult};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
+use parlor_model::room::TalkSetup;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -33,7 +34,7 @@ impl Visitor {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SessionChoice {
     /// A new session with this id.
-    New(ConversationId),
+    New(ConversationId, TalkSetup),
     /// One of theirs.
     Resume {
         session: ConversationId,

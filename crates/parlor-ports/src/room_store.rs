@@ -4,6 +4,7 @@
 //! [`RoomLine::account`] and a title that it gave ([`Room::forget_title_by`]), and their revision is incremented.
 
 use crate::error::PortResult;
+use crate::session_edits::SessionState;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
@@ -84,13 +85,19 @@ impl RoomCommit {
     }
 }
 
+/// True if a change takes back the words that a line had: they are neither one of its versions nor its beginning.
+pub fn is_taken_back(before: &RoomLine, after: &RoomLine) -> bool {
+    !after.text.starts_with(&before.text) && !after.changes.versions.contains(&before.text)
+}
+
 /// Stores rooms. A change is on disk when its call returns.
 #[async_trait]
 pub trait RoomStore: Send + Sync {
     /// Writes a room, the given members and the given lines in one transaction, if its revision is one more than the
     /// stored one (1 for a new room). Returns false and writes nothing otherwise, or if the room already has a line
     /// with a new line's id. A line with [`RoomLine::changes`] is not new: it replaces the line with its id, whose
-    /// text is erased from the files.
+    /// text is erased from the files. If it [`is_taken_back`], the room's characters lose their summaries of its
+    /// [`RoomLine::account`]. A note is replaced in a commit without lines, and is then erased too.
     ///
     /// # Errors
     /// Retryable if the store is unavailable; either everything or nothing was written.
@@ -103,6 +110,12 @@ pub trait RoomStore: Send + Sync {
 
     /// Like [`Self::commit_room`] for several rooms in one transaction: all are written, or none.
     async fn commit_rooms(&self, commits: Vec<RoomCommit>) -> PortResult<bool>;
+
+    /// Turns the session with this room's id and owner into the room, whose revision is 1, in one transaction. Its
+    /// lines become [`RoomLine::of_chat`], and its events that wait in the outbox are dropped. Summaries and pending
+    /// deliveries stay, and webhooks are told nothing. Returns false and does nothing unless the session still has the
+    /// `lines` and `changes` of `seen`.
+    async fn chat_to_room(&self, room: &Room, seen: SessionState) -> PortResult<bool>;
 
     /// One room with all its members.
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>>;
@@ -133,7 +146,7 @@ pub trait RoomStore: Send + Sync {
 
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>>;
 
-    /// Deletes a room with all its lines.
+    /// Deletes a room with all its lines, and its characters' summaries of the people who have any there.
     async fn delete_room(&self, id: ConversationId) -> PortResult<()>;
 
     /// Records that a process holds room connections until `until`. Returns all hosts whose time has not run out at

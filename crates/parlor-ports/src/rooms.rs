@@ -6,7 +6,7 @@ use crate::memories::Acquaintance;
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber};
+use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber, TalkChange, TalkSetup};
 use parlor_model::{ConversationId, LineEdit, MessageId, Name, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -19,8 +19,7 @@ pub const ROOMS_LISTED_MAX: u32 = 10_000;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRoom {
     pub world: Slug,
-    /// The title shown in lists; `None`: the names of its characters.
-    pub title: Option<String>,
+    pub setup: TalkSetup,
     /// The characters seated in it, each with its name.
     pub characters: Vec<(RoomCharacter, Name)>,
     /// Set if the person joins an ongoing conversation.
@@ -52,6 +51,8 @@ pub enum RoomCommand {
     Remove(SeatNumber),
     /// Revokes the invitation; only for the owner.
     RevokeInvitation,
+    /// Changes the title or the options; only for the owner.
+    Change(TalkChange),
 }
 
 /// A member's command for a line that they heard.

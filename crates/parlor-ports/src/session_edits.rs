@@ -103,7 +103,7 @@ pub trait SessionEdits: Send + Sync {
     /// [`parlor_model::branch::BRANCH_BYTES_PER_LINE`] for each.
     async fn branch_bytes(&self, source: ConversationId, through: u32) -> PortResult<u64>;
 
-    /// Begins a closed session with the source's owner, character, title and undeleted lines, in one transaction.
+    /// Begins a closed session with the source's owner, character, title, options and undeleted lines, in one transaction.
     /// Text that is taken back at the same moment is not in it afterwards. Does nothing if the source is gone or the
     /// id is taken.
     async fn branch_session(&self, branch: &SessionBranch) -> PortResult<()>;

@@ -9,6 +9,7 @@ use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::room::TalkChange;
 use parlor_model::{
     ConversationId, EventBody, LineChanges, MessageId, OutboxRow, Session, SessionLine, Slug,
     SpeakerRole,
@@ -135,12 +136,13 @@ pub trait Sessions: Send + Sync {
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
 
-    /// Renames a session. Returns false if the owner has no session with this id.
-    async fn rename_session(
+    /// Changes the title or the options of a session; a note that is replaced is erased from the files. Returns false
+    /// if the owner has no session with this id.
+    async fn change_session(
         &self,
         id: ConversationId,
         owner: Uuid,
-        title: &str,
+        change: &TalkChange,
     ) -> PortResult<bool>;
 
     /// Deletes a session with all its lines. Returns false if the owner has no session with this id.

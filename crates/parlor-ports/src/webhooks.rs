@@ -1,12 +1,12 @@
-//! Webhooks that are notified of session events, and their pending deliveries. Part of the store.
+//! Webhooks that are notified of what happens in talks, and their pending deliveries. Part of the store.
 //!
-//! The store adds a [`WebhookDelivery`] for each webhook in the same transaction that adds a line or closes a
-//! session, so a crash loses none. A delivery only refers to its line, and is deleted with its session.
+//! The store adds a [`WebhookDelivery`] for each webhook in the transaction that makes the change, so a crash loses
+//! none. A delivery only refers to its line. When a talk is deleted, one delivery that says so replaces all others.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, MessageId, Slug};
 use uuid::Uuid;
 
 /// A URL that is notified of events.
@@ -28,14 +28,22 @@ pub enum WebhookKind {
     Mood,
     /// The session was closed.
     Ending,
+    /// A line has other words now.
+    LineChanged,
+    LineDeleted,
+    /// The talk was deleted.
+    Deletion,
 }
 
 impl WebhookKind {
-    /// Parses the word that stores use for a kind.
+    /// Parses the words that stores use for a kind.
     pub fn of_word(word: &str) -> Self {
         match word {
             "line" => Self::Line,
             "mood" => Self::Mood,
+            "line changed" => Self::LineChanged,
+            "line deleted" => Self::LineDeleted,
+            "ending deleted" => Self::Deletion,
             _ => Self::Ending,
         }
     }
@@ -47,7 +55,13 @@ pub struct WebhookDelivery {
     /// Increases with each delivery and is never reused.
     pub number: i64,
     pub kind: WebhookKind,
-    pub session: ConversationId,
+    pub talk: ConversationId,
+    /// False if it happened in a chat, even one that has become a room since.
+    pub in_room: bool,
+    /// Set at least for what is deleted, which can't be looked up.
+    pub world: Option<Slug>,
+    /// Set at least for a deleted line.
+    pub line: Option<MessageId>,
     /// The line's order; for an ending, the order of the last line.
     pub order: u32,
     pub at: DateTime<Utc>,

@@ -5,7 +5,7 @@ use crate::row::{count, names, slug, strange, word};
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::{AccountRole, Username};
 use parlor_model::check_in::CheckIn;
-use parlor_model::room::{RoomLine, RoomMember, RoomState};
+use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Conversation, ConversationId, ConversationKind, ConversationStatus, Difficulty,
@@ -84,7 +84,7 @@ decode_column! {
     RoomLine, RoomState, Vec<RoomMember>, Vec<(String, String)> =>
         |row, at| row.try_get(at).map(|Json(value)| value);
     WebhookKind => |row, at| row.try_get(at).map(Self::of_word);
-    LineChanges, Vec<ConversationId> =>
+    LineChanges, TalkOptions, Vec<ConversationId> =>
         |row, at| Ok(row.try_get::<Option<Json<Self>>, _>(at)?.unwrap_or_default().0);
 }
 

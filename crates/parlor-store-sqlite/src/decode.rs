@@ -5,7 +5,7 @@ use crate::codec;
 use chrono::{DateTime, Utc};
 use parlor_model::account::{AccountRole, Username};
 use parlor_model::check_in::CheckIn;
-use parlor_model::room::{RoomLine, RoomMember, RoomState};
+use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Activity, Conversation, ConversationId, ConversationKind, ConversationStatus,
@@ -79,7 +79,7 @@ decode_column! {
     CheckIn, RecoveryRecord, RoleReport, Topic => |row, at| codec::json(row, at);
     RoomLine, RoomState, Vec<RoomMember> => |row, at| codec::json(row, at);
     WebhookKind => |row, at| codec::text(row, at).map(Self::of_word);
-    LineChanges, Vec<ConversationId> => |row, at| codec::json_or_default(row, at);
+    LineChanges, TalkOptions, Vec<ConversationId> => |row, at| codec::json_or_default(row, at);
 }
 
 decode_fields! {

@@ -44,6 +44,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0039_branches"),
     migration!("0042_reservations"),
     migration!("0043_accounting"),
+    migration!("0044_talks"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -128,6 +128,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PATCH /api/characters/id/{id}", Owner),
     ("PATCH /api/worlds/{world}", Operate),
     ("PATCH /me", SignedIn),
+    ("PATCH /me/rooms/{id}", Owner),
     ("PATCH /me/rooms/{id}/members/{seat}", Owner),
     ("PATCH /me/rooms/{id}/messages/{line}", Owner),
     ("PATCH /me/sessions/{id}", Owner),

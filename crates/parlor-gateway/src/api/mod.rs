@@ -21,6 +21,7 @@ pub(crate) mod profile;
 pub(crate) mod rooms;
 pub(crate) mod routes;
 pub(crate) mod search;
+pub(crate) mod talk;
 pub(crate) mod travel;
 pub(crate) mod v1;
 pub(crate) mod worlds;

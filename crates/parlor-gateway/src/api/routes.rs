@@ -68,7 +68,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
         // Rooms
         .routes(routes!(rooms::list_rooms, rooms::make_room))
-        .routes(routes!(rooms::read_room, rooms::delete_room))
+        .routes(routes!(rooms::read_room, rooms::change_room, rooms::delete_room))
         .routes(routes!(rooms::room_lines))
         .routes(routes!(rooms::room_gossip))
         .routes(routes!(members::preview_room_invitation))

@@ -1,18 +1,17 @@
 //! Webhook payloads. They are built at send time, so anything a person has deleted by then is never sent.
 
-use parlor_engine::mood::{self, TREATED_LINES_MAX};
-use parlor_engine::treatment::Treatment;
+use super::feelings::new_mood;
+use parlor_engine::mood::TREATED_LINES_MAX;
+use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::session::character_id;
-use parlor_model::{SessionLine, SpeakerRole};
+use parlor_model::{Character, Session, Slug};
 use parlor_ports::PortResult;
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
 use parlor_ports::worlds::Worlds;
 use serde_json::{Value, json};
-
-/// Labels for the range -1 to 1, in the same steps that a language model is given.
-const MOODS: [&str; 5] = ["furious", "annoyed", "even", "good", "delighted"];
-const BONDS: [&str; 5] = ["grudge", "tense", "even", "fond", "dear"];
+use std::sync::Arc;
 
 /// The body of a delivery; `None` if there is nothing to send.
 pub(super) async fn of(
@@ -20,69 +19,158 @@ pub(super) async fn of(
     worlds: &Worlds,
     delivery: &WebhookDelivery,
 ) -> PortResult<Option<Value>> {
-    let Some(session) = store.session(delivery.session).await? else {
-        return Ok(None);
-    };
-    let (kind, data) = match delivery.kind {
-        WebhookKind::Line => ("session.line", line(&latest(store, delivery, 1).await?)),
-        WebhookKind::Mood => {
-            let world = worlds.get(&session.world);
-            let me = world.and_then(|world| world.character(&session.character).cloned());
-            let lines = latest(store, delivery, TREATED_LINES_MAX).await?;
-            ("session.mood", me.and_then(|me| new_mood(&lines, &me.name)))
+    let talk = StoredTalk::of(store, delivery).await?;
+    let (event, data) = match (delivery.kind, &talk) {
+        (WebhookKind::Deletion, _) => ("deleted", Some(json!({ "lines": delivery.order }))),
+        (WebhookKind::LineDeleted, _) => (
+            "line_deleted",
+            Some(json!({ "id": delivery.line, "order": delivery.order })),
+        ),
+        (_, None) => return Ok(None),
+        (WebhookKind::Line, Some(talk)) => ("line", talk.line(store, delivery).await?),
+        (WebhookKind::LineChanged, Some(talk)) => {
+            ("line_changed", talk.line(store, delivery).await?)
         }
-        WebhookKind::Ending => ("session.ended", Some(json!({ "lines": delivery.order }))),
+        (WebhookKind::Mood, Some(talk)) => {
+            let lines = talk.latest(store, delivery, TREATED_LINES_MAX).await?;
+            (
+                "mood",
+                talk.character(worlds)
+                    .and_then(|me| new_mood(&lines, &me.name)),
+            )
+        }
+        (WebhookKind::Ending, Some(_)) => ("ended", Some(json!({ "lines": delivery.order }))),
     };
+    let kind = if delivery.in_room { "room" } else { "session" };
     Ok(data.map(|mut data| {
-        data["session_id"] = json!(session.id);
-        data["world"] = json!(session.world);
-        data["character_id"] = json!(character_id(&session.world, &session.character));
-        data["character_slug"] = json!(session.address);
-        data["account_id"] = json!(session.owner);
-        json!({ "type": kind, "timestamp": delivery.at, "data": data })
+        data[format!("{kind}_id")] = json!(delivery.talk);
+        data["world"] = json!(
+            talk.as_ref()
+                .map(StoredTalk::world)
+                .or(delivery.world.as_ref())
+        );
+        if let Some(chat) = talk.filter(|_| !delivery.in_room) {
+            chat.name_both(worlds, &mut data);
+        }
+        json!({ "type": format!("{kind}.{event}"), "timestamp": delivery.at, "data": data })
     }))
 }
 
-/// The last `most` lines, ending with the delivery's line.
-async fn latest(
-    store: &dyn Store,
-    delivery: &WebhookDelivery,
-    most: usize,
-) -> PortResult<Vec<SessionLine>> {
-    let count = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
-    let after = delivery.order - count;
-    store.session_lines(delivery.session, after, count).await
+/// Where a talk is stored now. A chat may have become a room while its deliveries waited.
+enum StoredTalk {
+    Chat(Box<Session>),
+    Room(Box<Room>),
 }
 
-fn line(lines: &[SessionLine]) -> Option<Value> {
-    let line = lines.last().filter(|line| !line.changes.deleted)?;
-    Some(
-        json!({ "id": line.id, "order": line.order, "role": line.role, "content": line.text, "fallback": line.fallback }),
-    )
+impl StoredTalk {
+    async fn of(store: &dyn Store, delivery: &WebhookDelivery) -> PortResult<Option<Self>> {
+        if !delivery.in_room
+            && let Some(chat) = store.session(delivery.talk).await?
+        {
+            return Ok(Some(Self::Chat(Box::new(chat))));
+        }
+        let room = store.room(delivery.talk).await?;
+        Ok(room.map(|room| Self::Room(Box::new(room))))
+    }
+
+    fn world(&self) -> &Slug {
+        match self {
+            Self::Chat(chat) => &chat.world,
+            Self::Room(room) => &room.world,
+        }
+    }
+
+    /// The character of the chat that it is or was.
+    fn character_slug(&self) -> Option<&Slug> {
+        match self {
+            Self::Chat(chat) => Some(&chat.character),
+            Self::Room(room) => Some(&room.member(CHARACTER_SEAT)?.character.as_ref()?.slug),
+        }
+    }
+
+    fn character(&self, worlds: &Worlds) -> Option<Arc<Character>> {
+        let world = worlds.get(self.world())?;
+        world.character(self.character_slug()?).cloned()
+    }
+
+    /// Adds the person and the character of a chat.
+    fn name_both(&self, worlds: &Worlds, data: &mut Value) {
+        let slug = self.character_slug();
+        let (owner, address) = match self {
+            Self::Chat(chat) => (chat.owner, Some(chat.address.clone())),
+            Self::Room(room) => (
+                room.owner,
+                self.character(worlds).map(|me| me.address().clone()),
+            ),
+        };
+        data["account_id"] = json!(owner);
+        data["character_id"] = json!(slug.map(|slug| character_id(self.world(), slug)));
+        data["character_slug"] = json!(address.as_ref().or(slug));
+    }
+
+    /// The last `most` lines, ending with the delivery's line.
+    async fn latest(
+        &self,
+        store: &dyn Store,
+        delivery: &WebhookDelivery,
+        most: usize,
+    ) -> PortResult<Vec<RoomLine>> {
+        let count = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
+        let after = delivery.order - count;
+        if let Self::Chat(chat) = self {
+            let lines = store.session_lines(chat.id, after, count).await?;
+            // Otherwise it has just become a room, or has been deleted.
+            if !lines.is_empty() {
+                let lines = lines.into_iter();
+                return Ok(lines
+                    .map(|line| RoomLine::of_chat(line, chat.owner))
+                    .collect());
+            }
+        }
+        let filter = RoomLineFilter {
+            after,
+            before: delivery.order + 1,
+            ..RoomLineFilter::first(delivery.talk, count)
+        };
+        store.room_lines(filter).await
+    }
+
+    /// The delivery's line as it is now. Gossip is left out: it is said outside the talk, where no person hears it.
+    async fn line(
+        &self,
+        store: &dyn Store,
+        delivery: &WebhookDelivery,
+    ) -> PortResult<Option<Value>> {
+        let line = self.latest(store, delivery, 1).await?.pop();
+        let Some(line) = line.filter(|line| !line.changes.deleted && line.passes_on.is_none())
+        else {
+            return Ok(None);
+        };
+        let mut data = json!({
+            "id": line.id, "order": line.order, "role": line.role, "content": line.text, "fallback": line.fallback,
+        });
+        if delivery.kind == WebhookKind::LineChanged {
+            data["revision"] = json!(line.changes.revision);
+        }
+        if let Self::Room(room) = self
+            && delivery.in_room
+        {
+            name_witnesses(room, &line, &mut data);
+        }
+        Ok(Some(data))
+    }
 }
 
-/// The character's mood after the last of these lines, if that line changed it.
-fn new_mood(lines: &[SessionLine], name: &str) -> Option<Value> {
-    let theirs = lines.iter().filter(|line| line.role == SpeakerRole::User);
-    let treatments: Vec<_> = theirs.map(|line| Treatment::of(&line.text, name)).collect();
-    let after = |treatments: &[Option<Treatment>]| {
-        let mood = mood::treated(treatments.iter().copied());
-        let bond = mood::bond_treated(treatments.iter().copied());
-        (MOODS[step(mood)], BONDS[step(bond)])
-    };
-    let (mood, bond) = after(&treatments);
-    let is_new = after(treatments.split_last()?.1) != (mood, bond);
-    let order = lines.last().map(|line| line.order);
-    is_new.then(|| json!({ "order": order, "mood": mood, "bond": bond }))
-}
-
-fn step(feeling: Option<f64>) -> usize {
-    let feeling = feeling.unwrap_or_default();
-    let reached = [
-        feeling > -0.6,
-        feeling > -0.25,
-        feeling >= 0.25,
-        feeling >= 0.6,
-    ];
-    reached.into_iter().filter(|is| *is).count()
+/// Adds who said a line of a room and which people heard it, so that a receiver can keep it from the others.
+fn name_witnesses(room: &Room, line: &RoomLine, data: &mut Value) {
+    let speaker = room.member(line.seat);
+    let character = speaker.and_then(|member| member.character.as_ref());
+    let audience = line.audience.iter();
+    let people = audience.filter_map(|seat| room.member(*seat)?.account);
+    data["seat"] = json!(line.seat);
+    data["from"] = json!(room.name_of(line.seat));
+    data["account_id"] = json!(speaker.and_then(|member| member.account));
+    data["character_id"] = json!(character.map(|me| character_id(&room.world, &me.slug)));
+    data["whisper"] = json!(line.whisper);
+    data["heard_by"] = json!(Vec::from_iter(people));
 }

@@ -1,8 +1,9 @@
-//! Sends session events to webhooks: at least once, and signed as Standard Webhooks specifies.
+//! Sends the events of chats and rooms to webhooks: at least once, and signed as Standard Webhooks specifies.
 //!
 //! The store keeps the pending deliveries ([`parlor_ports::webhooks`]), and any number of processes may send them.
 
 mod event;
+mod feelings;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -94,7 +95,7 @@ impl WebhookSender {
         }
     }
 
-    /// Sends one batch: sessions concurrently, each in order. Returns the number of deliveries claimed.
+    /// Sends one batch: talks concurrently, each in order. Returns the number of deliveries claimed.
     async fn send_due(&self, client: &reqwest::Client, webhook: &Webhook) -> PortResult<usize> {
         let now = self.clock.now();
         let mut taken = self
@@ -102,11 +103,11 @@ impl WebhookSender {
             .take_deliveries(webhook.id, now, now + TAKEN_FOR, AT_ONCE)
             .await?;
         taken.sort_by_key(|delivery| delivery.number);
-        let mut sessions: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut talks: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for delivery in &taken {
-            sessions.entry(delivery.session).or_default().push(delivery);
+            talks.entry(delivery.talk).or_default().push(delivery);
         }
-        let sending = sessions
+        let sending = talks
             .values()
             .map(|deliveries| self.send_in_order(client, webhook, deliveries));
         let ends = join_all(sending).await.concat();
@@ -154,7 +155,7 @@ impl WebhookSender {
         let Some(event) = event.map_err(|error| error.to_string())? else {
             return Ok(());
         };
-        let cause = format!("{}/{}", delivery.session, delivery.number);
+        let cause = format!("{}/{}", delivery.talk, delivery.number);
         let id = Uuid::new_v5(&webhook.id, cause.as_bytes());
         let id = format!("msg_{}", id.simple());
         let (time, body) = (self.clock.now().timestamp(), event.to_string());

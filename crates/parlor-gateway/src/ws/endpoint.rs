@@ -22,6 +22,7 @@ use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::room::TalkSetup;
 use parlor_model::session::character_id;
 use parlor_model::{Character, Clock, ConversationId, World};
 use parlor_ports::PortResult;
@@ -182,7 +183,7 @@ impl ChatEndpoint {
             None => CloseReason::UNKNOWN,
         })?;
         let choice = match &query.session {
-            None => SessionChoice::New(ConversationId((self.ids)())),
+            None => SessionChoice::New(ConversationId((self.ids)()), TalkSetup::default()),
             Some(session) => SessionChoice::Resume {
                 session: session.parse().map_err(|_| CloseReason::UNKNOWN)?,
                 after: query.after.as_deref().and_then(|id| id.parse().ok()),
@@ -208,7 +209,9 @@ impl ChatEndpoint {
             ChatError::Port(error) => CloseReason::of(&error),
         })?;
         let session = &joined.session;
-        let first_words = query.has_commands().then(|| first_words(&me, &visitor));
+        let first_words = query
+            .has_commands()
+            .then(|| first_words(&me, session.options.greeting, &visitor));
         let greeting = ServerFrame::Connection {
             message: "Connected to chat",
             session_id: session.id,
@@ -225,8 +228,11 @@ impl ChatEndpoint {
 }
 
 /// A character's greeting for this visitor.
-pub(crate) fn first_words(character: &Character, visitor: &Visitor) -> Option<String> {
-    character.first_words(&[visitor.name.as_deref().unwrap_or(NAMELESS).into()])
+fn first_words(character: &Character, number: usize, visitor: &Visitor) -> Option<String> {
+    character.greeting(
+        number,
+        &[visitor.name.as_deref().unwrap_or(NAMELESS).into()],
+    )
 }
 
 /// Finds a character by id or slug in a chat world, if the viewer may meet them. The viewer's own characters take

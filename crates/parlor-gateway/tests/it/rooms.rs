@@ -8,6 +8,7 @@ use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomCommit, RoomLineFilter, RoomStore};
+use parlor_ports::session_edits::SessionState;
 use parlor_ports::witnesses::{PrivateSearch, Witnesses};
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
@@ -20,6 +21,10 @@ impl RoomStore for House {
     }
 
     async fn commit_rooms(&self, _: Vec<RoomCommit>) -> PortResult<bool> {
+        not_here()
+    }
+
+    async fn chat_to_room(&self, _: &Room, _: SessionState) -> PortResult<bool> {
         not_here()
     }
 

@@ -3,7 +3,7 @@
 use crate::house::{House, TALK};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::TalkOptions;
+use parlor_model::room::{TalkChange, TalkOptions};
 use parlor_model::{
     ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
 };
@@ -130,7 +130,12 @@ impl Sessions for House {
         self.ask().map(|()| Vec::new())
     }
 
-    async fn rename_session(&self, id: ConversationId, owner: Uuid, _: &str) -> PortResult<bool> {
+    async fn change_session(
+        &self,
+        id: ConversationId,
+        owner: Uuid,
+        _: &TalkChange,
+    ) -> PortResult<bool> {
         self.ask()?;
         Ok(id == TALK && self.talk().owner == owner)
     }

@@ -55,7 +55,7 @@ impl Chat for FakeChat {
         let (sender, updates) = mpsc::channel(8);
         *self.sender.lock() = Some(sender);
         let id = match join.choice {
-            SessionChoice::New(id) => id,
+            SessionChoice::New(id, _) => id,
             SessionChoice::Resume { session, .. } => session,
         };
         let slot = TalkSlot {

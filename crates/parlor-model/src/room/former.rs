@@ -26,6 +26,7 @@ impl Room {
 
     /// Records that a person gives up or loses their seat, and knows everybody by their present name.
     pub fn note_departure(&mut self, seat: SeatNumber) {
+        self.state.missed_title.retain(|former| *former != seat);
         for member in &mut self.members {
             member.known_as.remove(&seat);
             member.had_seat |= member.seat == seat;
@@ -49,12 +50,15 @@ impl Room {
     }
 
     /// The room with the names that this person knows. If their departure is not on record, nobody can tell which
-    /// names are newer, so other people have none.
+    /// names are newer, so other people have none. A title given since they left is empty.
     #[must_use]
     pub fn as_known_to(&self, reader: &RoomMember) -> Self {
         let mut known = self.clone();
         if reader.has_seat() {
             return known;
+        }
+        if self.state.missed_title.contains(&reader.seat) {
+            known.state.title.clear();
         }
         let members = &mut known.members;
         members.retain(|member| reader.had_seat || !member.is_person() || member == reader);
@@ -78,7 +82,7 @@ impl Room {
         was_said_here && (is_own || (is_heard && line.changes.is_none()))
     }
 
-    /// The seat of the person who gave the title: whoever made the room, or the room that it is a branch of.
+    /// The seat of the person who gave the title: the owner of the room, or of the room that it is a branch of.
     pub fn title_giver(&self) -> Option<SeatNumber> {
         let first_person = self.members.iter().find(|member| member.is_person());
         let first_person = first_person.map(|member| member.seat);

@@ -79,6 +79,13 @@ impl Character {
         self.greeting(0, to)
     }
 
+    /// All that [`Self::greeting`] gives, by number.
+    pub fn greetings(&self, to: &[Name]) -> Vec<(usize, String)> {
+        let all = self.card.iter().flat_map(|card| card.greetings(false));
+        all.filter_map(|(number, _)| Some((number, self.greeting(number, to)?)))
+            .collect()
+    }
+
     /// The card's first message (0), or one of its other greetings. `None` if it has none with this number.
     pub fn greeting(&self, number: usize, to: &[Name]) -> Option<String> {
         let mut greetings = self.card.as_ref()?.greetings(false);

@@ -4,6 +4,7 @@ use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
 use parlor_cache::{MemoryCache, RedisCache};
 use parlor_model::account::{Account, AccountRole};
+use parlor_model::room::TalkSetup;
 use parlor_model::{
     AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
     SpeakerRole, SystemClock, World,
@@ -133,6 +134,10 @@ fn line(n: u128) -> MessageId {
     MessageId(Uuid::from_u128(n))
 }
 
+fn begin(id: ConversationId) -> SessionChoice {
+    SessionChoice::New(id, TalkSetup::default())
+}
+
 fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {
     JoinRequest {
         visitor,
@@ -184,7 +189,7 @@ async fn a_person_is_answered_in_every_tab_cc16_cc32() {
     let place = Place::new();
     let cache: Arc<dyn Cache> = Arc::new(MemoryCache::default());
     let server = place.start(cache.clone(), ChatOptions::default()).await;
-    let mut tab = joined(&server, SessionChoice::New(session())).await;
+    let mut tab = joined(&server, begin(session())).await;
     let resume = SessionChoice::Resume {
         session: session(),
         after: None,
@@ -222,7 +227,7 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
     let place = Place::new();
     let cache: Arc<dyn Cache> = Arc::new(MemoryCache::default());
     let mut server = place.start(cache, ChatOptions::default()).await;
-    let tab = joined(&server, SessionChoice::New(session())).await;
+    let tab = joined(&server, begin(session())).await;
     for n in 1..=20 {
         say(&server, &tab, n, &format!("line {n}")).await.unwrap();
     }
@@ -260,7 +265,7 @@ async fn nobody_joins_what_is_not_theirs() {
         ..ChatOptions::default()
     };
     let server = place.start(cache, options).await;
-    let mut tab = joined(&server, SessionChoice::New(session())).await;
+    let mut tab = joined(&server, begin(session())).await;
 
     let ben = Visitor {
         account: Uuid::from_u128(0xb),
@@ -275,7 +280,7 @@ async fn nobody_joins_what_is_not_theirs() {
     assert_eq!(refused, Some(ChatError::UnknownSession(session())));
     let stranger = JoinRequest {
         character: Slug::new("nobody").unwrap(),
-        ..join(ann(), SessionChoice::New(session()))
+        ..join(ann(), begin(session()))
     };
     let refused = server.room.join(stranger).await.err();
     assert_eq!(
@@ -311,7 +316,7 @@ async fn joins_at_once_keep_to_the_limit_and_those_refused_leave_no_session() {
     let server = place.start(Arc::new(MemoryCache::default()), options).await;
     let ids = [1, 2, 3, 4, 5].map(|n| ConversationId(Uuid::from_u128(n)));
 
-    let joins = ids.map(|id| server.room.join(join(ann(), SessionChoice::New(id))));
+    let joins = ids.map(|id| server.room.join(join(ann(), begin(id))));
     let results = futures::future::join_all(joins).await;
 
     assert_eq!(results.iter().flatten().count(), 2);
@@ -322,7 +327,7 @@ async fn joins_at_once_keep_to_the_limit_and_those_refused_leave_no_session() {
     }
     let first = results.iter().flatten().next().unwrap();
     server.room.leave(first.connection.slot).await;
-    joined(&server, SessionChoice::New(session())).await;
+    joined(&server, begin(session())).await;
 }
 
 /// Somebody with several tabs: their lines all wait for a cache that does not answer.
@@ -361,7 +366,7 @@ async fn many_talk_at_once_and_keep_their_sessions() {
     let ids: Vec<_> = ids.collect();
     let mut tabs = Vec::new();
     for id in &ids {
-        tabs.push(joined(&server, SessionChoice::New(*id)).await);
+        tabs.push(joined(&server, begin(*id)).await);
     }
     let began = SystemClock.now();
 

@@ -1,5 +1,7 @@
 //! Rooms.
 
+use super::consequences::{queue_deliveries, void_summaries};
+use super::{chat_to_room, room_deletion};
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_fields};
 use crate::parameter::{Query, array, query};
@@ -10,7 +12,8 @@ use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore, is_taken_back};
+use parlor_ports::session_edits::SessionState;
 use sqlx::Error;
 use sqlx::types::Json;
 use std::ops::RangeInclusive;
@@ -74,8 +77,8 @@ UPDATE room_lines SET line = l FROM jsonb_array_elements($2) l WHERE room_id = $
 const DROP_MEMBER_SQL: &str = "DELETE FROM room_members WHERE room_id = $1 AND seat = $2";
 const REVISIONS_SQL: &str = "SELECT id, revision FROM rooms WHERE id = ANY ($1)";
 const LINE_SQL: &str = "SELECT line FROM room_lines WHERE room_id = $1 AND id = $2";
-const COMMIT_SQL: &str = "
-WITH made AS (
+const COMMIT_SQL: &str = concat!(
+    "WITH made AS (
     INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
     SELECT $1, $2, $3, $4, $5, $6, $7 WHERE $2 = 1 ON CONFLICT DO NOTHING RETURNING id
 ), changed AS (
@@ -93,8 +96,19 @@ WITH made AS (
     SELECT room.id, (l ->> 'order')::bigint, (l ->> 'id')::uuid, (l ->> 'account')::uuid, l
     FROM room, jsonb_array_elements($9) l
     ON CONFLICT (room_id, id) DO UPDATE SET line = excluded.line
-)
-SELECT id FROM room";
+), told AS (",
+    queue_deliveries!(
+        "SELECT room.id, true, $5::text, 'line',
+            CASE WHEN (l #>> '{changes,deleted}')::boolean THEN 'deleted' WHEN l ? 'changes' THEN 'changed' END,
+            (l ->> 'id')::uuid, (l ->> 'order')::bigint, CASE WHEN l ? 'changes' THEN now() ELSE (l ->> 'at')::timestamptz END
+         FROM room, jsonb_array_elements($9) l"
+    ),
+    ") SELECT id FROM room"
+);
+/// Those that the characters of the room $1 in the world $2 have of the people $3.
+const VOID_SUMMARIES_SQL: &str = void_summaries!(
+    "SELECT person, $2::text, member #>> '{character,slug}' FROM room_members, unnest($3::uuid[]) person WHERE room_id = $1"
+);
 const RENEW_HOST_SQL: &str = "
 WITH gone AS (
     DELETE FROM room_hosts
@@ -120,14 +134,28 @@ impl RoomStore for PostgresStore {
         members: &[&RoomMember],
         lines: &[RoomLine],
     ) -> PortResult<bool> {
-        let commit = commit(room, members, lines);
-        self.changed("can't store a room", commit).await
+        const WHAT: &str = "can't store a room";
+        if lines.iter().all(|line| line.changes.is_none()) {
+            return self.changed(WHAT, commit(room, members, lines)).await;
+        }
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let people = taken_back_from(&mut transaction, room, lines).await?;
+            let is_kept = transaction.run(commit(room, members, lines)).await? > 0;
+            if is_kept {
+                void_summaries_of(&mut transaction, room, &people).await?;
+            }
+            transaction.commit_if(is_kept).await?;
+            Ok(is_kept)
+        })
+        .await
     }
 
     async fn commit_rooms(&self, mut commits: Vec<RoomCommit>) -> PortResult<bool> {
         commits.sort_by_key(|one| one.room.id);
         self.with_transaction("can't store several rooms", |mut transaction| async move {
+            let mut taken_back = Vec::new();
             for one in &commits {
+                taken_back.push(taken_back_from(&mut transaction, &one.room, &one.lines).await?);
                 let members: Vec<_> = one.new_members().iter().collect();
                 if transaction
                     .run(commit(&one.room, &members, &one.lines))
@@ -137,8 +165,24 @@ impl RoomStore for PostgresStore {
                     return transaction.rollback().await.map(|()| false);
                 }
             }
+            // Only now, so that all rooms are locked before any memory.
+            for (one, people) in commits.iter().zip(&taken_back) {
+                void_summaries_of(&mut transaction, &one.room, people).await?;
+            }
             transaction.commit().await.map(|()| true)
         })
+        .await
+    }
+
+    async fn chat_to_room(&self, room: &Room, seen: SessionState) -> PortResult<bool> {
+        self.with_transaction(
+            "can't make a room of a chat",
+            |mut transaction| async move {
+                let is_made = chat_to_room::convert(&mut transaction, room, seen).await?;
+                transaction.commit_if(is_made).await?;
+                Ok(is_made)
+            },
+        )
         .await
     }
 
@@ -192,7 +236,7 @@ impl RoomStore for PostgresStore {
     }
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
-        let delete = query!("DELETE FROM rooms WHERE id = $1", id);
+        let delete = query!(room_deletion::DELETE_SQL, id);
         self.execute("can't delete a room", delete).await
     }
 
@@ -278,8 +322,40 @@ pub(super) async fn merge_seats(
     Ok(())
 }
 
+/// The accounts of those lines that take their stored words back.
+async fn taken_back_from(
+    connection: &mut TimedConnection,
+    room: &Room,
+    lines: &[RoomLine],
+) -> Result<Vec<Uuid>, Error> {
+    let mut people = Vec::new();
+    for line in lines {
+        if line.changes.is_none() {
+            continue;
+        }
+        let find = query!(LINE_SQL, room.id, line.id);
+        let before = connection.row(find, decode::<RoomLine>).await?;
+        if before.is_some_and(|before| is_taken_back(&before, line)) {
+            people.extend(line.account);
+        }
+    }
+    Ok(people)
+}
+
+async fn void_summaries_of(
+    connection: &mut TimedConnection,
+    room: &Room,
+    people: &[Uuid],
+) -> Result<(), Error> {
+    if !people.is_empty() {
+        let void = query!(VOID_SUMMARIES_SQL, room.id, &room.world, array(people));
+        connection.run(void).await?;
+    }
+    Ok(())
+}
+
 /// The statement gives one row if the room has the next revision, and otherwise writes nothing.
-fn commit<'q>(room: &Room, members: &[&RoomMember], lines: &[RoomLine]) -> Query<'q> {
+pub(super) fn commit<'q>(room: &Room, members: &[&RoomMember], lines: &[RoomLine]) -> Query<'q> {
     let new = lines.iter().filter(|line| line.changes.is_none());
     query!(
         COMMIT_SQL,

@@ -1,5 +1,6 @@
 //! Editing lines, branching off at them, and stopping answers.
 
+use super::consequences::{queue_deliveries, void_summaries};
 use crate::decode::{decode, decode_fields};
 use crate::parameter::{Query, query};
 use crate::store::PostgresStore;
@@ -15,19 +16,25 @@ const STATE_SQL: &str = "SELECT lines, changes, stops, stopped_after FROM sessio
 const STOP_SQL: &str = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = $1";
 /// Locks the session before its line, in the same order as deletion. $7 is the title derived from the retracted
 /// text, $8 the title derived from the new text.
-const REPLACE_SQL: &str = "
-WITH locked AS (SELECT id, owner, world, character FROM sessions WHERE id = $1 FOR NO KEY UPDATE),
+const REPLACE_SQL: &str = concat!(
+    "WITH locked AS (SELECT id, owner, world, character FROM sessions WHERE id = $1 FOR NO KEY UPDATE),
 replaced AS (
     UPDATE session_lines l SET content = $4, fallback = $5, changes = $6, revision = $3 FROM locked
-    WHERE l.session_id = locked.id AND l.id = $2 AND l.revision = $3 - 1 RETURNING locked.*),
-summaries AS (
-    UPDATE memories SET summary = '', pinned = '', pinned_for = '', through = since, revision = revision + 1
-    WHERE $7::text IS NOT NULL AND (owner, world, character) IN (SELECT owner, world, character FROM replaced))
+    WHERE l.session_id = locked.id AND l.id = $2 AND l.revision = $3 - 1 RETURNING locked.*, l.line_order),
+summaries AS (",
+    void_summaries!("SELECT owner, world, character FROM replaced WHERE $7::text IS NOT NULL"),
+    "), told AS (",
+    queue_deliveries!(
+        "SELECT id, false, world, 'line', CASE WHEN ($6::jsonb ->> 'deleted')::boolean THEN 'deleted' ELSE 'changed' END,
+            $2::uuid, line_order, now() FROM replaced"
+    ),
+    ")
 UPDATE sessions SET changes = changes + 1, title = CASE WHEN title = $7 THEN NULLIF($8, '') ELSE title END
-WHERE id IN (SELECT id FROM replaced)";
+WHERE id IN (SELECT id FROM replaced)"
+);
 /// Branching and taking back wait for each other on the row of the session's owner. So a new branch is either found
 /// among the holders of a line, or copies the line as it is afterwards.
-const LOCK_OWNER_SQL: &str =
+pub(super) const LOCK_OWNER_SQL: &str =
     "SELECT FROM accounts WHERE id = (SELECT owner FROM sessions WHERE id = $1) FOR NO KEY UPDATE";
 /// The owner's sessions that have this line or a copy of it, locked in id order.
 const HOLDERS_SQL: &str = "
@@ -48,9 +55,9 @@ const BRANCH_BYTES_SQL: &str = concat!(
 const BRANCH_SQL: &str = concat!(
     "WITH begun AS (
         INSERT INTO sessions (id, world, character, character_id, address, owner, username, title, status,
-            created_at, updated_at, ended_at, lease_until, branched_from, lines)
+            created_at, updated_at, ended_at, lease_until, branched_from, options, lines)
         SELECT $3, world, character, character_id, address, owner, username, title, 'CLOSED', $4, $4, $4, $4, $5,
-            (SELECT count(*)",
+            options, (SELECT count(*)",
     copied_lines!(),
     ") FROM sessions WHERE id = $1 ON CONFLICT (id) DO NOTHING RETURNING id)
     INSERT INTO session_lines (session_id, line_order, id, role, fallback, created_at, content)

@@ -1,5 +1,6 @@
 //! Chat sessions between people and characters.
 
+use super::consequences::{tell_of_deletion, void_summaries};
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_at, decode_fields};
 use crate::parameter::{Query, array, bind, query};
@@ -7,7 +8,7 @@ use crate::row::{count, envelope_data, first, ordinal, slug, strange, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::TalkOptions;
+use parlor_model::room::TalkChange;
 use parlor_model::session::character_id;
 use parlor_model::{ConversationId, LineChanges, MessageId, OutboxRow, Session, SessionLine};
 use parlor_ports::PortResult;
@@ -16,6 +17,7 @@ use parlor_ports::sessions::{
     AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
 };
 use sqlx::postgres::PgRow;
+use sqlx::types::Json;
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
@@ -23,15 +25,15 @@ use uuid::Uuid;
 macro_rules! session_columns {
     () => {
         "id, world, character, owner, username, title, status, lines, created_at, updated_at,
-         ended_at, place, COALESCE(address, character)"
+         ended_at, place, COALESCE(address, character), branched_from, options"
     };
 }
 const BEGIN_SQL: &str = "
 WITH account AS (SELECT FROM accounts WHERE id = $5 FOR KEY SHARE),
 begun AS (
     INSERT INTO sessions (id, world, character, character_id, owner, username, title, status, lines,
-        created_at, updated_at, ended_at, lease_until, address)
-    SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14 FROM account
+        created_at, updated_at, ended_at, lease_until, address, branched_from, options)
+    SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, NULLIF($15, '[]'::jsonb), $16 FROM account
     ON CONFLICT (id) DO NOTHING
 )
 SELECT EXISTS (SELECT FROM account)";
@@ -81,7 +83,7 @@ const APPEND_SQL: &str = "
 SELECT n, line_order, added, role, fallback, created_at, content
 FROM append_session_lines($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17,
     $18)";
-const LINES_SQL: &str = concat!(
+pub(super) const LINES_SQL: &str = concat!(
     "SELECT ",
     line_columns!(),
     " FROM session_lines l WHERE session_id = $1 AND line_order > $2 ORDER BY line_order LIMIT $3"
@@ -99,29 +101,39 @@ const SINCE_SQL: &str = concat!(
          WHERE session_id = u.session_id AND line_order > u.seen ORDER BY line_order LIMIT $3
      ) l ORDER BY l.session_id, l.line_order"
 );
-const RENAME_SQL: &str = "UPDATE sessions SET title = $3 WHERE id = $1 AND owner = $2";
-/// Also deletes the sessions' events, which contain message text: even those waiting in a paused world, and dead
-/// letters.
-macro_rules! delete_sessions {
+const CHANGE_SQL: &str = "
+UPDATE sessions SET title = COALESCE($3, title), options = COALESCE(options, '{}') || $4 WHERE id = $1 AND owner = $2";
+/// A `WITH` that removes sessions. Also deletes their events, which contain message text: even those waiting in a paused
+/// world, and dead letters.
+macro_rules! remove_sessions {
     ($which:literal) => {
         concat!(
             "WITH gone AS (DELETE FROM sessions WHERE ",
             $which,
-            " RETURNING id, owner, world, character, lines
-             ), summaries AS (
-                 UPDATE memories
-                 SET summary = '', pinned = '', pinned_for = '', through = since, revision = revision + 1
-                 WHERE (owner, world, character) IN (SELECT owner, world, character FROM gone WHERE lines > 0)
+            " RETURNING id, false AS in_room, owner, world, character, lines
              ), events AS (
                  DELETE FROM outbox o USING gone WHERE o.conversation_id = gone.id
              ), letters AS (
                  DELETE FROM dead_letters l USING gone
                  WHERE l.sendable #>> '{attributes,subject}' = gone.id::text
-             )
-             SELECT id FROM gone"
+             )"
         )
     };
 }
+macro_rules! delete_sessions {
+    ($which:literal) => {
+        concat!(
+            remove_sessions!($which),
+            ", summaries AS (",
+            void_summaries!("SELECT owner, world, character FROM gone WHERE lines > 0"),
+            "), ",
+            tell_of_deletion!(),
+            " SELECT id FROM gone"
+        )
+    };
+}
+/// For a session whose lines live on in a room.
+pub(super) const REMOVE_SQL: &str = concat!(remove_sessions!("id = $1"), " SELECT id FROM gone");
 const DELETE_SQL: &str = delete_sessions!("owner = $1 AND id = $2");
 pub(crate) const DELETE_ALL_SQL: &str = delete_sessions!("owner = $1");
 /// The index of the `place` column in [`session_columns`].
@@ -154,6 +166,8 @@ impl Sessions for PostgresStore {
             session.ended_at,
             lease_until,
             &session.address,
+            Json(&session.branched_from),
+            (!session.options.is_default()).then_some(Json(&session.options)),
         );
         self.one_row("can't begin a session", begin, first).await
     }
@@ -266,14 +280,14 @@ impl Sessions for PostgresStore {
             .await
     }
 
-    async fn rename_session(
+    async fn change_session(
         &self,
         id: ConversationId,
         owner: Uuid,
-        title: &str,
+        change: &TalkChange,
     ) -> PortResult<bool> {
-        let rename = query!(RENAME_SQL, id, owner, title);
-        self.changed("can't rename a session", rename).await
+        let change = query!(CHANGE_SQL, id, owner, change.title.as_deref(), Json(change));
+        self.changed("can't change a session", change).await
     }
 
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool> {
@@ -407,7 +421,7 @@ fn session(row: &PgRow) -> Result<Session, Error> {
         created_at: row.try_get(8)?,
         updated_at: row.try_get(9)?,
         ended_at: row.try_get(10)?,
-        branched_from: Vec::new(),
-        options: TalkOptions::default(),
+        branched_from: decode_at(row, 13)?,
+        options: decode_at(row, 14)?,
     })
 }

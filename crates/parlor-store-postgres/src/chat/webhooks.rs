@@ -1,4 +1,4 @@
-//! Webhooks and their pending deliveries. Triggers add the deliveries.
+//! Webhooks and their pending deliveries. Triggers and [`super::consequences`] add those.
 
 use crate::decode::{decode, decode_fields};
 use crate::parameter::{array, query};
@@ -18,7 +18,7 @@ WITH due AS (
     SELECT number FROM webhook_deliveries WHERE webhook = $1 AND due_at <= $2
     ORDER BY due_at, number LIMIT $4 FOR UPDATE SKIP LOCKED)
 UPDATE webhook_deliveries d SET due_at = $3, tries = tries + 1 FROM due WHERE d.number = due.number
-RETURNING d.number, kind, session_id, line_order, at, tries";
+RETURNING d.number, kind || COALESCE(' ' || change, ''), session_id, in_room, world, line_id, line_order, at, tries";
 const SETTLE_SQL: &str = "
 WITH ends AS (SELECT * FROM unnest($1::bigint[], $2::timestamptz[]) AS u (number, again)),
 done AS (DELETE FROM webhook_deliveries d USING ends WHERE d.number = ends.number AND again IS NULL)
@@ -26,7 +26,7 @@ UPDATE webhook_deliveries d SET due_at = again FROM ends WHERE d.number = ends.n
 
 decode_fields! {
     Webhook: id, url, secret, world;
-    WebhookDelivery: number, kind, session, order, at, tries;
+    WebhookDelivery: number, kind, talk, in_room, world, line, order, at, tries;
 }
 
 #[async_trait]

@@ -3,13 +3,17 @@
 pub(crate) mod accounts;
 pub(crate) mod belongings;
 pub(crate) mod catalogue;
+mod chat_to_room;
 mod check_ins;
+mod deliveries;
 mod guests;
 mod invitations;
 pub(crate) mod keys;
 mod memories;
 mod person_usage;
+mod room_deletion;
 mod rooms;
 mod session_edits;
 pub(crate) mod sessions;
+mod summaries;
 mod webhooks;

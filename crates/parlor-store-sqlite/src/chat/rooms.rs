@@ -1,5 +1,6 @@
 //! Rooms.
 
+use super::{chat_to_room, deliveries, room_deletion, summaries};
 use crate::codec::{first, text, to_json};
 use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
@@ -7,12 +8,14 @@ use crate::parameter::params;
 use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
+use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore, is_taken_back};
+use parlor_ports::session_edits::SessionState;
 use rusqlite::Connection;
 use std::ops::RangeInclusive;
 use uuid::Uuid;
@@ -70,6 +73,8 @@ const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?
      ON CONFLICT (room, id) DO UPDATE SET audience = ?5, line = ?7";
 const LINE: &str =
     "SELECT line FROM room_lines WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND id = ?2";
+const HAS_OTHER_NOTE: &str =
+    "SELECT 1 FROM rooms WHERE id = ?1 AND state ->> '$.options.note' NOT IN ('', ?2)";
 const REVISION: &str = "SELECT revision FROM rooms WHERE id = ?1";
 const FORGET_HOSTS: &str = "DELETE FROM room_hosts WHERE alive_until < ?1";
 const RENEW_HOST: &str =
@@ -101,12 +106,7 @@ impl RoomStore for SqliteStore {
         };
         let lines = lines.to_vec();
         self.write("store a room", move |tx| {
-            let is_kept = !has_any(tx.conn, room.id, &lines)?
-                && write(tx.conn, &room, &room.members, &lines)?;
-            if is_kept && lines.iter().any(|line| !line.changes.is_none()) {
-                tx.erase();
-            }
-            Ok(is_kept)
+            Ok(!has_any(tx.conn, room.id, &lines)? && commit(tx, &room, &room.members, &lines)?)
         })
         .await
     }
@@ -119,13 +119,18 @@ impl RoomStore for SqliteStore {
                     return Ok(false);
                 }
             }
-            for commit in &commits {
-                write(tx.conn, &commit.room, commit.new_members(), &commit.lines)?;
-                if commit.lines.iter().any(|line| !line.changes.is_none()) {
-                    tx.erase();
-                }
+            for one in &commits {
+                commit(tx, &one.room, one.new_members(), &one.lines)?;
             }
             Ok(true)
+        })
+        .await
+    }
+
+    async fn chat_to_room(&self, room: &Room, seen: SessionState) -> PortResult<bool> {
+        let room = room.clone();
+        self.write("make a room of a chat", move |tx| {
+            chat_to_room::convert(tx, &room, seen)
         })
         .await
     }
@@ -184,7 +189,7 @@ impl RoomStore for SqliteStore {
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
         self.write("delete a room", move |tx| {
-            tx.run("DELETE FROM rooms WHERE id = ?1", params![id])?;
+            room_deletion::delete(tx.conn, id)?;
             tx.erase();
             Ok(())
         })
@@ -225,7 +230,7 @@ pub(super) fn forget_titles_by(conn: &Connection, account: Uuid) -> Result<()> {
     for mut room in conn.rows(OF_OTHERS, params![account], decode::<Room>)? {
         if room.forget_title_by(account) {
             room.revision += 1;
-            write(conn, &room, &[], &[])?;
+            write_head(conn, &room, &[])?;
         }
     }
     Ok(())
@@ -238,7 +243,9 @@ pub(super) fn merge_seats(conn: &Connection, guest: Uuid, account: Uuid) -> Resu
             continue;
         };
         room.revision += 1;
-        write(conn, &room, &room.members, &[])?;
+        let Some(seq) = write_head(conn, &room, &room.members)? else {
+            continue;
+        };
         let mut filter = RoomLineFilter {
             heard_by: Some(merge.from),
             ..RoomLineFilter::first(room.id, PIECE_LINES).in_pieces()
@@ -247,9 +254,10 @@ pub(super) fn merge_seats(conn: &Connection, guest: Uuid, account: Uuid) -> Resu
             let mut lines = read_lines(conn, filter)?;
             let Some(last) = lines.last() else { break };
             filter.after = last.order;
-            lines.iter_mut().for_each(|line| merge.apply(line));
-            room.revision += 1;
-            write(conn, &room, &[], &lines)?;
+            for line in &mut lines {
+                merge.apply(line);
+                write_line(conn, seq, line)?;
+            }
         }
         conn.run(DROP_MEMBER, params![room.id, merge.from])?;
     }
@@ -296,13 +304,41 @@ fn has_any(conn: &Connection, room: ConversationId, lines: &[RoomLine]) -> Resul
     Ok(false)
 }
 
-/// Returns false and writes nothing unless the room has the next revision.
-fn write(
-    conn: &Connection,
+/// Writes a room with all that follows from its lines. Returns false and writes nothing unless it has the next revision.
+fn commit(
+    tx: &mut Tx<'_>,
     room: &Room,
     members: &[RoomMember],
     lines: &[RoomLine],
 ) -> Result<bool> {
+    let note = &room.state.options.note;
+    let replaces_note = lines.is_empty() && tx.exists(HAS_OTHER_NOTE, params![room.id, note])?;
+    let Some(seq) = write_head(tx.conn, room, members)? else {
+        return Ok(false);
+    };
+    if replaces_note {
+        tx.erase();
+    }
+    for line in lines {
+        if !line.changes.is_none() {
+            let before: Option<RoomLine> = tx.row(LINE, params![room.id, line.id], decode)?;
+            if before.is_some_and(|before| is_taken_back(&before, line)) {
+                tx.run(summaries::VOID_OF_PERSON, params![room.id, line.account])?;
+            }
+            tx.erase();
+        }
+        write_line(tx.conn, seq, line)?;
+    }
+    deliveries::of_room_lines(tx.conn, room, lines)?;
+    Ok(true)
+}
+
+/// Writes a room and these members, and returns its `seq`. Writes nothing unless the room has the next revision.
+pub(super) fn write_head(
+    conn: &Connection,
+    room: &Room,
+    members: &[RoomMember],
+) -> Result<Option<i64>> {
     let (id, revision, at) = (room.id, room.revision, room.updated_at);
     let state = to_json(&room.state);
     let seq: Option<i64> = if revision == 1 {
@@ -313,24 +349,25 @@ fn write(
         conn.row(CHANGE, params![id, revision, at, state], first)?
     };
     let Some(seq) = seq else {
-        return Ok(false);
+        return Ok(None);
     };
     for member in members {
         let values = params![seq, member.seat, member.account, to_json(member)];
         conn.run(KEEP_MEMBER, values)?;
     }
-    for line in lines {
-        let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
-        let values = params![
-            seq,
-            line.order,
-            line.id,
-            line.account,
-            format!(" {} ", seats.join(" ")),
-            line.passes_on.is_some(),
-            to_json(line),
-        ];
-        conn.run(ADD_LINE, values)?;
-    }
-    Ok(true)
+    Ok(Some(seq))
+}
+
+pub(super) fn write_line(conn: &Connection, room_seq: i64, line: &RoomLine) -> Result<()> {
+    let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
+    let values = params![
+        room_seq,
+        line.order,
+        line.id,
+        line.account,
+        format!(" {} ", seats.join(" ")),
+        line.passes_on.is_some(),
+        to_json(line),
+    ];
+    conn.run(ADD_LINE, values).map(drop)
 }

@@ -1,6 +1,6 @@
 //! Editing lines, branching off at them, and stopping answers.
 
-use super::sessions::FORGET_SUMMARY;
+use super::{deliveries, summaries};
 use crate::codec::{first, to_json};
 use crate::decode::{decode, decode_fields};
 use crate::fault::Result;
@@ -44,8 +44,9 @@ const BRANCH_BYTES: &str = concat!(
 );
 const BEGIN_BRANCH: &str = concat!(
     "INSERT INTO sessions (id, world, character, address, owner, username, title, status, created_at, updated_at,
-         ended_at, lease_until, branched_from, lines)
-     SELECT ?3, world, character, address, owner, username, title, ?4, ?5, ?5, ?5, ?5, ?6, (SELECT count(*)",
+         ended_at, lease_until, branched_from, options, lines)
+     SELECT ?3, world, character, address, owner, username, title, ?4, ?5, ?5, ?5, ?5, ?6, options,
+         (SELECT count(*)",
     copied_lines!(),
     ") FROM sessions WHERE id = ?1 ON CONFLICT (id) DO NOTHING RETURNING seq"
 );
@@ -152,8 +153,9 @@ fn replace(tx: &mut Tx<'_>, replacement: &LineReplacement) -> Result<bool> {
     };
     let title = taken_back.as_deref().map(title_of);
     tx.run(COUNT_CHANGE, params![seq, title, title_of(&line.text)])?;
+    deliveries::of_chat_line(tx.conn, *session, line)?;
     if taken_back.is_some() {
-        tx.run(FORGET_SUMMARY, params![seq])?;
+        tx.run(summaries::VOID_OF_CHAT, params![seq])?;
         tx.erase();
     }
     Ok(true)

@@ -1,9 +1,10 @@
 //! Chat sessions between people and characters.
 
-use crate::codec::{self, first};
+use super::{deliveries, summaries};
+use crate::codec::{self, first, to_json};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
-use crate::decode::{decode, decode_fields};
+use crate::decode::{decode, decode_at, decode_fields};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::query::query;
@@ -12,25 +13,26 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::TalkOptions;
+use parlor_model::room::TalkChange;
 use parlor_model::{ConversationId, MessageId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::sessions::{
     AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
 };
-use rusqlite::{OptionalExtension, Row};
+use rusqlite::{Connection, OptionalExtension, Row};
 use uuid::Uuid;
 
 const HAS_ACCOUNT: &str = "SELECT EXISTS (SELECT 1 FROM accounts WHERE id = ?1)";
 const BEGIN: &str = "INSERT INTO sessions (id, world, character, owner, username, title, status, \
-     lines, created_at, updated_at, ended_at, lease_until, address) \
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) ON CONFLICT (id) DO NOTHING";
+     lines, created_at, updated_at, ended_at, lease_until, address, branched_from, options) \
+     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, nullif(?14, '[]'), ?15) \
+     ON CONFLICT (id) DO NOTHING";
 /// The columns that [`session`] reads.
 macro_rules! session_columns {
     () => {
         "id, world, character, owner, username, title, status, lines, created_at, updated_at, \
-         ended_at, seq, ifnull(address, character)"
+         ended_at, seq, ifnull(address, character), branched_from, options"
     };
 }
 const RESUME: &str = concat!(
@@ -63,20 +65,18 @@ const ADD_LINE: &str = "INSERT INTO session_lines (session, ord, id, role, fallb
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
 const COUNT_LINE: &str = "UPDATE sessions SET lines = ?2, updated_at = max(updated_at, ?3), \
      title = ifnull(title, ?4) WHERE seq = ?1";
-const LINES: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes \
+pub(super) const LINES: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes \
      FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq \
      WHERE s.id = ?1 AND l.ord > ?2 ORDER BY l.ord LIMIT ?3";
 const ONE_LINE: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes \
      FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq \
      WHERE s.id = ?1 AND l.id = ?2";
-const RENAME: &str = "UPDATE sessions SET title = ?3 WHERE id = ?1 AND owner = ?2";
+const CHANGE: &str = "UPDATE sessions SET title = ifnull(?3, title), \
+     options = json_patch(ifnull(options, '{}'), ?4) WHERE id = ?1 AND owner = ?2";
+const HAS_OTHER_NOTE: &str =
+    "SELECT 1 FROM sessions WHERE id = ?1 AND owner = ?2 AND options ->> 'note' NOT IN ('', ?3)";
 const OWNED: &str = "SELECT seq, id FROM sessions WHERE owner = ?1 AND (?2 IS NULL OR id = ?2)";
 const FORGET_LINES: &str = "DELETE FROM session_lines WHERE session = ?1";
-/// The summary may mention the retracted text, and so may a summary that is being written right now.
-pub(super) const FORGET_SUMMARY: &str = "UPDATE memories \
-     SET summary = '', pinned = '', pinned_for = '', through = since, revision = revision + 1 \
-     WHERE (owner, world, character) IN \
-     (SELECT owner, world, character FROM sessions WHERE seq = ?1 AND lines > 0)";
 const FORGET: &str = "DELETE FROM sessions WHERE seq = ?1";
 /// Also deletes the sessions' events, which contain message text: even those waiting in a paused world, and dead
 /// letters.
@@ -105,6 +105,8 @@ impl Sessions for SqliteStore {
             if !tx.one_row(HAS_ACCOUNT, params![session.owner], first::<bool>)? {
                 return Ok(false);
             }
+            let options = &session.options;
+            let options = (!options.is_default()).then(|| to_json(options));
             let values = params![
                 session.id,
                 session.world,
@@ -119,6 +121,8 @@ impl Sessions for SqliteStore {
                 session.ended_at,
                 lease_until,
                 session.address,
+                to_json(&session.branched_from),
+                options,
             ];
             tx.run(BEGIN, values)?;
             Ok(true)
@@ -232,14 +236,23 @@ impl Sessions for SqliteStore {
         .await
     }
 
-    async fn rename_session(
+    async fn change_session(
         &self,
         id: ConversationId,
         owner: Uuid,
-        title: &str,
+        change: &TalkChange,
     ) -> PortResult<bool> {
-        let rename = query!(RENAME, id, owner, title);
-        self.changed("rename a session", rename).await
+        let change = change.clone();
+        self.write("change a session", move |tx| {
+            if let Some(note) = &change.note
+                && tx.exists(HAS_OTHER_NOTE, params![id, owner, note])?
+            {
+                tx.erase();
+            }
+            let values = params![id, owner, change.title, to_json(&change)];
+            Ok(tx.run(CHANGE, values)? > 0)
+        })
+        .await
     }
 
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool> {
@@ -294,16 +307,32 @@ pub(crate) fn delete(
     if found.is_empty() {
         return Ok(Vec::new());
     }
-    for events in FORGET_EVENTS {
-        tx.run(events, values)?;
+    forget_events(tx.conn, owner, only)?;
+    for (seq, id) in &found {
+        tx.run(summaries::VOID_OF_CHAT, params![seq])?;
+        deliveries::of_deletion(tx.conn, *id)?;
+        remove(tx, *seq)?;
     }
-    for (seq, _) in &found {
-        tx.run(FORGET_SUMMARY, params![seq])?;
-        tx.run(FORGET_LINES, params![seq])?;
-        tx.run(FORGET, params![seq])?;
-    }
-    tx.erase();
     Ok(found.into_iter().map(|(_, id)| id).collect())
+}
+
+pub(super) fn forget_events(
+    conn: &Connection,
+    owner: Uuid,
+    only: Option<ConversationId>,
+) -> Result<()> {
+    for events in FORGET_EVENTS {
+        conn.run(events, params![owner, only])?;
+    }
+    Ok(())
+}
+
+/// Erases a session's row and its lines.
+pub(super) fn remove(tx: &mut Tx<'_>, seq: i64) -> Result<()> {
+    tx.run(FORGET_LINES, params![seq])?;
+    tx.run(FORGET, params![seq])?;
+    tx.erase();
+    Ok(())
 }
 
 fn session(row: &Row<'_>) -> rusqlite::Result<Session> {
@@ -320,7 +349,7 @@ fn session(row: &Row<'_>) -> rusqlite::Result<Session> {
         created_at: codec::time(row, 8)?,
         updated_at: codec::time(row, 9)?,
         ended_at: codec::optional_time(row, 10)?,
-        branched_from: Vec::new(),
-        options: TalkOptions::default(),
+        branched_from: decode_at(row, 13)?,
+        options: decode_at(row, 14)?,
     })
 }

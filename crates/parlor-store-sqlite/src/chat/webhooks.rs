@@ -1,4 +1,4 @@
-//! Webhooks and their pending deliveries. Triggers add the deliveries.
+//! Webhooks and their pending deliveries. Triggers and [`super::deliveries`] add those.
 
 use crate::decode::{decode, decode_fields};
 use crate::parameter::params;
@@ -17,13 +17,13 @@ const REMOVE: &str = "DELETE FROM webhooks WHERE id = ?1";
 const TAKE: &str = "UPDATE webhook_deliveries SET due_at = ?3, tries = tries + 1 WHERE number IN
      (SELECT number FROM webhook_deliveries WHERE webhook = ?1 AND due_at <= ?2
       ORDER BY due_at, number LIMIT ?4)
-     RETURNING number, kind, session, ord, at, tries";
+     RETURNING number, kind || ifnull(' ' || change, ''), session, in_room, world, line_id, ord, at, tries";
 const POSTPONE: &str = "UPDATE webhook_deliveries SET due_at = ?2 WHERE number = ?1";
 const DONE: &str = "DELETE FROM webhook_deliveries WHERE number = ?1 AND ?2 IS NULL";
 
 decode_fields! {
     Webhook: id, url, secret, world;
-    WebhookDelivery: number, kind, session, order, at, tries;
+    WebhookDelivery: number, kind, talk, in_room, world, line, order, at, tries;
 }
 
 #[async_trait]

@@ -14,7 +14,7 @@ use parlor_ports::webhooks::{Webhook, WebhookKind};
 use std::sync::Arc;
 use uuid::Uuid;
 
-fn anns() -> Acquaintance {
+pub(super) fn anns() -> Acquaintance {
     Acquaintance {
         owner: ann(),
         world: slug("companions"),
@@ -143,7 +143,7 @@ pub async fn an_invitation_is_taken_once(store: Arc<dyn Store>) {
     );
 }
 
-/// A delivery repeats until settled, goes to one taker at a time, and is deleted with its session.
+/// A delivery repeats until settled, goes to one taker at a time, and gives way to the deletion of its session.
 pub async fn a_webhook_has_a_delivery_for_each_line_of_its_world(store: Arc<dyn Store>) {
     let hook = |n, world| Webhook {
         id: Uuid::from_u128(n),
@@ -185,5 +185,6 @@ pub async fn a_webhook_has_a_delivery_for_each_line_of_its_world(store: Arc<dyn 
         [(WebhookKind::Mood, 2)]
     );
     assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
-    assert_eq!(take(1, 99).await, []);
+    let left = take(1, 99).await.into_iter().map(|one| one.kind);
+    assert_eq!(Vec::from_iter(left), [WebhookKind::Deletion]);
 }

@@ -38,6 +38,7 @@ mod room_memory;
 mod rooms;
 mod sessions;
 mod shared;
+mod talks;
 mod travel;
 mod upkeep;
 mod usage;
@@ -69,6 +70,7 @@ pub use room_memory::*;
 pub use rooms::*;
 pub use sessions::*;
 pub use shared::*;
+pub use talks::*;
 pub use travel::*;
 pub use upkeep::*;
 pub use usage::*;
@@ -214,6 +216,10 @@ macro_rules! store_conformance {
             a_guest_says_ten_lines_and_becomes_an_account
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
+            a_session_keeps_its_options_and_so_does_its_branch
+            a_chat_becomes_a_room_once_with_all_its_lines
+            a_summary_is_voided_by_what_is_taken_back_in_a_room
+            a_webhook_has_deliveries_for_rooms_and_for_changes
             reservations_at_once_stay_within_a_persons_budget
             a_persons_tokens_add_up_with_their_parts
             a_conversation_is_paid_by_who_started_it_first

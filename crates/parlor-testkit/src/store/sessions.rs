@@ -3,7 +3,7 @@
 use super::accounts::made;
 use super::fixture::{in_seconds, slug};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::room::TalkOptions;
+use parlor_model::room::{TalkChange, TalkOptions};
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
@@ -384,8 +384,18 @@ pub async fn sessions_of_a_person_are_listed(store: Arc<dyn Store>) {
 /// Only the owner can rename a session, and a title that they set is kept.
 pub async fn a_session_is_renamed_by_its_owner(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
-    assert_eq!(store.rename_session(id(1), ben(), "his").await, Ok(false));
-    assert_eq!(store.rename_session(id(1), ann(), "hers").await, Ok(true));
+    let title = |title: &str| TalkChange {
+        title: Some(title.to_owned()),
+        ..TalkChange::default()
+    };
+    assert_eq!(
+        store.change_session(id(1), ben(), &title("his")).await,
+        Ok(false)
+    );
+    assert_eq!(
+        store.change_session(id(1), ann(), &title("hers")).await,
+        Ok(true)
+    );
     append(&store, vec![new_line(1, 1)]).await;
     let title = found(&store, 1).await.expect("it is there").title;
     assert_eq!(title.as_deref(), Some("hers"));

@@ -16,7 +16,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::recallable::is_recallable;
-use parlor_model::room::{Room, TalkOptions};
+use parlor_model::room::{Room, TalkSetup};
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -165,6 +165,7 @@ impl ChatService {
         join: &JoinRequest,
         address: Slug,
         id: ConversationId,
+        setup: TalkSetup,
     ) -> Result<Session, ChatError> {
         let span = RootSpan::begin(&self.parts.runner);
         let now = self.parts.runner.clock().now();
@@ -175,14 +176,14 @@ impl ChatService {
             address,
             owner: join.visitor.account,
             username: join.visitor.username.clone(),
-            title: None,
+            title: setup.title,
             status: ConversationStatus::Active,
             lines: 0,
             created_at: now,
             updated_at: now,
             ended_at: None,
             branched_from: Vec::new(),
-            options: TalkOptions::default(),
+            options: setup.options,
         };
         let begun = self.store().begin_session(&session, self.lease_until());
         if !begun.await? {
@@ -272,12 +273,12 @@ impl Chat for ChatService {
             .as_ref()
             .and_then(|world| partner(world, &join.character, account))
             .ok_or_else(|| ChatError::UnknownCharacter(join.character.to_string()))?;
-        if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(_)) {
+        if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(..)) {
             guests::admit(&self.parts.runner, account, &join.world, None).await?;
         }
         let (session, missed, waits) = match join.choice {
-            SessionChoice::New(id) => {
-                let begun = self.begin(&join, me.address().clone(), id);
+            SessionChoice::New(id, ref setup) => {
+                let begun = self.begin(&join, me.address().clone(), id, setup.clone());
                 (begun.await?, Vec::new(), false)
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,

@@ -108,6 +108,8 @@ impl RoomHost {
                 title: before.title,
                 titled_by: source.title_giver(),
                 branched_from: lineage.branched_from,
+                options: source.options_for(account),
+                confided_through: before.confided_through.min(last.order),
                 place: before.place,
                 topic: before.topic,
                 joined_in: before.joined_in,

@@ -43,7 +43,11 @@ impl RoomApi for RoomService {
         let names = new.characters.iter().map(|(_, name)| name.as_str());
         let names: Vec<_> = names.collect();
         let state = RoomState {
-            title: new.title.unwrap_or_else(|| title_of(&names.join(", "))),
+            options: new.setup.options,
+            title: new
+                .setup
+                .title
+                .unwrap_or_else(|| title_of(&names.join(", "))),
             invitation: Some(digest(&code)),
             ..RoomState::default()
         };
@@ -371,6 +375,10 @@ impl RoomHost {
             RoomCommand::RevokeInvitation => {
                 owned(room, account)?;
                 room.state.invitation = None;
+            }
+            RoomCommand::Change(change) => {
+                owned(room, account)?;
+                room.apply(change);
             }
         }
         Ok(())

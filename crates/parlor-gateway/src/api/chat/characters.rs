@@ -53,6 +53,8 @@ pub(crate) struct GalleryCharacter {
     /// What they say first, to the caller; null if they wait to be spoken to.
     #[schema(required = true)]
     greeting: Option<String>,
+    /// All that a talk with them can open with.
+    greetings: Vec<NumberedGreeting>,
     /// Who may see and talk with them: `public`, `unlisted` or `private`.
     #[schema(value_type = String, example = "public")]
     visibility: Visibility,
@@ -67,6 +69,15 @@ pub(crate) struct GalleryCharacter {
     /// Who they are, for a language model, as the owner wrote it; only for the owner.
     #[serde(skip_serializing_if = "Option::is_none")]
     system_prompt: Option<String>,
+}
+
+/// One of the greetings of a character's card.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+pub(crate) struct NumberedGreeting {
+    /// Pass it as a talk's `greeting`; 0 is the card's first message.
+    number: usize,
+    /// The words, to the caller.
+    text: String,
 }
 
 /// One page of characters.
@@ -85,6 +96,8 @@ impl GalleryCharacter {
     fn seen_by(person: Option<&Person>, world: &World, character: &Character) -> Self {
         let own = person.is_some_and(|person| Viewer::from(person.clone()).owns(character));
         let name = person.and_then(|person| person.name.as_deref());
+        let greeted = [name.unwrap_or(NAMELESS).into()];
+        let greetings = character.greetings(&greeted).into_iter();
         let own_card = character.card.as_ref().filter(|_| own);
         let id = character_id(&world.name, &character.slug);
         Self {
@@ -94,7 +107,10 @@ impl GalleryCharacter {
             world: world.name.to_string(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
-            greeting: character.first_words(&[name.unwrap_or(NAMELESS).into()]),
+            greeting: character.first_words(&greeted),
+            greetings: greetings
+                .map(|(number, text)| NumberedGreeting { number, text })
+                .collect(),
             visibility: character.visibility,
             style: character.style,
             own,

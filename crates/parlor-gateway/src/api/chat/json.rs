@@ -1,7 +1,9 @@
 //! JSON types for sessions and their lines.
 
+use crate::api::talk::options::TalkOptionsShape;
 use chrono::{DateTime, Utc};
 use parlor_model::crisis::HelpThrottle;
+use parlor_model::nameless::NAMELESS;
 use parlor_model::session::character_id;
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SessionLine, SpeakerRole};
@@ -38,9 +40,8 @@ pub(crate) struct SessionShape {
     /// When it was closed; null while it is active.
     #[schema(required = true)]
     ended_at: Option<DateTime<Utc>>,
-    /// The character's first words, which come before line 1; only in the response that begins the talk.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) greeting: Option<String>,
+    #[serde(flatten)]
+    options: TalkOptionsShape,
     /// What was said last; only in lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -148,12 +149,15 @@ impl From<SessionLine> for LineShape {
 }
 
 impl SessionShape {
-    pub(super) fn of(session: Session, worlds: &Worlds) -> Self {
+    /// `person` is the name by which its owner is greeted.
+    pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
         let world = worlds.get(&session.world);
         let me = world.as_ref().and_then(|world| {
             let me = world.character(&session.character)?;
             me.is_for(Some(session.owner)).then_some(me)
         });
+        let greeted = [person.unwrap_or(NAMELESS).into()];
+        let greeting = me.and_then(|me| me.greeting(session.options.greeting, &greeted));
         Self {
             id: session.id.0,
             character_id: character_id(&session.world, &session.character),
@@ -166,7 +170,7 @@ impl SessionShape {
             created_at: session.created_at,
             updated_at: session.updated_at,
             ended_at: session.ended_at,
-            greeting: None,
+            options: TalkOptionsShape::new(session.options, greeting),
             last: None,
         }
     }

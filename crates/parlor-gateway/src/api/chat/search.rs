@@ -165,7 +165,7 @@ impl TalkSearch<'_> {
     }
 
     async fn in_chat(&mut self, chat: &Session) -> Result<(), Problem> {
-        let shape = SessionShape::of(chat.clone(), &self.app.worlds);
+        let shape = SessionShape::of(chat.clone(), &self.app.worlds, None);
         let (mut through, mut at) = (chat.lines, chat.updated_at);
         while through > 0 && !self.is_over(at) {
             let after = through.saturating_sub(LINES_AT_ONCE);

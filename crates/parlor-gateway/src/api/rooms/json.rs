@@ -1,9 +1,11 @@
 //! Rooms as their members see them.
 
 use crate::api::chat::json::LastWords;
+use crate::api::talk::options::TalkOptionsShape;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomMember, SeatNumber};
 use parlor_model::{Name, SpeakerRole};
+use parlor_ports::worlds::Worlds;
 use serde::Serialize;
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -34,6 +36,8 @@ pub(crate) struct RoomShape {
     created_at: DateTime<Utc>,
     /// When something was last said in it.
     updated_at: DateTime<Utc>,
+    #[serde(flatten)]
+    options: TalkOptionsShape,
     /// The code of a new invitation. It is shown only this once.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -49,7 +53,8 @@ pub(crate) struct RoomShape {
 }
 
 impl RoomShape {
-    pub(crate) fn of(room: &Room, account: Uuid) -> Self {
+    pub(crate) fn of(room: &Room, account: Uuid, worlds: &Worlds) -> Self {
+        let world = worlds.get(&room.world);
         Self {
             id: room.id.0,
             world: room.world.to_string(),
@@ -62,6 +67,7 @@ impl RoomShape {
             members: RoomMemberShape::all(room),
             created_at: room.created_at,
             updated_at: room.updated_at,
+            options: TalkOptionsShape::of_room(room, account, world.as_deref()),
             invite: None,
             link: None,
             last: None,
@@ -81,6 +87,7 @@ impl RoomShape {
         Self {
             members: Vec::new(),
             has_invitation: false,
+            options: TalkOptionsShape::default(),
             updated_at: self.created_at,
             ..self
         }

@@ -113,7 +113,7 @@ pub(crate) async fn branch_room(
     path: LinePath,
 ) -> Result<(StatusCode, Json<RoomShape>), Problem> {
     let branch = match command(&app, &person, path, RoomLineCommand::Branch).await? {
-        RoomLineResult::Branched(room) => RoomShape::of(&room, person.account.0),
+        RoomLineResult::Branched(room) => RoomShape::of(&room, person.account.0, &app.worlds),
         _ => return Err(Problem::internal()),
     };
     Ok((StatusCode::CREATED, Json(branch)))

@@ -77,7 +77,7 @@ pub(crate) async fn accept_room_invitation(
 ) -> Result<Json<RoomShape>, Problem> {
     let (rooms, visitor) = (app.rooms()?, app.visitor(&person).await?);
     let room = rooms.accept(&visitor, &invitation.invite).await?;
-    Ok(Json(RoomShape::of(&room, person.account.0)))
+    Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }
 
 /// Make a new invitation
@@ -97,7 +97,7 @@ pub(crate) async fn renew_room_invitation(
     Id(id): Id<ConversationId>,
 ) -> Result<Json<RoomShape>, Problem> {
     let (room, code) = app.rooms()?.invite(person.account.0, id).await?;
-    let shape = RoomShape::of(&room, person.account.0);
+    let shape = RoomShape::of(&room, person.account.0, &app.worlds);
     Ok(Json(shape.with_invitation(code)))
 }
 
@@ -160,7 +160,7 @@ pub(crate) async fn bring_character(
     let (character, name) = found.pop().ok_or(unknown)?;
     let bring = RoomCommand::Bring(character, name);
     let room = app.rooms()?.command(account.0, id, bring).await?;
-    Ok(Json(RoomShape::of(&room, account.0)))
+    Ok(Json(RoomShape::of(&room, account.0, &app.worlds)))
 }
 
 /// Whether somebody is at the table.
@@ -189,7 +189,7 @@ pub(crate) async fn set_member_present(
     let command = RoomCommand::SetPresent(Some(seat), presence.present);
     let (rooms, id) = (app.rooms()?, parse_id(&id)?);
     let room = rooms.command(person.account.0, id, command).await?;
-    Ok(Json(RoomShape::of(&room, person.account.0)))
+    Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }
 
 /// Remove a member, or give up your seat

@@ -9,6 +9,7 @@ mod planner;
 
 use super::limit;
 use crate::api::chat::json::LastWords;
+use crate::api::talk::options::TalkWish;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::IdErrors;
@@ -22,7 +23,7 @@ use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::room::Room;
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_ports::rooms::{ROOMS_LISTED_MAX, RoomCommand};
 use planner::{RoomPlanner, RoomRequest};
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -41,7 +42,7 @@ const WITH_LAST_WORDS: usize = 50;
         (status = 404,
             description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`"),
         (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
-        (status = 422, description = "`invalid_room`, `invalid_title`"),
+        (status = 422, description = "`invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note`"),
         (status = 429, description = "`too_fast`"),
     ))]
 pub(crate) async fn make_room(
@@ -57,7 +58,7 @@ pub(crate) async fn make_room(
     };
     let rooms = app.rooms()?;
     let (room, code) = rooms.create(&visitor, planner.plan(request).await?).await?;
-    let shape = RoomShape::of(&room, visitor.account).with_invitation(code);
+    let shape = RoomShape::of(&room, visitor.account, &app.worlds).with_invitation(code);
     Ok((StatusCode::CREATED, Json(shape)))
 }
 
@@ -75,7 +76,7 @@ pub(crate) async fn list_rooms(
         let Some(seat) = room.seat_of(account) else {
             continue;
         };
-        let mut shape = RoomShape::of(room, account);
+        let mut shape = RoomShape::of(room, account, &app.worlds);
         if items.len() < WITH_LAST_WORDS {
             let latest = RoomLineFilter::latest_of(room.id, seat, LastWords::AMONG);
             let lines = store.room_lines(latest).await?;
@@ -102,7 +103,33 @@ pub(crate) async fn read_room(
     Id(id): Id<ConversationId>,
 ) -> Result<Json<RoomShape>, Problem> {
     let room = app.room(&person, id).await?;
-    Ok(Json(RoomShape::of(&room, person.account.0)))
+    Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
+}
+
+/// Rename a room that you made, or change its greeting or its note
+#[utoipa::path(patch, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    request_body(content = TalkWish),
+    responses(
+        (status = 200, body = RoomShape),
+        (status = 403, description = "`not_owner`"),
+        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
+        (status = 429, description = "`too_fast`"),
+        IdErrors,
+    ))]
+pub(crate) async fn change_room(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+    JsonBody(wish): JsonBody<TalkWish>,
+) -> Result<Json<RoomShape>, Problem> {
+    let room = app.room(&person, id).await?;
+    let world = app.worlds.get(&room.world);
+    let greeter = world.as_ref().and_then(|world| room.greeter(world));
+    let change = RoomCommand::Change(wish.change(greeter.map(|(_, me)| me))?);
+    let room = app.rooms()?.command(person.account.0, id, change).await?;
+    Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }
 
 /// Delete a room that you made

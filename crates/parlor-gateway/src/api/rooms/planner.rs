@@ -1,14 +1,12 @@
 //! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
 
 use crate::access::Viewer;
-use crate::api::trimmed;
+use crate::api::talk::options::TalkWish;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
-use parlor_model::room::RoomCharacter;
-use parlor_model::session::TITLE_CHARS_MAX;
-use parlor_model::text::without_invisible;
+use parlor_model::room::{RoomCharacter, TalkSetup};
 use parlor_model::{
     AccountId, Character, Companion, Conversation, ConversationId, Message, MessageKind, MoveState,
     Name, Place, World,
@@ -44,6 +42,13 @@ pub(crate) struct RoomRequest {
     /// The title shown in lists. Defaults to the names of the characters.
     #[schema(max_length = 80)]
     title: Option<String>,
+    /// The `number` of one of the `greetings` of the first character. Defaults to 0.
+    greeting: Option<usize>,
+    /// An author's note, which a language model is given with every line.
+    #[schema(max_length = 2000)]
+    note: Option<String>,
+    /// True: begin without what the characters know from other talks. Nothing is erased.
+    blank: Option<bool>,
 }
 
 /// Finds the characters that a person may share a room with.
@@ -55,7 +60,6 @@ pub(super) struct RoomPlanner<'a> {
 
 impl RoomPlanner<'_> {
     pub(super) async fn plan(&self, request: RoomRequest) -> Result<NewRoom, Problem> {
-        let title = title(request.title.as_deref())?;
         let worlds = self.worlds(request.world.as_deref())?;
         let mut room = match (request.characters, request.conversation, request.place) {
             (Some(wanted), None, None) if !wanted.is_empty() => {
@@ -68,8 +72,27 @@ impl RoomPlanner<'_> {
                 return Err(Problem::refused("invalid_room", detail).with("field", "characters"));
             }
         };
-        room.title = title.or(room.title);
+        let wish = TalkWish {
+            title: request.title,
+            greeting: request.greeting,
+            note: request.note,
+        };
+        let setup = wish.setup(self.greeter(&room).as_deref(), request.blank)?;
+        room.setup = TalkSetup {
+            title: setup.title.or(room.setup.title),
+            ..setup
+        };
         Ok(room)
+    }
+
+    /// Who [`parlor_model::room::Room::greeter`] will be.
+    fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
+        let (first, _) = room.characters.first().filter(|_| room.joined.is_none())?;
+        self.app
+            .worlds
+            .get(&room.world)?
+            .character(&first.slug)
+            .cloned()
     }
 
     /// The world with this name, or all worlds that have rooms.
@@ -102,7 +125,7 @@ impl RoomPlanner<'_> {
                 characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
                 return Ok(NewRoom {
                     world: world.name.clone(),
-                    title: None,
+                    setup: TalkSetup::default(),
                     characters,
                     joined: None,
                 });
@@ -259,22 +282,13 @@ fn joined(
     }
     Ok(NewRoom {
         world: world.name.clone(),
-        title: talk.place.clone(),
+        setup: TalkSetup {
+            title: talk.place.clone(),
+            ..TalkSetup::default()
+        },
         characters,
         joined: Some(talk),
     })
-}
-
-fn title(title: Option<&str>) -> Result<Option<String>, Problem> {
-    let title = title.map(without_invisible);
-    let title = trimmed(title.as_deref());
-    let is_wrong = |t: &str| t.chars().count() > TITLE_CHARS_MAX || t.contains(char::is_control);
-    if title.is_some_and(is_wrong) {
-        let detail =
-            format!("'title' must be one line of at most {TITLE_CHARS_MAX} characters: shorten it");
-        return Err(Problem::refused("invalid_title", detail).with("field", "title"));
-    }
-    Ok(title.map(str::to_owned))
 }
 
 fn rooms_of(world: &World) -> Result<Rooms, RoomError> {

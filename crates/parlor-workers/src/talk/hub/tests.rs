@@ -5,6 +5,7 @@ use super::*;
 use crate::chat::source::{EARLY_MAX, FoundChat};
 use crate::chat::{ChatHub, ChatOptions};
 use chrono::DateTime;
+use parlor_model::room::TalkSetup;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber, TalkOptions};
 use parlor_model::{
     AnswerState, ConversationStatus, LineChanges, MessageId, Session, SessionLine, Slug,
@@ -66,7 +67,7 @@ fn join(hub: &ChatHub, found: FoundChat) -> (TalkSlot, Receiver<TalkUpdate>) {
         },
         world: found.session.world.clone(),
         character: found.session.character.clone(),
-        choice: SessionChoice::New(TALK),
+        choice: SessionChoice::New(TALK, TalkSetup::default()),
         pieces: false,
     };
     let (joined, _) = hub.subscribe(permit(hub), &request, found);

@@ -36,7 +36,7 @@ pub(crate) async fn sessions_of(
     let (account, _) = found.ok_or_else(|| {
         Problem::not_found("unknown_account", "there is no account with this username")
     })?;
-    let list = sessions_page(&app, account.id.0, &query).await?;
+    let list = sessions_page(&app, account.id.0, account.called().as_deref(), &query).await?;
     tracing::warn!(admin = %admin.account, account = %account.id,
         "an administrator looked at somebody's list of sessions");
     Ok(Json(list))

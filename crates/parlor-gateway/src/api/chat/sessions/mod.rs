@@ -3,8 +3,9 @@
 pub(crate) mod admin;
 
 use super::json::{LastWords, LineList, SessionList, SessionShape, with_help};
+use crate::api::talk::options::TalkWish;
 use crate::api::{cursor, limit};
-use crate::auth::Person;
+use crate::auth::{NamedPerson, Person};
 use crate::extract::{Id, JsonBody, Query};
 use crate::json::List;
 use crate::openapi::errors::IdErrors;
@@ -13,12 +14,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use parlor_model::session::TITLE_CHARS_MAX;
-use parlor_model::text::without_invisible;
 use parlor_model::{ConversationId, Session};
 use parlor_ports::sessions::SessionFilter;
 use serde::Deserialize;
-use utoipa::{IntoParams, ToSchema};
+use std::sync::Arc;
+use utoipa::IntoParams;
 use uuid::Uuid;
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
@@ -36,11 +36,11 @@ pub(crate) struct ListQuery {
 #[utoipa::path(get, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(ListQuery),
     responses((status = 200, body = SessionList)))]
 pub(crate) async fn my_sessions(
-    person: Person,
+    NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
-    let mut list = sessions_page(&app, person.account.0, &query).await?;
+    let mut list = sessions_page(&app, person.account.0, person.name.as_deref(), &query).await?;
     let latest = |one: &SessionShape| {
         let after = one.lines.saturating_sub(LastWords::AMONG);
         (ConversationId(one.id), after)
@@ -60,6 +60,7 @@ pub(crate) async fn my_sessions(
 async fn sessions_page(
     app: &AppState,
     owner: Uuid,
+    name: Option<&str>,
     query: &ListQuery,
 ) -> Result<SessionList, Problem> {
     let worlds = app.worlds.all();
@@ -78,7 +79,7 @@ async fn sessions_page(
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let store = &app.store;
     let page = store.sessions(&filter, after, limit(query.limit)?).await?;
-    let shape = |session| SessionShape::of(session, &app.worlds);
+    let shape = |session| SessionShape::of(session, &app.worlds, name);
     let List { items, next_cursor } = List::mapped(page, shape);
     Ok(SessionList { items, next_cursor })
 }
@@ -134,45 +135,38 @@ async fn lines_page(
     })
 }
 
-#[derive(Debug, Default, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-#[schema(example = json!({"title": "The one about the boots"}))]
-pub(crate) struct Renaming {
-    /// The new title, at most 80 characters.
-    #[schema(min_length = 1, max_length = 80)]
-    title: String,
-}
-
-/// Rename a talk of yours
+/// Rename a talk of yours, or change its greeting or its note
 #[utoipa::path(patch, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
-    request_body(content = Renaming),
+    request_body(content = TalkWish),
     responses(
         (status = 200, body = SessionShape),
         (status = 404, description = "`unknown_session`"),
-        (status = 422, description = "`invalid_title`"),
+        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
         IdErrors,
     ))]
 pub(crate) async fn rename_session(
-    person: Person,
+    NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
-    JsonBody(body): JsonBody<Renaming>,
+    JsonBody(wish): JsonBody<TalkWish>,
 ) -> Result<Json<SessionShape>, Problem> {
-    let title = without_invisible(&body.title);
-    let length = title.chars().count();
-    if length == 0 || length > TITLE_CHARS_MAX || title.chars().any(char::is_control) {
-        return Err(Problem::refused(
-            "invalid_title",
-            format!("a title must have 1 to {TITLE_CHARS_MAX} visible characters"),
-        ));
-    }
-    let store = &app.store;
-    if !store.rename_session(id, person.account.0, &title).await? {
+    let session = owned(&app, &person, id).await?;
+    let world = app.worlds.get(&session.world);
+    let greeter = world
+        .as_ref()
+        .and_then(|world| world.character(&session.character));
+    let greeter = greeter.filter(|me| me.is_for(Some(session.owner)));
+    let change = wish.change(greeter.map(Arc::as_ref))?;
+    if !app.store.change_session(id, session.owner, &change).await? {
         return Err(unknown(id));
     }
     let session = owned(&app, &person, id).await?;
-    Ok(Json(SessionShape::of(session, &app.worlds)))
+    Ok(Json(SessionShape::of(
+        session,
+        &app.worlds,
+        person.name.as_deref(),
+    )))
 }
 
 /// Delete a talk of yours, with everything said in it

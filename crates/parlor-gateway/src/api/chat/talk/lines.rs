@@ -5,7 +5,7 @@ use super::awaited::AwaitedAnswer;
 use super::connection::HubConnection;
 use super::stream;
 use crate::api::chat::json::{LineShape, SessionShape, with_help};
-use crate::auth::Person;
+use crate::auth::{NamedPerson, Person};
 use crate::extract::{JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::Problem;
@@ -215,12 +215,14 @@ async fn ask(
         IdErrors, SessionErrors,
     ))]
 pub(crate) async fn branch_session(
-    person: Person,
+    NamedPerson(person): NamedPerson,
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
 ) -> Result<(StatusCode, Json<SessionShape>), Problem> {
     let branch = match command(&chat, &person, session, SessionCommand::Branch(line)).await? {
-        CommandResult::Branched(branch) => SessionShape::of(branch, &chat.worlds),
+        CommandResult::Branched(branch) => {
+            SessionShape::of(branch, &chat.worlds, person.name.as_deref())
+        }
         _ => return Err(Problem::internal()),
     };
     Ok((StatusCode::CREATED, Json(branch)))

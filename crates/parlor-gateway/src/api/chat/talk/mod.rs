@@ -8,6 +8,7 @@ mod stream;
 
 use super::json::SessionShape;
 use crate::access::Viewer;
+use crate::api::talk::options::TalkWish;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::{IdErrors, SessionErrors};
@@ -15,7 +16,7 @@ use crate::problem::{Problem, excerpt};
 use crate::proxy::{HttpProxy, forward};
 use crate::state::AppState;
 use crate::ws::client_frame::{FrameMistake, checked};
-use crate::ws::endpoint::{ChatEndpoint, first_words};
+use crate::ws::endpoint::ChatEndpoint;
 use answer::AnsweredLine;
 use awaited::AwaitedAnswer;
 use axum::extract::State;
@@ -81,6 +82,16 @@ pub(crate) struct NewSession {
     character: String,
     /// Slug of the world, if several have a character with this slug.
     world: Option<String>,
+    /// The title shown in lists. Defaults to the beginning of your first line.
+    #[schema(max_length = 80)]
+    title: Option<String>,
+    /// The `number` of one of the `greetings` of the character. Defaults to 0.
+    greeting: Option<usize>,
+    /// An author's note, which a language model is given with every line.
+    #[schema(max_length = 2000)]
+    note: Option<String>,
+    /// True: begin without what the character knows from other talks. Nothing is erased.
+    blank: Option<bool>,
 }
 
 /// Begin a talk
@@ -89,6 +100,7 @@ pub(crate) struct NewSession {
     responses(
         (status = 201, body = SessionShape, description = "The talk, with the character's greeting."),
         (status = 404, description = "`unknown_character`, `no_talks_here`"),
+        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
         (status = 429, description = "`too_fast`, `full`"),
     ))]
 pub(crate) async fn begin_session(
@@ -102,12 +114,18 @@ pub(crate) async fn begin_session(
         .await;
     let unknown = || ChatError::UnknownCharacter(excerpt(&body.character));
     let (world, character) = found.ok_or_else(unknown)?;
+    let wish = TalkWish {
+        title: body.title,
+        greeting: body.greeting,
+        note: body.note,
+    };
+    let setup = wish.setup(Some(&character), body.blank)?;
     chat.chat.count_line(person.account.0).await?;
-    let choice = SessionChoice::New(ConversationId((chat.ids)()));
+    let choice = SessionChoice::New(ConversationId((chat.ids)()), setup);
     let partner = (world.name.clone(), character.slug.clone());
     let connection = HubConnection::join(&chat, &person, partner, choice, false).await?;
-    let mut session = SessionShape::of(Session::clone(&connection.joined.session), &chat.worlds);
-    session.greeting = first_words(&character, &connection.visitor);
+    let session = Session::clone(&connection.joined.session);
+    let session = SessionShape::of(session, &chat.worlds, connection.visitor.name.as_deref());
     Ok((StatusCode::CREATED, Json(session)))
 }
 

@@ -284,6 +284,12 @@ pub(crate) struct ExportedSession {
     username: String,
     /// What it is about.
     title: Option<String>,
+    /// Which of the character's greetings opens it.
+    greeting_number: usize,
+    /// The author's note; empty if there is none.
+    note: String,
+    /// It began without what the character knew from other talks.
+    blank: bool,
     /// When it began.
     created_at: DateTime<Utc>,
     /// When something was last said, or it was opened or closed.
@@ -323,6 +329,9 @@ impl ExportedSession {
             character: session.address.to_string(),
             username: session.username.clone(),
             title: session.title.as_deref().map(without_invisible),
+            greeting_number: session.options.greeting,
+            note: session.options.note.clone(),
+            blank: session.options.is_blank,
             created_at: session.created_at,
             updated_at: session.updated_at,
             ended_at: session.ended_at,

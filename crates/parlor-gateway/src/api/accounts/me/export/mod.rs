@@ -201,7 +201,8 @@ impl ExportWriter {
         if !is_member && !room.state.branched_from.is_empty() {
             return Ok(());
         }
-        let mut shape = RoomShape::of(room, account);
+        let known = room.as_known_to(reader);
+        let mut shape = RoomShape::of(&known, account, &self.worlds);
         if !reader.has_seat() {
             shape = shape.for_former_member();
         }
@@ -213,7 +214,6 @@ impl ExportWriter {
         if let Some(head) = head.take_if(|_| is_member) {
             self.open_last_list(&head);
         }
-        let known = room.as_known_to(reader);
         for gossip_about in [None, Some(account)] {
             let mut filter = RoomLineFilter {
                 gossip_about,

@@ -1,0 +1,37 @@
+//! How a character feels about the person in a chat, in the words that webhooks are told.
+
+use parlor_engine::mood;
+use parlor_engine::treatment::Treatment;
+use parlor_model::SpeakerRole;
+use parlor_model::room::RoomLine;
+use serde_json::{Value, json};
+
+/// Labels for the range -1 to 1, in the same steps that a language model is given.
+const MOODS: [&str; 5] = ["furious", "annoyed", "even", "good", "delighted"];
+const BONDS: [&str; 5] = ["grudge", "tense", "even", "fond", "dear"];
+
+/// The character's mood after the last of these lines, if that line changed it.
+pub(super) fn new_mood(lines: &[RoomLine], name: &str) -> Option<Value> {
+    let theirs = lines.iter().filter(|line| line.role == SpeakerRole::User);
+    let treatments: Vec<_> = theirs.map(|line| Treatment::of(&line.text, name)).collect();
+    let after = |treatments: &[Option<Treatment>]| {
+        let mood = mood::treated(treatments.iter().copied());
+        let bond = mood::bond_treated(treatments.iter().copied());
+        (MOODS[step(mood)], BONDS[step(bond)])
+    };
+    let (mood, bond) = after(&treatments);
+    let is_new = after(treatments.split_last()?.1) != (mood, bond);
+    let order = lines.last().map(|line| line.order);
+    is_new.then(|| json!({ "order": order, "mood": mood, "bond": bond }))
+}
+
+fn step(feeling: Option<f64>) -> usize {
+    let feeling = feeling.unwrap_or_default();
+    let reached = [
+        feeling > -0.6,
+        feeling > -0.25,
+        feeling >= 0.25,
+        feeling >= 0.6,
+    ];
+    reached.into_iter().filter(|is| *is).count()
+}

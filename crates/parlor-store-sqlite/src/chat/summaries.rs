@@ -1,0 +1,28 @@
+//! Voids the summaries that may mention words that are taken back, also one that is being written right now.
+
+/// `$whose` selects the owner, the world and the character of each.
+macro_rules! void {
+    ($whose:literal) => {
+        concat!(
+            "UPDATE memories SET summary = '', pinned = '', pinned_for = '', through = since, revision = revision + 1
+             WHERE (owner, world, character) IN (",
+            $whose,
+            ")"
+        )
+    };
+}
+
+/// ?1 is the session's `seq`.
+pub(super) const VOID_OF_CHAT: &str =
+    void!("SELECT owner, world, character FROM sessions WHERE seq = ?1 AND lines > 0");
+/// Those that the characters of the room ?1 have of the person ?2.
+pub(super) const VOID_OF_PERSON: &str = void!(
+    "SELECT ?2, r.world, c.member ->> '$.character.slug'
+     FROM rooms AS r JOIN room_members AS c ON c.room = r.seq AND c.account IS NULL WHERE r.id = ?1"
+);
+/// Those that the characters of the room ?1 have of everybody who said or caused a line there.
+pub(super) const VOID_OF_ROOM: &str = void!(
+    "SELECT DISTINCT l.account, r.world, c.member ->> '$.character.slug'
+     FROM rooms AS r JOIN room_members AS c ON c.room = r.seq AND c.account IS NULL
+     JOIN room_lines AS l ON l.room = r.seq WHERE r.id = ?1"
+);

@@ -1,0 +1,211 @@
+//! Rules for what chats and rooms have in common, and for the step from one to the other.
+
+use super::acquaintances::anns;
+use super::fixture::slug;
+use super::sessions::{ann, append, at, begun, ben, id, session, told};
+use futures::future::join_all;
+use parlor_model::room::{Room, RoomLine, TalkChange, TalkOptions};
+use parlor_model::{AccountId, LineEdit, Session, SessionLine};
+use parlor_ports::memories::PersonMemory;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
+use parlor_ports::sessions::LINES_SINCE_MAX;
+use parlor_ports::store::Store;
+use parlor_ports::webhooks::{Webhook, WebhookKind};
+use std::sync::Arc;
+use uuid::Uuid;
+
+async fn found(store: &Arc<dyn Store>, n: u32) -> Session {
+    let found = store.session(id(n)).await;
+    found.ok().flatten().expect("it is there")
+}
+
+async fn state(store: &Arc<dyn Store>) -> SessionState {
+    let state = store.session_state(id(1)).await;
+    state.ok().flatten().expect("it is there")
+}
+
+/// Begins Ann's chat with this many lines.
+async fn chat(store: &Arc<dyn Store>, lines: u32) -> Vec<SessionLine> {
+    begun(store, 1, ann()).await;
+    append(store, (1..=lines).map(|order| told(1, order)).collect()).await;
+    let lines = store.session_lines(id(1), 0, lines).await;
+    lines.expect("they can be read")
+}
+
+async fn planned_room(store: &Arc<dyn Store>) -> Room {
+    let room = Room::of_chat(&found(store, 1).await, "Odd".into(), "Ann".into());
+    Room {
+        revision: 1,
+        ..room
+    }
+}
+
+async fn converted(store: &Arc<dyn Store>) -> Room {
+    let room = planned_room(store).await;
+    assert_eq!(
+        store.chat_to_room(&room, state(store).await).await,
+        Ok(true)
+    );
+    room
+}
+
+async fn edit_in_chat(store: &Arc<dyn Store>, line: &SessionLine, edit: &LineEdit) -> SessionLine {
+    let replacement = LineReplacement {
+        session: id(1),
+        line: line.edited(edit).expect("it can be edited"),
+        taken_back: edit.takes_back().then(|| line.text.clone()),
+    };
+    assert_eq!(store.replace_line(&replacement).await, Ok(Some(Vec::new())));
+    replacement.line
+}
+
+async fn edit_in_room(
+    store: &Arc<dyn Store>,
+    room: &mut Room,
+    line: &SessionLine,
+    edit: &LineEdit,
+) {
+    let line = RoomLine::of_chat(line.edited(edit).expect("it can be edited"), ann());
+    room.revision += 1;
+    assert_eq!(store.commit_room(room, &[], &[line]).await, Ok(true));
+}
+
+async fn summarise(store: &Arc<dyn Store>) {
+    let before = store.memory(&anns()).await.expect("it can be read");
+    let memory = PersonMemory {
+        summary: "She said a line.".to_owned(),
+        through: at(9),
+        ..before
+    };
+    assert_eq!(store.keep_memory(&anns(), &memory, false).await, Ok(true));
+}
+
+async fn has_summary(store: &Arc<dyn Store>) -> bool {
+    let memory = store.memory(&anns()).await.expect("it can be read");
+    !memory.summary.is_empty()
+}
+
+/// A change touches only what it names.
+pub async fn a_session_keeps_its_options_and_so_does_its_branch(store: Arc<dyn Store>) {
+    begun(&store, 9, ann()).await;
+    let mut options = TalkOptions {
+        greeting: 2,
+        note: "It \"rains\".\n\u{1F600}".to_owned(),
+        is_blank: true,
+    };
+    let chosen = Session {
+        options: options.clone(),
+        ..session(1, ann())
+    };
+    assert_eq!(store.begin_session(&chosen, at(100)).await, Ok(true));
+    assert_eq!(found(&store, 1).await, chosen);
+
+    let change = TalkChange {
+        greeting: Some(0),
+        ..TalkChange::default()
+    };
+    assert_eq!(store.change_session(id(1), ann(), &change).await, Ok(true));
+    options.greeting = 0;
+    assert_eq!(found(&store, 1).await.options, options);
+
+    let appended = append(&store, vec![told(1, 1)]).await;
+    let last = appended[0].line().expect("it is there").clone();
+    let branch = SessionBranch {
+        id: id(3),
+        source: id(1),
+        last,
+        now: at(9),
+    };
+    assert_eq!(store.branch_session(&branch).await, Ok(()));
+    let branch = found(&store, 3).await;
+    assert_eq!(branch.options, options);
+    assert_eq!(branch.branched_from, [id(1)]);
+}
+
+/// Nothing happens if a line was added or changed since the caller looked.
+pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>) {
+    let mut lines = chat(&store, LINES_SINCE_MAX + 2).await;
+    let room = planned_room(&store).await;
+    let stale = state(&store).await;
+    lines[1] = edit_in_chat(&store, &lines[1], &LineEdit::Add("again".to_owned())).await;
+    lines[2] = edit_in_chat(&store, &lines[2], &LineEdit::Delete).await;
+    summarise(&store).await;
+    let seen = state(&store).await;
+    let shorter = SessionState { lines: 1, ..seen };
+    let of_ben = Room {
+        owner: ben(),
+        ..room.clone()
+    };
+    for (room, seen) in [(&room, stale), (&room, shorter), (&of_ben, seen)] {
+        assert_eq!(store.chat_to_room(room, seen).await, Ok(false));
+    }
+    assert_eq!(store.room(room.id).await, Ok(None));
+
+    let done = join_all((0..3).map(|_| store.chat_to_room(&room, seen))).await;
+    assert_eq!(done.iter().filter(|done| **done == Ok(true)).count(), 1);
+    assert_eq!(store.session(room.id).await, Ok(None));
+    let all = RoomLineFilter::first(room.id, 2 * LINES_SINCE_MAX);
+    let lines = lines.into_iter().map(|line| RoomLine::of_chat(line, ann()));
+    assert_eq!(store.room_lines(all).await, Ok(lines.collect()));
+    assert_eq!(store.room(room.id).await, Ok(Some(room)));
+    assert!(has_summary(&store).await);
+}
+
+/// Another version of a line takes nothing back.
+pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn Store>) {
+    let lines = chat(&store, 3).await;
+    let mut room = converted(&store).await;
+    let edits = [
+        LineEdit::Replace("other words".to_owned()),
+        LineEdit::Add("again".to_owned()),
+        LineEdit::Delete,
+    ];
+    for (line, edit) in lines.iter().zip(&edits) {
+        summarise(&store).await;
+        edit_in_room(&store, &mut room, line, edit).await;
+        assert_eq!(has_summary(&store).await, !edit.takes_back(), "{edit:?}");
+    }
+    summarise(&store).await;
+    assert_eq!(store.delete_room(room.id).await, Ok(()));
+    assert!(!has_summary(&store).await);
+}
+
+/// The deliveries of a chat outlast its becoming a room, which itself adds none.
+pub async fn a_webhook_has_deliveries_for_rooms_and_for_changes(store: Arc<dyn Store>) {
+    use WebhookKind::{Deletion, Line, LineChanged, LineDeleted};
+    let lines = chat(&store, 4).await;
+    let webhook = Webhook {
+        id: Uuid::from_u128(1),
+        url: "http://hook.example".to_owned(),
+        secret: vec![7],
+        world: Some(slug("companions")),
+    };
+    assert_eq!(store.add_webhook(&webhook).await, Ok(()));
+    let take = async || {
+        let taken = store.take_deliveries(webhook.id, at(5), at(15), 99).await;
+        let mut taken = taken.expect("they can be taken");
+        taken.sort_by_key(|one| one.number);
+        Vec::from_iter(taken.iter().map(|one| (one.kind, one.in_room, one.order)))
+    };
+    let other_words = LineEdit::Replace("other words".to_owned());
+    edit_in_chat(&store, &lines[0], &other_words).await;
+    edit_in_chat(&store, &lines[1], &LineEdit::Delete).await;
+    let mut room = converted(&store).await;
+    edit_in_room(&store, &mut room, &lines[2], &other_words).await;
+    edit_in_room(&store, &mut room, &lines[3], &LineEdit::Delete).await;
+    let new = [super::rooms::line(5, ann(), &[2, 1])];
+    room.revision += 1;
+    room.state.lines = 5;
+    assert_eq!(store.commit_room(&room, &[], &new).await, Ok(true));
+    let expected = [
+        (LineChanged, false, 1),
+        (LineDeleted, false, 2),
+        (LineChanged, true, 3),
+        (LineDeleted, true, 4),
+        (Line, true, 5),
+    ];
+    assert_eq!(take().await, expected);
+    assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
+    assert_eq!(take().await, [(Deletion, true, 5)]);
+}
