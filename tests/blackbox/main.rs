@@ -45,6 +45,7 @@ mod model;
 mod moving;
 mod nasty;
 mod newcomers;
+mod one_memory;
 mod openai;
 mod openai_model;
 mod opening;

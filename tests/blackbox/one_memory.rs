@@ -1,0 +1,183 @@
+//! A character is one and the same in chats and rooms, and each rule of its memory holds in both.
+
+use crate::rooms::{Guest, ask};
+use crate::with_model::{ModelChat, SUMMARY, text};
+use parlor_blackbox::{Setting, Socket, until};
+use reqwest::Method;
+use serde_json::{Value, json};
+use std::time::Duration;
+
+const KINDS: [&str; 2] = ["sessions", "rooms"];
+
+/// A person's open talk with Tony Stark.
+struct Seat<'a> {
+    chat: &'a ModelChat,
+    who: &'a Guest,
+    kind: &'static str,
+    talk: Value,
+    socket: Socket,
+}
+
+impl<'a> Seat<'a> {
+    async fn begin(
+        chat: &'a ModelChat,
+        who: &'a Guest,
+        kind: &'static str,
+        mut wish: Value,
+    ) -> Self {
+        match kind {
+            "sessions" => wish["character"] = json!("tony-stark"),
+            _ if wish["characters"].is_null() => wish["characters"] = json!(["tony-stark"]),
+            _ => {}
+        }
+        let path = format!("/me/{kind}");
+        let talk = who.ask(&chat.api, Method::POST, &path, wish).await;
+        Self::take(chat, who, kind, talk.expect(201)).await
+    }
+
+    async fn take(chat: &'a ModelChat, who: &'a Guest, kind: &'static str, talk: Value) -> Self {
+        let (id, token) = (text(&talk["id"]), &who.0.token);
+        let path = match kind {
+            "sessions" => format!("tony-stark?token={token}&session={id}&frames=2"),
+            _ => format!("rooms/{id}?token={token}"),
+        };
+        let mut socket = Socket::connect(&chat.api.base, &path).await;
+        socket.until("connection").await;
+        Self {
+            chat,
+            who,
+            kind,
+            talk,
+            socket,
+        }
+    }
+
+    async fn say(&mut self, content: &str) -> Value {
+        ask(&mut self.socket, json!({ "content": content })).await
+    }
+
+    async fn prompt_for(&mut self, content: &str) -> String {
+        self.say(content).await;
+        let mut prompts = self.chat.prompts().into_iter();
+        prompts.rfind(|prompt| prompt.contains(content)).unwrap()
+    }
+
+    async fn branch(&self, line: &Value) -> Seat<'a> {
+        let (talk, line) = (text(&self.talk["id"]), text(&line["id"]));
+        let path = format!("/me/{}/{talk}/messages/{line}/branch", self.kind);
+        let branch = self.who.ask(&self.chat.api, Method::POST, &path, json!({}));
+        Self::take(self.chat, self.who, self.kind, branch.await.expect(201)).await
+    }
+}
+
+async fn start(setting: Setting) -> ModelChat {
+    let one_answer = |world| format!("{world}\n[mechanics.rooms]\nlines_max = 1\n");
+    ModelChat::start(setting, "", one_answer).await
+}
+
+async fn what_two_have_said_is_known_wherever_they_are_alone(setting: Setting) {
+    let chat = start(setting).await;
+    let bob = Guest::up(&chat.api, "Bob").await;
+    for (kind, name, other) in [("sessions", "Ann", "rooms"), ("rooms", "Cleo", "sessions")] {
+        let who = Guest::up(&chat.api, name).await;
+        let mut first = Seat::begin(&chat, &who, kind, json!({})).await;
+        first.say("My parrot is called Quillon.").await;
+        first.say("I grew up by the sea.").await;
+        let question = "Tony, what is my parrot's name?";
+
+        let company = json!({ "characters": ["tony-stark", "ines"] });
+        let mut three = Seat::begin(&chat, &who, "rooms", company).await;
+        let prompt = three.prompt_for(question).await;
+        assert!(!prompt.contains("Quillon"), "{kind}: {prompt}");
+
+        let mut shared = Seat::begin(&chat, &who, "rooms", json!({})).await;
+        bob.accept(&chat.api, &shared.talk).await.expect(200);
+        let _bobs = bob.sit(&chat.api, &shared.talk, "").await;
+        let prompt = shared.prompt_for(question).await;
+        assert!(!prompt.contains("Quillon"), "{kind}: {prompt}");
+
+        let mut blank = Seat::begin(&chat, &who, other, json!({ "blank": true })).await;
+        let prompt = blank.prompt_for(question).await;
+        assert!(!prompt.contains("Quillon"), "{kind}: {prompt}");
+
+        let mut second = Seat::begin(&chat, &who, other, json!({})).await;
+        let prompt = second.prompt_for(question).await;
+        assert!(prompt.contains("Quillon"), "{kind}: {prompt}");
+        let notebook = || who.0.get(&chat.api, "/me/memories/tony-stark");
+        until("there is a summary", || async {
+            notebook().await.text.contains(SUMMARY)
+        })
+        .await;
+        assert!(notebook().await.text.contains("Quillon"));
+        assert!(second.prompt_for("Good.").await.contains(SUMMARY));
+        assert!(!three.prompt_for("Tony, fine.").await.contains(SUMMARY));
+        assert!(!blank.prompt_for("Well.").await.contains(SUMMARY));
+    }
+}
+
+#[tokio::test]
+async fn what_two_have_said_is_known_wherever_they_are_alone_and_nowhere_else() {
+    what_two_have_said_is_known_wherever_they_are_alone(Setting::Embedded).await;
+}
+
+#[tokio::test]
+async fn so_it_is_on_postgresql() {
+    what_two_have_said_is_known_wherever_they_are_alone(Setting::Shared).await;
+}
+
+#[tokio::test]
+async fn a_branch_and_its_source_know_nothing_of_each_other() {
+    let chat = start(Setting::Embedded).await;
+    for (kind, name) in KINDS.into_iter().zip(["Ann", "Cleo"]) {
+        let who = Guest::up(&chat.api, name).await;
+        let mut source = Seat::begin(&chat, &who, kind, json!({})).await;
+        let fork = source.say("We reach the two doors.").await;
+        source
+            .say("I open the left door, and a dragon bites.")
+            .await;
+        let mut branch = source.branch(&fork).await;
+        let mut sibling = source.branch(&fork).await;
+        let prompt = branch
+            .prompt_for("I open the right door to a garden.")
+            .await;
+        assert!(prompt.contains("two doors"), "{kind}: {prompt}");
+        assert!(!prompt.contains("dragon"), "{kind}: {prompt}");
+        let prompt = source.prompt_for("Which door did I open?").await;
+        assert!(!prompt.contains("garden"), "{kind}: {prompt}");
+        let prompt = sibling.prompt_for("Did I open a door?").await;
+        assert!(!prompt.contains("garden") && !prompt.contains("dragon"));
+    }
+}
+
+#[tokio::test]
+async fn an_authors_note_is_in_the_prompts_of_its_own_talk() {
+    let chat = start(Setting::Embedded).await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    for kind in KINDS {
+        let wish = json!({ "note": "{{user}} is lost in a snowstorm." });
+        let mut noted = Seat::begin(&chat, &ann, kind, wish).await;
+        let prompt = noted.prompt_for("Where am I?").await;
+        assert!(prompt.contains("Ann is lost in a snowstorm."), "{prompt}");
+        let mut plain = Seat::begin(&chat, &ann, kind, json!({})).await;
+        assert!(!plain.prompt_for("And now?").await.contains("snowstorm"));
+    }
+}
+
+#[tokio::test]
+async fn a_second_line_makes_an_answer_that_was_asked_for_begin_again() {
+    let chat = start(Setting::Embedded).await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let mut seat = Seat::begin(&chat, &ann, "sessions", json!({})).await;
+    chat.provider.set_latency(parlor_blackbox::SOON);
+    seat.socket.say("I came by boat.").await.unwrap();
+    until("the model is asked", || async {
+        !chat.prompts().is_empty()
+    })
+    .await;
+    chat.provider.set_latency(Duration::ZERO);
+    let prompt = seat.prompt_for("And I am hungry.").await;
+    assert!(prompt.contains("by boat"), "{prompt}");
+    let path = format!("/me/sessions/{}/messages", text(&seat.talk["id"]));
+    let lines = ann.0.get(&chat.api, &path).await.expect(200);
+    assert_eq!(lines["items"].as_array().unwrap().len(), 3, "{lines}");
+}
