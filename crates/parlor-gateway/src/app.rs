@@ -24,6 +24,7 @@ use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
+use parlor_engine::settings::rooms::has_talks;
 use parlor_model::{Slug, World};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -166,7 +167,10 @@ fn characters(app: &AppState) -> Router {
 
 /// The chat routes: served here, proxied, or refused.
 fn chat_endpoint(app: &AppState) -> Router {
-    let Some(chat) = app.chat_in_use().filter(|_| app.chat_endpoint) else {
+    let is_served = app.chat_endpoint
+        && app.store.keeps_lines()
+        && app.worlds.all().iter().any(|world| has_talks(world));
+    let Some(chat) = app.chat.as_ref().filter(|_| is_served) else {
         let routes = routes::chat_talk();
         return match app.upstreams.chat.clone() {
             Some(proxy) => talk::forwarded(routes, proxy.http()).merge(proxy.router(app.limits)),

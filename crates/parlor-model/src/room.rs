@@ -64,6 +64,9 @@ pub struct RoomState {
     pub options: TalkOptions,
     /// The lines up to this order were said while it was a chat. They are in no prompt while anybody else listens.
     pub confided_through: u32,
+    /// The answer that the chat still owed when it became a room. It is confided too, whatever its order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confided_answer: Option<MessageId>,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.

@@ -9,6 +9,7 @@
 pub mod activity;
 pub mod bots;
 pub mod chat;
+pub mod check_ins;
 pub mod companions;
 mod completion;
 pub mod director;

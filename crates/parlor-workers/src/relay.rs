@@ -2,7 +2,12 @@
 //!
 //! The committing process hands its rows to its [`RelayHandle`], which sends those that are due and holds the rest
 //! until they are. This path never reads the table. The [`Relay`] service does: it finds rows that were put back (a
-//! paused world) and rows whose process is gone.
+//! paused world) and rows whose process is gone. Events of chats in a world that has no inboxes for them stay in the
+//! process (`local`).
+
+mod local;
+
+pub(crate) use local::{ChatInbox, LocalInboxes};
 
 use crate::step::StepRunner;
 use crate::step::spans::about;
@@ -38,6 +43,8 @@ const SEARCH_EVERY: Duration = Duration::from_secs(1);
 const SEARCH_EVERY_WHERE_ROWS_STAY: Duration = Duration::from_secs(10);
 /// A new process immediately takes over its predecessor's rows, and those that fall due within this time.
 const TAKEOVER: Duration = Duration::from_secs(5);
+/// How long the answer to a line is left to the process that took the line, before another one sweeps it up.
+const LOCAL_ANSWER_MAX: Duration = Duration::from_secs(60);
 /// How often sent rows are cleared when no commit clears them.
 const TIDY_EVERY: Duration = Duration::from_millis(50);
 
@@ -51,13 +58,14 @@ pub struct RelayHandle {
 struct RelayState {
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
+    local: LocalInboxes,
+    sweeps: bool,
 }
 
 /// The service behind the handles of one process.
 pub struct Relay {
     shared: Arc<RelayState>,
     later: mpsc::Receiver<Vec<OutboxRow>>,
-    sweeps: bool,
     /// The worlds of the latest sweep.
     swept: Vec<Slug>,
     started: DateTime<Utc>,
@@ -70,7 +78,12 @@ impl Relay {
     pub fn new(runner: Arc<StepRunner>, bus: Arc<dyn Bus>, sweeps: bool) -> (Self, RelayHandle) {
         let (sender, later) = mpsc::channel(BATCHES_MAX);
         let started = runner.clock().now();
-        let shared = Arc::new(RelayState { runner, bus });
+        let shared = Arc::new(RelayState {
+            local: LocalInboxes::new(runner.clone()),
+            runner,
+            bus,
+            sweeps,
+        });
         let handle = RelayHandle {
             shared: shared.clone(),
             later: sender,
@@ -78,7 +91,6 @@ impl Relay {
         let relay = Self {
             shared,
             later,
-            sweeps,
             swept: Vec::new(),
             started,
             searched: DateTime::UNIX_EPOCH,
@@ -110,7 +122,7 @@ impl Relay {
                 () = tokio::time::sleep(wait), if !waiting.is_empty() => {
                     self.send_due(&mut waiting).await;
                 }
-                _ = sweep.tick(), if self.sweeps => {
+                _ = sweep.tick(), if self.shared.sweeps => {
                     self.sweep().await;
                     // With a slow store the next sweep is due at once, and would win every time.
                     self.send_due(&mut waiting).await;
@@ -160,7 +172,10 @@ impl Relay {
                     metrics::counter!(metric::RELAYED).increment(rows.len() as u64);
                     let messages = rows.len();
                     tracing::info!(messages, "sending messages that waited in the outbox");
-                    self.shared.publish(rows).await;
+                    let rows = self.shared.local.take_own(rows);
+                    if !rows.is_empty() {
+                        self.shared.publish(rows).await;
+                    }
                 }
                 Err(error) => {
                     // Where nobody is speaking, only this shows that the store is failing.
@@ -209,9 +224,23 @@ fn warn_if_not_cleared(cleared: PortResult<()>) {
 }
 
 impl RelayHandle {
+    pub(crate) fn local(&self) -> &LocalInboxes {
+        &self.shared.local
+    }
+
+    /// The row as it is to be written. A model may take longer than [`IN_FLIGHT_MAX`], and must not be asked by a
+    /// second process meanwhile.
+    pub(crate) fn reserved(&self, mut row: OutboxRow) -> OutboxRow {
+        if !self.shared.sweeps && self.local().is_local(&row.envelope) {
+            row.due_at += LOCAL_ANSWER_MAX;
+        }
+        row
+    }
+
     /// Sends due rows before returning, and the others when they fall due. Rows that can't be sent now stay in the
     /// table and are sent later.
     pub async fn send(&self, rows: Vec<OutboxRow>) {
+        let rows = self.local().take_own(rows);
         let now = self.shared.runner.clock().now();
         let (due, later): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| row.due_at <= now);
         if !due.is_empty() {

@@ -7,9 +7,11 @@ mod addressing;
 mod changes;
 mod gossip;
 mod lapses;
+mod owed;
 mod seating;
 mod stake;
 
+pub use owed::FirstLine;
 pub use seating::SeatRefusal;
 
 use crate::EngineError;
@@ -99,20 +101,26 @@ impl RoomRules {
             changes: LineChanges::default(),
         };
         record_line(room, &line);
-        let pain = self.world.pain(&line.text);
-        if let Some(pain) = &pain {
-            let is_crisis = matches!(pain, Pain::Crisis(_));
-            let lines = if is_crisis { GENTLE_ROOM_LINES } else { 1 };
-            room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
-        }
+        let is_painful = self.note_pain(room, &line);
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
         let is_interrupted = |turn: &RoomTurn| {
             turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
         };
         room.state.turns.retain(|turn| !is_interrupted(turn));
-        self.plan_answers(room, &line, pain.is_some(), said.host);
+        self.plan_answers(room, &line, is_painful, said.host);
         self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
         line
+    }
+
+    /// Has the characters only answer for a while after a person's line that is painful. Returns true if it is.
+    fn note_pain(&self, room: &mut Room, line: &RoomLine) -> bool {
+        let lines = match self.world.pain(&line.text) {
+            None => return false,
+            Some(Pain::Crisis(_)) => GENTLE_ROOM_LINES,
+            Some(_) => 1,
+        };
+        room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
+        true
     }
 
     /// Drops the pending turns that this seat would have heard.
@@ -138,7 +146,9 @@ impl RoomRules {
         let is_there = |seat: &SeatNumber| {
             turn.kind == RoomTurnKind::Gossip
                 || turn.rewrites.is_some()
-                || room.member(*seat).is_some_and(RoomMember::is_present)
+                || room
+                    .member(*seat)
+                    .is_some_and(|member| hears(room, turn, member))
         };
         turn.audience.iter().copied().filter(is_there).collect()
     }
@@ -314,8 +324,13 @@ fn queue(room: &mut Room, turn: RoomTurn) {
 }
 
 fn is_awaited(room: &Room, turn: &RoomTurn) -> bool {
-    let mut present = room.present();
-    present.any(|member| member.is_person() && turn.audience.contains(&member.seat))
+    let mut people = room.members.iter().filter(|member| member.is_person());
+    people.any(|member| turn.audience.contains(&member.seat) && hears(room, turn, member))
+}
+
+/// True if a member of a turn's audience would hear its line now.
+fn hears(room: &Room, turn: &RoomTurn, member: &RoomMember) -> bool {
+    member.is_present() || (member.has_seat() && owed::is_owed(room, turn))
 }
 
 fn is_gentle(room: &Room) -> bool {

@@ -57,6 +57,11 @@ impl Rooms {
     }
 }
 
+/// True if people can talk with a world's characters. Whoever may sit down with them in a room may chat with them too.
+pub fn has_talks(world: &World) -> bool {
+    world.has_chat() || matches!(Rooms::of(world), Ok(Some(_)))
+}
+
 impl MechanicSettings for Rooms {
     const NAME: &'static str = "rooms";
 }

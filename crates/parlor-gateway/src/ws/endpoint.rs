@@ -21,6 +21,7 @@ use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::TalkSetup;
 use parlor_model::session::character_id;
@@ -235,8 +236,8 @@ fn first_words(character: &Character, number: usize, visitor: &Visitor) -> Optio
     )
 }
 
-/// Finds a character by id or slug in a chat world, if the viewer may meet them. The viewer's own characters take
-/// precedence, even across worlds.
+/// Finds a character by id or slug in a world with talks, if the viewer may meet them. The viewer's own characters take
+/// precedence, even across worlds, and then those of worlds that are made for chat.
 pub(crate) fn find(
     viewer: &Viewer,
     worlds: &Worlds,
@@ -245,7 +246,7 @@ pub(crate) fn find(
 ) -> Option<(Arc<World>, Arc<Character>)> {
     let worlds = worlds.all();
     let is_meant = |one: &&Arc<World>| {
-        one.has_chat()
+        has_talks(one)
             && viewer.may_meet_cast(one)
             && world.is_none_or(|name| one.name.as_str() == name)
     };
@@ -253,5 +254,5 @@ pub(crate) fn find(
         let found = viewer.find(world, character)?;
         Some((world.clone(), found.clone()))
     });
-    found.min_by_key(|(_, found)| !viewer.owns(found))
+    found.min_by_key(|(world, found)| (!viewer.owns(found), !world.has_chat()))
 }

@@ -1,16 +1,17 @@
 //! The dispatcher: stores characters' answers and delivers them to the processes that hold the session. It also
-//! closes sessions whose process is gone, and runs check-ins.
+//! closes sessions whose process is gone.
 
-use super::check_ins;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
+use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
 use crate::lease::LeaseTerm;
+use crate::relay::ChatInbox;
 use crate::step::spans::{CommitTiming, StepSpans};
 use crate::worker::character::{Concurrency, Lane, envelope_of};
 use futures::FutureExt;
 use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
-use parlor_ports::bus::{Bus, Delivery, SubscribeOptions, Subscription, Verdict};
+use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
 use parlor_ports::sessions::{AppendResult, NewLine};
 use parlor_ports::{PortError, PortResult, trace};
 use std::collections::BTreeMap;
@@ -19,7 +20,6 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::AbortOnDropHandle;
 
 /// How often to look for sessions whose lease has expired.
 const CLOSE_EVERY: Duration = Duration::from_secs(5);
@@ -55,21 +55,16 @@ impl DispatcherRole {
     /// # Errors
     /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
-        let world = self.parts.runner.worlds().get(&self.options.world);
-        let Some((world, inbox)) =
-            world.and_then(|world| Some((world.clone(), world.routing.answers.clone()?)))
-        else {
+        let Some(world) = self.parts.runner.worlds().get(&self.options.world) else {
             return Ok(());
         };
         let load = self.options.load;
-        let mut subscription = self
-            .bus
-            .subscribe(SubscribeOptions {
-                group: format!("{}-dispatcher", world.bus_name()),
-                inboxes: vec![inbox],
-                prefetch: load.prefetch,
-            })
-            .await?;
+        let route = TurnRoute {
+            world: &world,
+            bus: &*self.bus,
+            relay: &self.parts.relay,
+        };
+        let mut subscription = route.subscribe(ChatInbox::Answers, load.prefetch).await?;
         let lane = Lane::new(
             world,
             self.parts.runner.clone(),
@@ -78,9 +73,6 @@ impl DispatcherRole {
         );
         let (stored, pending) = mpsc::channel(PENDING_BATCHES_MAX);
         let notifier = tokio::spawn(notify(self.parts.clone(), pending));
-        let (parts, name) = (self.parts.clone(), self.options.world.clone());
-        let checking = check_ins::watch(parts, name, cancel.clone());
-        let _checking = AbortOnDropHandle::new(tokio::spawn(checking));
         let mut close = tokio::time::interval(CLOSE_EVERY);
         close.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut not_before = Instant::now();

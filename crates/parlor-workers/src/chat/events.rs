@@ -71,7 +71,8 @@ impl ChatParts {
         task: AnswerTask,
     ) -> PortResult<()> {
         let now = self.runner.clock().now();
-        let sends = vec![request.row(id, (line, String::new()), Some(task), now)];
+        let row = request.row(id, (line, String::new()), Some(task), now);
+        let sends = vec![self.relay.reserved(row)];
         let effects = Effects {
             sends: sends.clone(),
             ..Effects::none(id)

@@ -13,6 +13,8 @@
 //! - The [hub](crate::talk::hub) sends each of this process's clients every line once and in order. Lines that it
 //!   missed are read from the store (`source`).
 //!
+//! In a world that names no inboxes for chats, both inboxes are in the process that took the line (`route`).
+//!
 //! Regenerating or continuing a line, and check-ins, take the same route as an event with a task
 //! ([`parlor_model::AnswerTask`]).
 //!
@@ -28,6 +30,7 @@ mod pace;
 mod parts;
 pub(crate) mod quota;
 pub mod responder;
+mod route;
 pub mod service;
 pub(crate) mod source;
 mod writer;

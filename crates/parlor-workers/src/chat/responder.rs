@@ -17,13 +17,15 @@ mod writing;
 use self::answer::Responder;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
+use super::route::TurnRoute;
+use crate::relay::ChatInbox;
 use crate::step::PreparedStep;
 use crate::talk::answer::Answerer;
 use crate::worker::character::{Concurrency, Lane};
 use futures::future::OptionFuture;
-use parlor_model::{ConversationId, OutboxRow, Slug, World};
+use parlor_model::{ConversationId, OutboxRow, Slug};
 use parlor_ports::PortError;
-use parlor_ports::bus::{Bus, Delivery, SubscribeOptions, Verdict};
+use parlor_ports::bus::{Bus, Delivery, Verdict};
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -64,14 +66,13 @@ impl ResponderWorker {
         };
         let load = self.load;
         let at_once = usize::from(load.slow_max).max(load.batch_max);
-        let mut subscription = self
-            .bus
-            .subscribe(SubscribeOptions {
-                group: format!("{}-mind", world.bus_name()),
-                inboxes: inboxes_of(&world),
-                prefetch: load.prefetch.saturating_add(load.slow_max),
-            })
-            .await?;
+        let route = TurnRoute {
+            world: &world,
+            bus: &*self.bus,
+            relay: &self.parts.relay,
+        };
+        let prefetch = load.prefetch.saturating_add(load.slow_max);
+        let mut subscription = route.subscribe(ChatInbox::Lines, prefetch).await?;
         let lane = Lane::new(
             world.clone(),
             self.parts.runner.clone(),
@@ -86,7 +87,7 @@ impl ResponderWorker {
             let publish = publish(lane, parts, answers, to_commit.clone(), batch_max);
             (to_publish, tokio::spawn(publish))
         };
-        let is_durable = self.bus.capabilities().durable;
+        let is_durable = route.is_durable();
         let (to_publish, publisher) = is_durable.then(start_publisher).unzip();
         let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
         let responder = Arc::new(Responder {
@@ -129,13 +130,6 @@ impl ResponderWorker {
         }
         ended
     }
-}
-
-fn inboxes_of(world: &World) -> Vec<String> {
-    let mut inboxes: Vec<_> = world.cast.iter().map(|c| world.inbox_of(c)).collect();
-    inboxes.sort();
-    inboxes.dedup();
-    inboxes
 }
 
 /// Queues deliveries so that each session has one line answered at a time.

@@ -14,6 +14,7 @@ use crate::step::root_span::RootSpan;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::recallable::is_recallable;
 use parlor_model::room::{Room, TalkSetup};
@@ -322,7 +323,8 @@ impl Chat for ChatService {
         };
         let request = answer_request(&world, &session, visitor).ok_or(ChatError::CharacterLeft)?;
         let event = EventId::derive(id.0, "wrote");
-        line.event = Some(request.row(event, (id, line.text.clone()), None, line.at));
+        let row = request.row(event, (id, line.text.clone()), None, line.at);
+        line.event = Some(self.parts.relay.reserved(row));
         if visitor.is_guest() {
             let spending = Some(guests::line(session.id, id));
             guests::admit(&self.parts.runner, visitor.account, &world.name, spending).await?;
@@ -378,7 +380,7 @@ impl Chat for ChatService {
 
     async fn look_for_newcomers(&self) {
         for world in self.parts.runner.worlds().all().iter() {
-            if world.has_chat() {
+            if has_talks(world) {
                 self.parts.runner.look_for_newcomers(&world.name).await;
             }
         }
@@ -417,6 +419,6 @@ fn answer_request<'a>(
 
 /// The character, if this account may talk with them.
 fn partner<'a>(world: &'a World, character: &Slug, account: Uuid) -> Option<&'a Arc<Character>> {
-    let me = world.character(character).filter(|_| world.has_chat());
+    let me = world.character(character).filter(|_| has_talks(world));
     me.filter(|me| me.is_for(Some(account)))
 }

@@ -200,7 +200,7 @@ async fn notify(
             );
         } else {
             // People's lines never wait for an unavailable bus: rows that don't fit here are still in the outbox.
-            let _ = written.try_send(rows);
+            let _ = written.try_send(parts.relay.local().take_own(rows));
             push_to_holders(&parts, lines, holders).await;
         }
     }
@@ -218,6 +218,7 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
                 return;
             };
             rows = written;
+            continue;
         }
         while rows.len() < RETRY_ROWS_MAX
             && let Ok(written) = unsent.try_recv()

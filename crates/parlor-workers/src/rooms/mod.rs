@@ -12,6 +12,7 @@
 //! it (`confirm`).
 
 mod branch;
+mod check_ins;
 mod confirm;
 mod gossip;
 mod history;

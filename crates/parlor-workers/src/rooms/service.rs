@@ -308,7 +308,7 @@ impl RoomApi for RoomService {
 
 impl RoomHost {
     /// Reloads a room and then changes it, so that nothing is refused because of stale state.
-    async fn change_afresh(
+    pub(super) async fn change_afresh(
         self: &Arc<Self>,
         id: ConversationId,
         mut change: impl FnMut(&mut Room) -> Result<(), RoomError> + Send,

@@ -113,11 +113,7 @@ fn start_role(
     let chat_worlds = worlds.iter().filter(|world| world.has_chat());
     let (mut trigger, mut sign_in, mut chat_endpoint) = (None, None, None);
     match role {
-        RoleName::Gateway => {
-            // People delete their lines here, and the process that holds the session is notified.
-            let chat = || server.start_chat(outside(server));
-            return server.start_gateway(listener, server.has_chat().then(chat));
-        }
+        RoleName::Gateway => return server.start_gateway(listener, outside(server)),
         RoleName::Characters => return server.start_characters_api(listener),
         RoleName::Character => {
             for world in worlds {
@@ -170,7 +166,14 @@ fn start_role(
             server.start_webhooks();
             chat_worlds.for_each(|world| server.start_dispatcher(world, &chat));
         }
-        RoleName::Relay => server.start_upkeep(),
+        RoleName::Relay => {
+            server.start_upkeep();
+            server.start_local_answers(&outside(server));
+            // Without chat there is no dispatcher to send them.
+            if server.has_talks() && !server.has_chat() {
+                server.start_webhooks();
+            }
+        }
     }
     let router = role_router(RoleListener {
         role: role.name(),
@@ -207,6 +210,7 @@ fn start_chat_ws(
     let (here, courier) = (chat.here.clone(), chat.courier.clone());
     let serving = serve_deliveries(deliveries, here, courier, server.shutdown());
     server.lifecycle.vital("deliveries", serving);
+    server.start_local_answers(&chat);
     Ok(ChatEndpoint {
         worlds: server.parts.runner.worlds().clone(),
         chat: server.start_chat(chat),
@@ -219,7 +223,7 @@ fn start_chat_ws(
     })
 }
 
-/// The shared chat parts of a process that holds no sessions, and so needs no address.
+/// The shared chat parts of a process to which nothing is pushed, and which so needs no address.
 fn outside(server: &Server) -> ChatParts {
     server.chat_parts(String::new(), Some(Arc::new(GrpcCourier::default())))
 }

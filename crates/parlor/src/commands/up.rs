@@ -47,7 +47,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     server.start("all", &[], None, None);
     record(&mut server).await?;
     server.start_upkeep();
-    if server.has_chat() {
+    if server.has_talks() {
         server.start_webhooks();
     }
     let roles = WorldRoles {
@@ -55,7 +55,6 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         bots: args.bots,
         starts,
     };
-    let chat = server.start_chat(roles.chat.clone());
     let mut bundled: Option<Arc<dyn BundledWorlds>> = None;
     // A recording is of one world.
     if args.record.is_none() {
@@ -68,7 +67,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         let printing = transcript(server.parts.store.clone(), from, server.shutdown());
         server.lifecycle.helper(printing);
     }
-    server.start_whole_gateway(listener, chat, bundled)?;
+    server.start_whole_gateway(listener, roles.chat.clone(), bundled)?;
     server.start_worlds(&roles)?;
     server.finish().await
 }

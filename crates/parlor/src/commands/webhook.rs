@@ -7,6 +7,7 @@ use crate::output::say;
 use crate::{ExitStatus, known_world};
 use anyhow::{Context, bail};
 use clap::Subcommand;
+use parlor_engine::settings::rooms::has_talks;
 use parlor_gateway::webhooks::{is_url, secret_text};
 use parlor_model::Slug;
 use parlor_ports::store::Store;
@@ -68,9 +69,9 @@ async fn add(
     let world = match world {
         Some(name) => {
             let known = known_world::find(store, &name).await?;
-            if known.file.is_some_and(|world| !world.has_chat()) {
+            if known.file.is_some_and(|world| !has_talks(&world)) {
                 bail!(
-                    "webhooks report on people's chats, and nobody chats with the characters of '{}': \
+                    "webhooks report on people's talks, and nobody talks with the characters of '{}': \
                      GET /api/events follows what those say to each other",
                     known.name
                 );

@@ -2,6 +2,7 @@
 
 use crate::ids::random_id;
 use crate::server::process::Server;
+use parlor_engine::settings::rooms::has_talks;
 use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
@@ -11,12 +12,17 @@ use parlor_workers::chat::{
     ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
     ResponderWorker,
 };
+use parlor_workers::check_ins::CheckInWatch;
 use parlor_workers::rooms::RoomService;
 use std::sync::Arc;
 
 impl Server {
     pub(crate) fn has_chat(&self) -> bool {
         self.parts.worlds.iter().any(|world| world.has_chat())
+    }
+
+    pub(crate) fn has_talks(&self) -> bool {
+        self.parts.worlds.iter().any(|world| has_talks(world))
     }
 
     /// Builds the shared parts. `address` is where this process receives updates; `others` sends updates to other
@@ -55,7 +61,8 @@ impl Server {
         service
     }
 
-    pub(super) fn start_rooms(&self) -> Arc<dyn RoomApi> {
+    /// Starts the service of rooms, and the check-ins, which go to rooms and to chats.
+    pub(super) fn start_rooms(&self, chats: ChatParts) -> Arc<dyn RoomApi> {
         let (runner, cache) = (self.parts.runner.clone(), self.parts.cache.clone());
         let options = self.chat_options();
         let connections = self.parts.connections.clone();
@@ -68,6 +75,13 @@ impl Server {
             self.shutdown(),
         );
         self.lifecycle.helper(rooms.clone().watch());
+        if self.parts.store.keeps_lines() {
+            let check_ins = CheckInWatch {
+                chats,
+                rooms: rooms.clone(),
+            };
+            self.lifecycle.helper(check_ins.run(self.shutdown()));
+        }
         Arc::new(rooms)
     }
 
@@ -76,6 +90,17 @@ impl Server {
             lines_per_minute_max: self.parts.settings.limits.lines_per_minute,
             connections_per_account_max: self.parts.settings.limits.connections_per_person,
             ..ChatOptions::default()
+        }
+    }
+
+    /// Has this process answer the chats of the worlds that name no inboxes for them. Every process that takes lines or
+    /// sweeps the outbox must.
+    pub(crate) fn start_local_answers(&self, parts: &ChatParts) {
+        for world in &self.parts.worlds {
+            if has_talks(world) && !world.has_chat() && self.parts.store.keeps_lines() {
+                self.start_responder(world, parts);
+                self.start_dispatcher(world, parts);
+            }
         }
     }
 
@@ -101,7 +126,7 @@ impl Server {
             .vital("dispatcher", role.run(self.shutdown()));
     }
 
-    /// Starts the task that sends session events to webhooks.
+    /// Starts the task that sends the events of talks to webhooks.
     pub(crate) fn start_webhooks(&self) {
         let sender = WebhookSender {
             store: self.parts.store.clone(),

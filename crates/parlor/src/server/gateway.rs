@@ -6,25 +6,24 @@ use crate::server::connector::LiveConnector;
 use crate::server::process::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
-use parlor_ports::chat::Chat;
 use parlor_workers::CompletionService;
-use parlor_workers::chat::request_quota;
+use parlor_workers::chat::{ChatParts, request_quota};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpListener;
 
 impl Server {
-    /// Starts the HTTP side as a role of its own. `chat` is the chat service, if any world has chat.
+    /// Starts the HTTP side as a role of its own. It takes the lines of chats itself unless there is a `chat-ws`, or
+    /// a world needs one.
     pub(crate) fn start_gateway(
         &self,
         listener: TcpListener,
-        chat: Option<Arc<dyn Chat>>,
+        chat: ChatParts,
     ) -> anyhow::Result<()> {
-        let options = GatewayOptions {
-            chat,
-            ..self.gateway_options()?
-        };
-        self.serve_gateway(listener, options);
+        let mut options = self.gateway_options()?;
+        options.chat_endpoint = options.upstreams.chat.is_none() && !self.has_chat();
+        self.start_local_answers(&chat);
+        self.serve_gateway(listener, options, chat);
         Ok(())
     }
 
@@ -32,21 +31,22 @@ impl Server {
     pub(crate) fn start_whole_gateway(
         &self,
         listener: TcpListener,
-        chat: Arc<dyn Chat>,
+        chat: ChatParts,
         bundled_worlds: Option<Arc<dyn BundledWorlds>>,
     ) -> anyhow::Result<()> {
         let options = GatewayOptions {
-            chat: Some(chat),
             chat_endpoint: true,
             bundled_worlds,
             ..self.gateway_options()?
         };
-        self.serve_gateway(listener, options);
+        self.serve_gateway(listener, options, chat);
         Ok(())
     }
 
-    fn serve_gateway(&self, listener: TcpListener, mut options: GatewayOptions) {
-        options.rooms = Some(self.start_rooms());
+    fn serve_gateway(&self, listener: TcpListener, mut options: GatewayOptions, chat: ChatParts) {
+        // Also beside a `chat-ws`: people delete their chats here, and the processes that hold them are notified.
+        options.chat = Some(self.start_chat(chat.clone()));
+        options.rooms = Some(self.start_rooms(chat));
         if let Some(proxy) = options.upstreams.chat.clone() {
             self.lifecycle.helper(proxy.ended());
         }

@@ -128,7 +128,7 @@ impl OpenerState {
             parts: parts.map_err(refused)?,
             lifecycle: self.server.lifecycle.part(),
         };
-        if server.has_chat() && !self.server.has_chat() {
+        if server.has_talks() && !self.server.has_talks() {
             server.start_webhooks();
         }
         if let Err(error) = server.start_worlds(&self.roles) {

@@ -30,6 +30,7 @@ pub(crate) struct WorldRoles {
 impl Server {
     /// Starts all roles of these parts' worlds.
     pub(crate) fn start_worlds(&self, roles: &WorldRoles) -> anyhow::Result<()> {
+        self.start_local_answers(&roles.chat);
         for world in &self.parts.worlds {
             if world.has_chat() {
                 self.start_responder(world, &roles.chat);

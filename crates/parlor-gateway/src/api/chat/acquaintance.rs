@@ -6,7 +6,7 @@ use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use crate::ws::endpoint::find;
 use parlor_engine::companions::CompanionRules;
-use parlor_engine::settings::rooms::Rooms;
+use parlor_engine::settings::rooms::has_talks;
 use parlor_model::session::character_id;
 use parlor_model::{Slug, World};
 use parlor_ports::chat::ChatError;
@@ -71,7 +71,7 @@ pub(super) async fn remembering(
 fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {
     let viewer = Viewer::from(person.clone());
     let is_searched = |world: &World| {
-        (world.has_chat() || matches!(Rooms::of(world), Ok(Some(_))))
+        has_talks(world)
             && viewer.may_meet_cast(world)
             && name.is_none_or(|name| world.name.as_str() == name)
     };

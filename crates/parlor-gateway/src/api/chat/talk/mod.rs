@@ -41,8 +41,8 @@ pub(crate) fn forwarded(routes: OpenApiRouter<ChatEndpoint>, to: HttpProxy) -> R
 /// These operations, refused because this process has no chat.
 pub(crate) fn refused(routes: OpenApiRouter<ChatEndpoint>, app: AppState) -> Router {
     let refuse = |_: Person| async {
-        let detail = "nobody talks with characters at this address: serve a world for that ('parlor up companions'), \
-                      or tell the gateway where its chat-ws is (--chat-addr)";
+        let detail = "nobody talks with characters at this address: serve a world with chat or rooms ('parlor up \
+                      companions') on a store that keeps lines, or tell the gateway where its chat-ws is (--chat-addr)";
         Problem::not_found("no_talks_here", detail)
     };
     each_operation(routes, refuse).with_state(app)

@@ -1,0 +1,111 @@
+//! Turns that are taken also while their person is not connected, as all are in a chat: a check-in, and the answer
+//! that a chat still owed when it became a room.
+
+use super::{RoomRules, queue, turn_after};
+use chrono::{DateTime, Utc};
+use parlor_model::room::{
+    CHARACTER_SEAT, MemberStanding, PERSON_SEAT, Room, RoomLine, RoomMember, RoomTurn,
+    RoomTurnKind, SeatNumber,
+};
+use parlor_model::{ChatTask, MessageId, SessionLine, Slug, SpeakerRole};
+use uuid::Uuid;
+
+/// A line that a character is to write first.
+#[derive(Debug, Clone)]
+pub struct FirstLine {
+    pub id: MessageId,
+    pub character: SeatNumber,
+    pub person: SeatNumber,
+    pub reason: String,
+    /// The process that generates it.
+    pub host: Uuid,
+}
+
+impl RoomRules {
+    /// The seats of a character and of a person, in this order, unless one of them has none or has left the table.
+    pub fn seats_for_check_in(
+        room: &Room,
+        character: &Slug,
+        account: Uuid,
+    ) -> Option<(SeatNumber, SeatNumber)> {
+        let is_seated = |member: &&RoomMember| member.standing == MemberStanding::Seated;
+        let is_meant = |member: &&RoomMember| {
+            let me = member.character.as_ref();
+            me.is_some_and(|me| me.slug == *character)
+        };
+        let speaker = room.present().find(is_meant)?;
+        let person = room.person(account).filter(is_seated)?;
+        Some((speaker.seat, person.seat))
+    }
+
+    /// Plans a check-in, unless it is pending. Its reason is the person's own matter, so where others have a seat it
+    /// is whispered.
+    pub fn plan_check_in(room: &mut Room, first: FirstLine, now: DateTime<Utc>) {
+        if room.state.turns.iter().any(|turn| turn.id == first.id) {
+            return;
+        }
+        let mut audience = vec![first.character, first.person];
+        audience.sort_unstable();
+        let turn = RoomTurn {
+            id: first.id,
+            kind: RoomTurnKind::Answer,
+            speaker: first.character,
+            to: first.person,
+            cause: first.id,
+            asker: first.person,
+            whisper: room.seated().count() > audience.len(),
+            audience,
+            lines_left: 0,
+            due_at: now,
+            host: first.host,
+            rewrites: None,
+            task: ChatTask::CheckIn(first.reason),
+        };
+        queue(room, turn);
+    }
+
+    /// Makes a room of [`Room::of_chat`] go on where the chat was. `latest` are the chat's last lines, oldest first.
+    /// The person has stopped the answers to those up to the order `stopped_after`.
+    pub fn carry_on_chat(
+        &self,
+        room: &mut Room,
+        latest: &[RoomLine],
+        stopped_after: u32,
+        host: Uuid,
+    ) {
+        room.state.confided_through = room.state.lines;
+        for line in latest.iter().filter(|line| !line.changes.deleted) {
+            if line.role == SpeakerRole::Ai {
+                room.state.spoke.insert(CHARACTER_SEAT, line.order);
+                room.state.partners.insert(PERSON_SEAT, CHARACTER_SEAT);
+            } else {
+                self.note_pain(room, line);
+            }
+        }
+        if let Some(line) = unanswered(latest).filter(|line| line.order > stopped_after) {
+            let turn = RoomTurn {
+                id: SessionLine::answer_id(line.id),
+                ..turn_after(line, RoomTurnKind::Answer, CHARACTER_SEAT, host)
+            };
+            room.state.confided_answer = Some(turn.id);
+            queue(room, turn);
+        }
+    }
+}
+
+/// True for a turn that waits for nobody to connect.
+pub(super) fn is_owed(room: &Room, turn: &RoomTurn) -> bool {
+    matches!(turn.task, ChatTask::CheckIn(_)) || room.state.confided_answer == Some(turn.id)
+}
+
+/// The person's latest line, if nothing follows it but answers to earlier ones.
+fn unanswered(lines: &[RoomLine]) -> Option<&RoomLine> {
+    let is_theirs = |line: &RoomLine| line.role == SpeakerRole::User;
+    let (earlier, rest) = lines.split_at(lines.iter().rposition(is_theirs)?);
+    let (line, later) = rest.split_first()?;
+    let is_late_answer = |answer: &RoomLine| {
+        let mut earlier = earlier.iter();
+        earlier.any(|asked| SessionLine::answer_id(asked.id) == answer.id)
+    };
+    (!line.changes.deleted && later.iter().all(is_late_answer)).then_some(line)
+}

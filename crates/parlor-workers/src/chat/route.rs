@@ -1,0 +1,47 @@
+//! How the turns of a world's chats reach the responder, and the answers the dispatcher: by the bus if the world names
+//! inboxes for them, and within this process if not.
+
+use crate::relay::{ChatInbox, RelayHandle};
+use parlor_model::World;
+use parlor_ports::PortResult;
+use parlor_ports::bus::{Bus, SubscribeOptions, Subscription};
+
+pub(super) struct TurnRoute<'a> {
+    pub(super) world: &'a World,
+    pub(super) bus: &'a dyn Bus,
+    pub(super) relay: &'a RelayHandle,
+}
+
+impl TurnRoute<'_> {
+    pub(super) async fn subscribe(
+        &self,
+        inbox: ChatInbox,
+        prefetch: u16,
+    ) -> PortResult<Box<dyn Subscription>> {
+        let Some(answers) = &self.world.routing.answers else {
+            return Ok(self.relay.local().subscribe(&self.world.name, inbox));
+        };
+        let (role, inboxes) = match inbox {
+            ChatInbox::Lines => ("mind", inboxes_of(self.world)),
+            ChatInbox::Answers => ("dispatcher", vec![answers.clone()]),
+        };
+        let options = SubscribeOptions {
+            group: format!("{}-{role}", self.world.bus_name()),
+            inboxes,
+            prefetch,
+        };
+        self.bus.subscribe(options).await
+    }
+
+    /// True if an answer is safe on this route without a row in the outbox.
+    pub(super) fn is_durable(&self) -> bool {
+        self.world.has_chat() && self.bus.capabilities().durable
+    }
+}
+
+fn inboxes_of(world: &World) -> Vec<String> {
+    let mut inboxes: Vec<_> = world.cast.iter().map(|c| world.inbox_of(c)).collect();
+    inboxes.sort();
+    inboxes.dedup();
+    inboxes
+}
