@@ -203,6 +203,9 @@ impl From<ChatError> for Problem {
             }
             ChatError::UnknownSession(_) => Self::not_found("unknown_session", detail),
             ChatError::UnknownLine(_) => Self::not_found("unknown_line", detail),
+            ChatError::NothingSaid => {
+                Self::refused("invalid_content", detail).with("field", "content")
+            }
             ChatError::Impossible(_) => Self::refused("impossible", detail),
             ChatError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
             ChatError::GuestLinesSpent => Self::forbidden("guest_lines_spent", detail),

@@ -3,10 +3,11 @@
 
 use crate::cache::SessionHolder;
 use crate::error::{PortError, PortResult};
+use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use parlor_model::room::TalkSetup;
-use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Session, SessionLine, Slug};
+use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
@@ -77,35 +78,6 @@ pub enum SessionNotice {
     },
 }
 
-/// A person's command for one of their sessions, other than saying a line.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SessionCommand {
-    /// Write another version of this character line, or of the answer to this person's line; a first answer if it
-    /// has none.
-    Regenerate(MessageId),
-    /// Continue this line of the character's.
-    Continue(MessageId),
-    /// Apply this edit to a line.
-    Edit(MessageId, LineEdit),
-    /// Stop the answer being written; the part already shown is kept.
-    Stop,
-    /// A new session with the lines up to this one.
-    Branch(MessageId),
-}
-
-/// The result of a [`SessionCommand`].
-#[derive(Debug, Clone, PartialEq)]
-pub enum CommandResult {
-    /// This line of the person's is being answered.
-    Answering(SessionLine),
-    /// This line of the character's is being regenerated or continued.
-    Rewriting(SessionLine),
-    /// The line after the change.
-    Changed(SessionLine),
-    Stopped,
-    Branched(Session),
-}
-
 pub struct JoinResult {
     pub session: Arc<Session>,
     pub connection: TalkConnection,
@@ -126,6 +98,11 @@ pub enum ChatError {
     /// The command is not possible for this line; the sentence says why.
     #[error("{0}")]
     Impossible(&'static str),
+    /// An empty line asks a character to go on.
+    #[error(
+        "'content' must not be blank while there is no line to go on from: say something first"
+    )]
+    NothingSaid,
     /// Their account was deleted; a token may outlive it by some minutes.
     #[error("your account is gone")]
     NoAccount,
@@ -169,8 +146,8 @@ pub trait Chat: Send + Sync {
         visitor: &Visitor,
         session: ConversationId,
         id: Uuid,
-        command: SessionCommand,
-    ) -> Result<CommandResult, ChatError>;
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, ChatError>;
 
     /// Counts a line that somebody says outside of any session.
     ///

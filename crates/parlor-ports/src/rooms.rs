@@ -3,11 +3,12 @@
 use crate::chat::{ChatError, Visitor};
 use crate::error::PortError;
 use crate::memories::Acquaintance;
+use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber, TalkChange, TalkSetup};
-use parlor_model::{ConversationId, LineEdit, MessageId, Name, Slug};
+use parlor_model::{ConversationId, MessageId, Name, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -37,13 +38,11 @@ pub struct JoinedTalk {
     pub companions: Vec<(RoomCharacter, Name)>,
 }
 
-/// A member's command for a room, other than saying a line.
+/// A member's command about the seats of a room.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RoomCommand {
     /// A character (by name, slug or seat), or else the member themselves, joins or leaves the table.
     SetPresent(Option<String>, bool),
-    /// The characters say no more until somebody speaks.
-    Stop,
     /// Adds a character; only for the owner.
     Bring(RoomCharacter, Name),
     /// Removes a seat: the member's own, or any seat if they are the owner. Removing another person ends the
@@ -53,26 +52,6 @@ pub enum RoomCommand {
     RevokeInvitation,
     /// Changes the title or the options; only for the owner.
     Change(TalkChange),
-}
-
-/// A member's command for a line that they heard.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum RoomLineCommand {
-    /// Write another version of a character's line, or of the answer to a person's; a first answer if it has none.
-    Regenerate,
-    Edit(LineEdit),
-    /// Create a room of their own with the lines they heard up to this one.
-    Branch,
-}
-
-/// The result of a [`RoomLineCommand`].
-#[derive(Debug, Clone, PartialEq)]
-pub enum RoomLineResult {
-    /// A character is writing.
-    Writing,
-    /// The line after the change.
-    Changed(Box<NamedRoomLine>),
-    Branched(Arc<Room>),
 }
 
 /// A line that a person sends.
@@ -165,16 +144,14 @@ pub trait RoomApi: Send + Sync {
         command: RoomCommand,
     ) -> Result<Arc<Room>, RoomError>;
 
-    /// Runs a command on a line: the person's own, or a character's that was said because of them or in a room that
-    /// they created. Anybody may branch off at a line that they heard. Somebody who has lost their seat may still
-    /// delete what they said or caused.
-    async fn command_line(
+    /// Carries out a command, as [`Chat::command`](crate::chat::Chat::command) does in a chat.
+    async fn talk_command(
         &self,
         visitor: &Visitor,
         room: ConversationId,
-        line: MessageId,
-        command: RoomLineCommand,
-    ) -> Result<RoomLineResult, RoomError>;
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, RoomError>;
 
     /// Deletes a room and disconnects everybody in it.
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError>;

@@ -27,6 +27,7 @@ impl SessionState {
             None => self.stopped_after >= asked.order,
             Some(
                 AnswerTask::Retry { stops }
+                | AnswerTask::GoOn { stops, .. }
                 | AnswerTask::Regenerate { stops, .. }
                 | AnswerTask::Continue { stops, .. },
             ) => self.stops > stops,

@@ -167,6 +167,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /me/rooms/{id}/characters", Owner),
     ("POST /me/rooms/{id}/invite", Owner),
     ("POST /me/rooms/{id}/messages/{line}/branch", Owner),
+    ("POST /me/rooms/{id}/messages/{line}/continue", Owner),
     ("POST /me/rooms/{id}/messages/{line}/regenerate", Owner),
     ("POST /me/rooms/{id}/stop", Owner),
     ("POST /me/sessions", SignedIn),

@@ -4,13 +4,30 @@
 use super::{RoomRules, queue, turn_after};
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
-use parlor_model::{LineEdit, MessageId};
+use parlor_model::{ChatTask, LineEdit, MessageId};
 use uuid::Uuid;
 
 /// How many recently changed lines a room's state lists.
 const CHANGED_MAX: usize = 32;
 /// How often a scripted dialect is asked again if it repeats an earlier version of the line.
 const REPEATS_MAX: u32 = 6;
+
+/// Who asks for a turn, and the process that is to take it.
+#[derive(Debug, Clone, Copy)]
+pub struct TurnRequest {
+    pub asker: SeatNumber,
+    pub host: Uuid,
+}
+
+/// What a turn that rewrites a line has produced.
+#[derive(Debug, Clone, Copy)]
+pub struct Rewording<'a> {
+    pub text: &'a str,
+    /// True if no model was asked.
+    pub is_scripted: bool,
+    /// True if a dialect other than the character's own spoke.
+    pub fallback: bool,
+}
 
 impl RoomRules {
     /// Edits a line. `None` if it is deleted or has no such version. Pending turns that depend on retracted words
@@ -25,6 +42,10 @@ impl RoomRules {
         state.changed.push(line.id);
         let surplus = state.changed.len().saturating_sub(CHANGED_MAX);
         state.changed.drain(..surplus);
+        // A continuation fits only the words that it was asked for.
+        let is_stale =
+            |turn: &RoomTurn| turn.rewrites == Some(line.id) && turn.task == ChatTask::Continue;
+        state.turns.retain(|turn| !is_stale(turn));
         if edit.takes_back() {
             let is_void = |turn: &RoomTurn| {
                 let is_answer = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
@@ -35,10 +56,14 @@ impl RoomRules {
         Some(edited)
     }
 
+    /// True if an answer to a person's line is pending.
+    pub fn is_being_answered(room: &Room, line: &RoomLine) -> bool {
+        room.state.turns.iter().any(|turn| answers(turn, line))
+    }
+
     /// Plans answers to a person's line that has none.
     pub fn answer_again(&self, room: &mut Room, line: &RoomLine, host: Uuid) {
-        let answers = |turn: &RoomTurn| turn.kind == RoomTurnKind::Answer && turn.cause == line.id;
-        if room.state.turns.iter().any(answers) {
+        if Self::is_being_answered(room, line) {
             return;
         }
         let mut line = line.clone();
@@ -49,56 +74,94 @@ impl RoomRules {
         self.plan_answers(room, &line, true, host);
         // New ids, so that the dice differ from those of the first answers.
         let occasion = format!("{} {}", room.id, room.revision);
-        for turn in room.state.turns.iter_mut().filter(|turn| answers(turn)) {
+        for turn in room
+            .state
+            .turns
+            .iter_mut()
+            .filter(|turn| answers(turn, &line))
+        {
             turn.id = MessageId::derive(turn.id.0, &occasion);
         }
     }
 
-    /// Queues a turn in which a character writes another version of their line, which answers `cause`.
+    /// Queues the turn in which `speaker` says a further line with this id after `last`, unless it is pending.
+    pub fn go_on(
+        room: &mut Room,
+        id: MessageId,
+        last: &RoomLine,
+        speaker: SeatNumber,
+        request: TurnRequest,
+    ) {
+        if room.state.turns.iter().any(|turn| turn.id == id) {
+            return;
+        }
+        // It takes the place of what the characters would have said among themselves.
+        let is_chatter = |turn: &RoomTurn| turn.kind == RoomTurnKind::GoOn && turn.cause == last.id;
+        room.state.turns.retain(|turn| !is_chatter(turn));
+        let turn = RoomTurn {
+            id,
+            to: request.asker,
+            asker: request.asker,
+            ..turn_after(last, RoomTurnKind::Answer, speaker, request.host)
+        };
+        queue(room, turn);
+    }
+
+    /// Queues a turn in which a character writes another version of their line, which answers `cause`, or continues
+    /// it.
     pub fn rewrite(
         room: &mut Room,
         line: &RoomLine,
         cause: &RoomLine,
-        (asker, host): (SeatNumber, Uuid),
+        task: ChatTask,
+        request: TurnRequest,
     ) {
         room.state
             .turns
             .retain(|turn| turn.rewrites != Some(line.id));
         let turn = RoomTurn {
             id: MessageId::derive(line.id.0, &format!("anew {}", room.revision)),
-            asker,
+            asker: request.asker,
             audience: line.audience.clone(),
             whisper: line.whisper,
             lines_left: REPEATS_MAX,
             rewrites: Some(line.id),
-            ..turn_after(cause, RoomTurnKind::Answer, line.seat, host)
+            task,
+            ..turn_after(cause, RoomTurnKind::Answer, line.seat, request.host)
         };
         queue(room, turn);
     }
 
-    /// Adds the version that a turn produced. `None` if the turn is no longer pending, or is retried with new dice
-    /// because a scripted dialect repeated itself.
+    /// Adds the version or the continuation that a turn produced. `None` if the turn is no longer pending, or is
+    /// retried with new dice because a scripted dialect repeated itself.
     pub fn settle_rewrite(
         room: &mut Room,
         turn: MessageId,
         line: &RoomLine,
-        text: &str,
-        (is_scripted, fallback): (bool, bool),
+        said: Rewording<'_>,
     ) -> Option<RoomLine> {
+        let Rewording { text, fallback, .. } = said;
         let index = room.state.turns.iter().position(|one| one.id == turn)?;
         let is_repeat = line.text == text || line.changes.versions.iter().any(|one| one == text);
         let again = &mut room.state.turns[index];
-        if is_scripted && is_repeat && again.lines_left > 0 {
+        if said.is_scripted && is_repeat && again.lines_left > 0 {
             again.id = MessageId::derive(turn.0, "again");
             again.lines_left -= 1;
             return None;
         }
-        room.state.turns.remove(index);
-        // A fallback's words don't count as a new version.
+        let edit = match room.state.turns.remove(index).task {
+            ChatTask::Continue => LineEdit::Extend(text.to_owned()),
+            _ => LineEdit::Add(text.to_owned()),
+        };
+        // A line is better left as it is than rewritten by a fallback.
         if fallback && !line.fallback {
             return None;
         }
-        let edited = Self::edit(room, line, &LineEdit::Add(text.to_owned()))?;
+        let edited = Self::edit(room, line, &edit)?;
         Some(RoomLine { fallback, ..edited })
     }
+}
+
+fn answers(turn: &RoomTurn, line: &RoomLine) -> bool {
+    turn.kind == RoomTurnKind::Answer && turn.cause == line.id
 }

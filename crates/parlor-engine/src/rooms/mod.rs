@@ -11,6 +11,7 @@ mod owed;
 mod seating;
 mod stake;
 
+pub use changes::{Rewording, TurnRequest};
 pub use owed::FirstLine;
 pub use seating::SeatRefusal;
 
@@ -121,6 +122,30 @@ impl RoomRules {
         };
         room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
         true
+    }
+
+    /// The character whom `{{char}}` means in a person's words: the one addressed, through `to` or in the words, else
+    /// the one who answered them last, else the first.
+    pub fn character_meant(
+        room: &Room,
+        person: SeatNumber,
+        to: &[SeatNumber],
+        text: &str,
+    ) -> Option<SeatNumber> {
+        let is_character = |seat: &SeatNumber| {
+            let member = room.member(*seat);
+            member.is_some_and(|member| !member.is_person())
+        };
+        let called = Addressing::of(room, text, person).called;
+        let partner = room.state.partners.get(&person).copied();
+        let at_table =
+            partner.filter(|seat| room.member(*seat).is_some_and(RoomMember::is_present));
+        let others = room
+            .present()
+            .chain(room.seated())
+            .map(|member| member.seat);
+        let addressed = to.iter().copied().chain(called);
+        addressed.chain(at_table).chain(others).find(is_character)
     }
 
     /// Drops the pending turns that this seat would have heard.

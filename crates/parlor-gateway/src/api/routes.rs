@@ -78,6 +78,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(members::set_member_present, members::remove_member))
         .routes(routes!(rooms::lines::change_room_line, rooms::lines::delete_room_line))
         .routes(routes!(rooms::lines::regenerate_room_line))
+        .routes(routes!(rooms::lines::continue_room_line))
         .routes(routes!(rooms::lines::branch_room))
         .routes(routes!(rooms::lines::stop_room))
         // Companions

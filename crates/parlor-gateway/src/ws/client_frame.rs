@@ -2,7 +2,7 @@
 
 use super::frame::ServerFrame;
 use parlor_model::{LineEdit, MessageId};
-use parlor_ports::chat::SessionCommand;
+use parlor_ports::talk::command::TalkCommand;
 use serde_json::{Map, Value};
 
 #[derive(Debug, PartialEq, Eq)]
@@ -12,7 +12,7 @@ pub(crate) enum ClientFrame {
         content: String,
         id: Option<MessageId>,
     },
-    Command(SessionCommand),
+    Command(TalkCommand),
 }
 
 /// An error in a client's frame: a code and a message.
@@ -41,35 +41,45 @@ pub(crate) fn read(
 ) -> Result<ClientFrame, FrameMistake> {
     let mut sent = object(text)?;
     let kind = sent.remove("type").filter(|_| has_commands);
-    let content = content(&mut sent, bytes_max);
+    match kind.as_ref().and_then(Value::as_str) {
+        None | Some("message") => typed(content(&mut sent)?, own_id(&sent)?, bytes_max),
+        kind => command(kind, sent, bytes_max).map(ClientFrame::Command),
+    }
+}
+
+/// The command in a frame of this type.
+pub(crate) fn command(
+    kind: Option<&str>,
+    mut sent: Map<String, Value>,
+    bytes_max: usize,
+) -> Result<TalkCommand, FrameMistake> {
+    let content = content(&mut sent);
     let id_in = |name: &str| sent.get(name)?.as_str()?.parse::<MessageId>().ok();
     let line =
         || id_in("line").ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
-    let command = match kind.as_ref().and_then(Value::as_str) {
-        None | Some("message") => {
-            let (content, id) = (content?, own_id(&sent)?);
-            return Ok(ClientFrame::Line { content, id });
+    let command = match kind {
+        Some("regenerate") => TalkCommand::Regenerate(line()?),
+        Some("continue") => TalkCommand::Continue(line()?),
+        Some("edit") => {
+            TalkCommand::Edit(line()?, LineEdit::Replace(checked(content?, bytes_max)?))
         }
-        Some("regenerate") => SessionCommand::Regenerate(line()?),
-        Some("continue") => SessionCommand::Continue(line()?),
-        Some("edit") => SessionCommand::Edit(line()?, LineEdit::Replace(content?)),
-        Some("delete") => SessionCommand::Edit(line()?, LineEdit::Delete),
+        Some("delete") => TalkCommand::Edit(line()?, LineEdit::Delete),
         Some("choose") => {
             let version = sent.get("version").and_then(Value::as_u64);
             let version = version.and_then(|version| usize::try_from(version).ok());
             let form = "'version' must be a whole number, 0 or more";
             let wrong = || mistake("invalid_version", form);
-            SessionCommand::Edit(line()?, LineEdit::Choose(version.ok_or_else(wrong)?))
+            TalkCommand::Edit(line()?, LineEdit::Choose(version.ok_or_else(wrong)?))
         }
-        Some("stop") => SessionCommand::Stop,
-        Some("branch") => SessionCommand::Branch(line()?),
-        Some(_) => {
+        Some("stop") => TalkCommand::Stop,
+        Some("branch") => TalkCommand::Branch(line()?),
+        _ => {
             let known =
                 "'type' is message, regenerate, continue, choose, edit, delete, stop or branch";
             return Err(mistake("unknown_type", known));
         }
     };
-    Ok(ClientFrame::Command(command))
+    Ok(command)
 }
 
 pub(crate) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
@@ -77,14 +87,24 @@ pub(crate) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
         .map_err(|_| mistake("invalid_json", "send a JSON object: {\"content\": \"..\"}"))
 }
 
-pub(crate) fn content(
-    sent: &mut Map<String, Value>,
-    bytes_max: usize,
-) -> Result<String, FrameMistake> {
+pub(crate) fn content(sent: &mut Map<String, Value>) -> Result<String, FrameMistake> {
     match sent.remove("content") {
-        Some(Value::String(content)) => checked(content, bytes_max),
+        Some(Value::String(content)) => Ok(content),
         _ => Err(mistake("invalid_content", "'content' must be a string")),
     }
+}
+
+/// What somebody means who sends these words as a line, through any door: a blank one asks a character to go on.
+pub(crate) fn typed(
+    content: String,
+    id: Option<MessageId>,
+    bytes_max: usize,
+) -> Result<ClientFrame, FrameMistake> {
+    if content.trim().is_empty() {
+        return Ok(ClientFrame::Command(TalkCommand::GoOn { id, to: None }));
+    }
+    let content = checked(content, bytes_max)?;
+    Ok(ClientFrame::Line { content, id })
 }
 
 /// The id that the sender has given their line, if any.
@@ -129,13 +149,18 @@ mod tests {
         );
         let with_id = json!({"content": "hi", "id": id}).to_string();
         assert_eq!(read(&with_id, 10, false).unwrap(), line("hi", Some(id)));
+        let blank = json!({"content": " \n", "id": id}).to_string();
+        let go_on = TalkCommand::GoOn {
+            id: Some(id),
+            to: None,
+        };
+        assert_eq!(read(&blank, 10, false), Ok(ClientFrame::Command(go_on)));
         for (text, expected) in [
             ("hello", "invalid_json"),
             ("[]", "invalid_json"),
             ("\"content\"", "invalid_json"),
             ("{}", "invalid_content"),
             (r#"{"content":7}"#, "invalid_content"),
-            (r#"{"content":" \n"}"#, "invalid_content"),
             (r#"{"content":"a\u0000"}"#, "invalid_content"),
             (r#"{"content":"12345678901"}"#, "too_long"),
             (r#"{"content":"hi","id":"7"}"#, "invalid_id"),
@@ -154,7 +179,7 @@ mod tests {
         ));
         assert_eq!(
             read(sent, 10, true),
-            Ok(ClientFrame::Command(SessionCommand::Stop))
+            Ok(ClientFrame::Command(TalkCommand::Stop))
         );
         let line = Uuid::from_u128(7);
         for (sent, expected) in [
@@ -163,6 +188,10 @@ mod tests {
             (
                 json!({"type": "choose", "line": line, "version": -1}),
                 "invalid_version",
+            ),
+            (
+                json!({"type": "edit", "line": line, "content": " "}),
+                "invalid_content",
             ),
             (json!({"type": "swipe"}), "unknown_type"),
         ] {

@@ -201,6 +201,7 @@ impl ChatEndpoint {
             ChatError::UnknownCharacter(_)
             | ChatError::UnknownSession(_)
             | ChatError::UnknownLine(_)
+            | ChatError::NothingSaid
             | ChatError::Impossible(_) => CloseReason::UNKNOWN,
             ChatError::CharacterLeft => CloseReason::LEFT,
             ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {

@@ -340,6 +340,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/rooms/{id}/characters",
             "POST /me/rooms/{id}/invite",
             "POST /me/rooms/{id}/messages/{line}/branch",
+            "POST /me/rooms/{id}/messages/{line}/continue",
             "POST /me/rooms/{id}/messages/{line}/regenerate",
             "POST /me/rooms/{id}/stop",
             "POST /me/sessions",

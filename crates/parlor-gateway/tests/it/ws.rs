@@ -19,9 +19,8 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::accounts::AccountStore;
-use parlor_ports::chat::{
-    Chat, ChatError, CommandResult, JoinRequest, JoinResult, SessionChoice, SessionCommand, Visitor,
-};
+use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
 use parlor_ports::worlds::Worlds;
 use serde_json::Value;
@@ -115,8 +114,8 @@ impl Chat for FakeChat {
         _: &Visitor,
         _: ConversationId,
         _: Uuid,
-        _: SessionCommand,
-    ) -> Result<CommandResult, ChatError> {
+        _: TalkCommand,
+    ) -> Result<TalkOutcome, ChatError> {
         Err(ChatError::Impossible("the fake chat has no commands"))
     }
 

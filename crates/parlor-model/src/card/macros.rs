@@ -123,6 +123,25 @@ impl MacroValues {
     }
 }
 
+/// Expands `{{char}}` and `{{user}}`, and no other macro: for what people type, which is otherwise kept as it is.
+pub fn with_names(text: &str, character: Option<&str>, person: &str) -> String {
+    let mut filled = String::with_capacity(text.len());
+    let mut at = 0;
+    for (start, end) in ends(text) {
+        let name = match text[start + 2..end].trim() {
+            name if name.eq_ignore_ascii_case("char") => character,
+            name if name.eq_ignore_ascii_case("user") => Some(person),
+            _ => None,
+        };
+        if let Some(name) = name {
+            filled.push_str(&text[at..start]);
+            filled.push_str(name);
+            at = end + 2;
+        }
+    }
+    filled + &text[at..]
+}
+
 /// The longest prefix of `text` that has at most `max` bytes.
 pub(super) fn cut(text: &str, max: usize) -> &str {
     &text[..text.floor_char_boundary(max)]

@@ -25,7 +25,7 @@ pub use error::CardError;
 pub use extension::{ParlorExtension, Style, TRAITS, Visibility};
 pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::file::Lorebook;
-pub use macros::MacroValues;
+pub use macros::{MacroValues, with_names};
 pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};

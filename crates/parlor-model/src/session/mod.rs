@@ -136,6 +136,12 @@ pub enum AnswerTask {
         revision: u32,
         stops: u32,
     },
+    /// Say a further line, unless the person has written again. The event's line is an empty one that is not stored.
+    GoOn {
+        /// The order of the latest line when it was requested.
+        after: u32,
+        stops: u32,
+    },
     /// An unprompted line: the person allows the character to write first.
     CheckIn {
         /// Why, in the person's words.
@@ -148,7 +154,7 @@ impl AnswerTask {
     pub fn rewrites(&self) -> Option<u32> {
         match self {
             Self::Regenerate { revision, .. } | Self::Continue { revision, .. } => Some(*revision),
-            Self::Retry { .. } | Self::CheckIn { .. } => None,
+            Self::Retry { .. } | Self::GoOn { .. } | Self::CheckIn { .. } => None,
         }
     }
 }

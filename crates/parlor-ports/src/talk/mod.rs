@@ -1,3 +1,4 @@
 //! What chats and rooms have in common.
 
+pub mod command;
 pub mod connection;

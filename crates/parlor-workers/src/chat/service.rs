@@ -12,12 +12,13 @@ use super::writer::{MessageWriter, WriterHandle};
 use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use crate::step::root_span::RootSpan;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
+use crate::talk::typed;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::recallable::is_recallable;
-use parlor_model::room::{Room, TalkSetup};
+use parlor_model::room::{PERSON_SEAT, Room, TalkSetup};
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -25,11 +26,11 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::chat::{
-    Chat, ChatError, CommandResult, JoinRequest, JoinResult, SessionChoice, SessionCommand,
-    SessionNotice, SessionPush, Visitor,
+    Chat, ChatError, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush, Visitor,
 };
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkSlot;
 use parlor_ports::usage::count_crisis_help;
 use std::collections::HashSet;
@@ -310,6 +311,10 @@ impl Chat for ChatService {
         self.quota.take(visitor.account).await?;
         let world = self.parts.runner.worlds().get(&session.world);
         let world = world.ok_or_else(unknown)?;
+        let text = match typed::may_have_names(&text) {
+            true => typed::filled(&self.as_talk(&session, visitor), text, PERSON_SEAT, &[])?,
+            false => text,
+        };
         let mut line = NewLine {
             session: session.id,
             id,
@@ -369,8 +374,8 @@ impl Chat for ChatService {
         visitor: &Visitor,
         session: ConversationId,
         id: Uuid,
-        command: SessionCommand,
-    ) -> Result<CommandResult, ChatError> {
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, ChatError> {
         self.run_command(visitor, session, id, command).await
     }
 

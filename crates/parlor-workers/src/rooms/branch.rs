@@ -1,6 +1,6 @@
 //! Makes a branch: a member's own room with copies of the lines that they heard.
 
-use super::local::{CHANGE_TRIES_MAX, LocalRoom, busy};
+use super::local::LocalRoom;
 use super::{RoomHost, rules};
 use crate::chat::quota::BRANCH_BYTES_MAX;
 use parlor_model::LineChanges;
@@ -13,51 +13,48 @@ use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_ports::rooms::RoomError;
 use uuid::Uuid;
 
+/// A person's own room with the same characters as another.
+pub(super) struct NewBranch {
+    pub(super) id: ConversationId,
+    pub(super) owner: Uuid,
+    /// What they heard there.
+    pub(super) lines: Vec<RoomLine>,
+    /// The line at which they branch off. If it is theirs, it is answered.
+    pub(super) last: MessageId,
+}
+
 impl RoomHost {
-    /// Creates the person's own room with the same characters and the lines that they heard up to `last`. If `last`
-    /// is their line, it is answered there.
+    /// Creates a branch whose lines were read when the room was as `seen`; `None` if its past has changed since.
     ///
     /// The branch is committed under the revision of its source. So it holds nothing that was taken back meanwhile,
     /// and whoever takes something back at this moment tries again and finds it.
     pub(super) async fn branch(
         &self,
         local: &LocalRoom,
-        last: &RoomLine,
-        account: Uuid,
-    ) -> Result<Room, RoomError> {
-        let mut is_paid = false;
-        for _ in 0..CHANGE_TRIES_MAX {
-            let seen = local.room()?;
-            let seat = seen.seat_of(account).ok_or(RoomError::UnknownRoom)?;
-            let (lines, bytes) = self.copies(seen.id, seat, last.order).await?;
-            if !std::mem::replace(&mut is_paid, true) {
-                self.quota.admit_branch(account, bytes).await?;
-            }
-            let locked = local.lock().await;
-            locked.refresh().await?;
-            let mut source = Room::clone(&*local.room()?);
-            if !has_same_past(&source, &seen) {
-                continue;
-            }
-            let room = self.branch_of(&source, &lines, last.id, account)?;
-            source.revision += 1;
-            let source = RoomCommit {
-                room: source,
-                lines: Vec::new(),
-            };
-            let branch = RoomCommit {
-                room: room.clone(),
-                lines,
-            };
-            if self.store().commit_rooms(vec![source, branch]).await? {
-                return Ok(room);
-            }
+        seen: &Room,
+        new: NewBranch,
+    ) -> Result<Option<ConversationId>, RoomError> {
+        let locked = local.lock().await;
+        locked.refresh().await?;
+        let mut source = Room::clone(&*local.room()?);
+        if !has_same_past(&source, seen) {
+            return Ok(None);
         }
-        Err(busy())
+        let branch = RoomCommit {
+            room: self.branch_of(&source, &new)?,
+            lines: new.lines,
+        };
+        source.revision += 1;
+        let source = RoomCommit {
+            room: source,
+            lines: Vec::new(),
+        };
+        let is_made = self.store().commit_rooms(vec![source, branch]).await?;
+        Ok(is_made.then_some(new.id))
     }
 
     /// What a seat heard up to the order `through`, and its size. Reading ends once that is too much for a branch.
-    async fn copies(
+    pub(super) async fn copies(
         &self,
         room: ConversationId,
         seat: SeatNumber,
@@ -84,23 +81,16 @@ impl RoomHost {
     }
 
     /// Other people keep their names there, but have no seat and never had one.
-    fn branch_of(
-        &self,
-        source: &Room,
-        lines: &[RoomLine],
-        last: MessageId,
-        account: Uuid,
-    ) -> Result<Room, RoomError> {
-        let seat = source.seat_of(account).ok_or(RoomError::UnknownRoom)?;
-        let copied = lines.last().filter(|line| line.id == last);
-        let last = copied.ok_or(ChatError::UnknownLine(last))?;
-        let id = ConversationId((self.ids)());
+    fn branch_of(&self, source: &Room, new: &NewBranch) -> Result<Room, RoomError> {
+        let seat = source.seat_of(new.owner).ok_or(RoomError::UnknownRoom)?;
+        let copied = new.lines.last().filter(|line| line.id == new.last);
+        let last = copied.ok_or(ChatError::UnknownLine(new.last))?;
         let now = self.runner.clock().now();
-        let lineage = source.lineage().branch(id, last.at, now);
+        let lineage = source.lineage().branch(new.id, last.at, now);
         let before = source.state.clone();
         let mut room = Room {
-            id,
-            owner: account,
+            id: new.id,
+            owner: new.owner,
             revision: 1,
             created_at: lineage.created_at,
             updated_at: lineage.created_at,
@@ -108,7 +98,7 @@ impl RoomHost {
                 title: before.title,
                 titled_by: source.title_giver(),
                 branched_from: lineage.branched_from,
-                options: source.options_for(account),
+                options: source.options_for(new.owner),
                 confided_through: before.confided_through.min(last.order),
                 place: before.place,
                 topic: before.topic,

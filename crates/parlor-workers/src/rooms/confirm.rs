@@ -2,7 +2,8 @@
 //! would have heard meanwhile.
 
 use super::RoomHost;
-use super::local::{CHANGE_TRIES_MAX, LocalRoom, LockedRoom, busy};
+use super::local::{LocalRoom, LockedRoom};
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, SeatNumber};
 use parlor_ports::rooms::RoomError;

@@ -1,22 +1,21 @@
 //! A room as one process holds it: its latest state, and the one way to change it.
 
 use super::source::RoomHub;
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use crate::talk::hub::NewListener;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
 use parlor_ports::chat::ChatError;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::RoomError;
 use parlor_ports::store::Store;
 use parlor_ports::talk::connection::TalkUpdate;
-use parlor_ports::{PortError, PortResult};
 use std::sync::Arc;
 use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
 use uuid::Uuid;
 
-/// Most attempts at a change when other processes keep committing first.
-pub(super) const CHANGE_TRIES_MAX: usize = 16;
 /// How many of other processes' lines are read per query.
 const READ_AT_ONCE: u32 = 200;
 
@@ -210,8 +209,4 @@ impl LockedRoom<'_> {
         }
         self.local.room.send_replace(room);
     }
-}
-
-pub(super) fn busy() -> RoomError {
-    PortError::retryable("a room can't be changed", "too many changes at once").into()
 }

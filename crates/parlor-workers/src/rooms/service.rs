@@ -4,6 +4,7 @@ use super::local::LocalRoom;
 use super::{RoomHost, RoomService, impossible, rules};
 use crate::chat::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
+use crate::talk::typed;
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
 use parlor_model::room::{
@@ -16,8 +17,9 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
 use parlor_ports::rooms::{
     JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
-    RoomError, RoomLineCommand, RoomLineResult, SentRoomLine,
+    RoomError, SentRoomLine,
 };
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
@@ -151,14 +153,14 @@ impl RoomApi for RoomService {
             .await
     }
 
-    async fn command_line(
+    async fn talk_command(
         &self,
         visitor: &Visitor,
         room: ConversationId,
-        line: MessageId,
-        command: RoomLineCommand,
-    ) -> Result<RoomLineResult, RoomError> {
-        self.0.command_line(visitor, room, line, command).await
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, RoomError> {
+        self.0.run_command(visitor, room, id, command).await
     }
 
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError> {
@@ -265,7 +267,7 @@ impl RoomApi for RoomService {
             let said = PersonLine {
                 id: line.id,
                 seat,
-                text: line.text.clone(),
+                text: typed::filled(room, line.text.clone(), seat, &to)?,
                 to,
                 whisper: line.whisper,
                 host: host.id,
@@ -345,7 +347,6 @@ impl RoomHost {
                 };
                 RoomRules::set_standing(room, seat, standing);
             }
-            RoomCommand::Stop => RoomRules::stop(room, own),
             RoomCommand::Bring(character, name) => {
                 owned(room, account)?;
                 rules(&*runtime?)?
@@ -431,8 +432,13 @@ impl RoomHost {
         Ok(MissedLines { earlier, latest })
     }
 
-    pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
+    async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
         self.quota.take(account).await?;
+        self.check_rooms_of(account).await
+    }
+
+    /// Refuses somebody who has as many rooms as one may have.
+    pub(super) async fn check_rooms_of(&self, account: Uuid) -> Result<(), RoomError> {
         let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
         if rooms.len() >= ROOMS_PER_PERSON_MAX {
             return Err(RoomError::TooManyRooms);
@@ -486,7 +492,11 @@ fn owned(room: &Room, account: Uuid) -> Result<(), RoomError> {
     is_owner.then_some(()).ok_or(RoomError::NotOwner)
 }
 
-fn find_seat(rules: &RoomRules, room: &Room, who: &str) -> Result<SeatNumber, RoomError> {
+pub(super) fn find_seat(
+    rules: &RoomRules,
+    room: &Room,
+    who: &str,
+) -> Result<SeatNumber, RoomError> {
     let text = who.chars().take(80).collect();
     match &rules.members_called(room, who)[..] {
         [] => Err(RoomError::UnknownMember(text)),

@@ -6,9 +6,9 @@
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
 use crate::talk::answer::PreparedAnswer;
-use parlor_engine::rooms::RoomRules;
-use parlor_model::AnswerState;
+use parlor_engine::rooms::{Rewording, RoomRules};
 use parlor_model::room::{Room, RoomTurn};
+use parlor_model::{AnswerState, ChatTask};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::Utterance;
 use parlor_ports::rooms::RoomError;
@@ -111,10 +111,14 @@ impl RoomHost {
             send(state, false);
         }
         if let Some(line) = turn.rewrites {
-            let how = (prepared.model().is_none(), said.fallback);
+            let words = Rewording {
+                text: &said.text,
+                is_scripted: prepared.model().is_none(),
+                fallback: said.fallback,
+            };
             let locked = local.lock().await;
             let settled = locked.change_line(line, |room, line| {
-                let rewritten = RoomRules::settle_rewrite(room, turn.id, line, &said.text, how);
+                let rewritten = RoomRules::settle_rewrite(room, turn.id, line, words);
                 Ok(rewritten)
             });
             let is_changed = settled.await?.is_some();
@@ -161,7 +165,7 @@ async fn speak(
     send(match turn.rewrites {
         Some(line) => TalkUpdate::Rewriting {
             line,
-            continues: false,
+            continues: turn.task == ChatTask::Continue,
         },
         None => TalkUpdate::Typing(turn.speaker, name.clone()),
     });

@@ -1,7 +1,6 @@
 //! Takes words back: from a line, from its copies in branches, and from the gossip that passed them on, in one commit.
 
 use super::RoomHost;
-use super::local::{CHANGE_TRIES_MAX, busy};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, LineEdit, MessageId, SpeakerRole};
@@ -12,8 +11,8 @@ use parlor_ports::rooms::RoomError;
 use uuid::Uuid;
 
 impl RoomHost {
-    /// Deletes or replaces a line for a member who may, and returns it as it is now. The processes that hold one of
-    /// the rooms find the change by its revision.
+    /// Deletes or replaces a line for a member who may, and returns it as it is now; `None` if another change came
+    /// first. The processes that hold one of the rooms find the change by its revision.
     ///
     /// # Errors
     /// [`ChatError::UnknownLine`] if it was deleted before. Copies that have outlived it are deleted all the same.
@@ -23,36 +22,34 @@ impl RoomHost {
         id: MessageId,
         edit: &LineEdit,
         account: Uuid,
-    ) -> Result<RoomLine, RoomError> {
-        for _ in 0..CHANGE_TRIES_MAX {
-            // The line's author and the room's owner are members of every branch that has it.
-            let mut holders = self.store().rooms_with_line(account, id).await?;
-            let here = holders.iter().position(|(holder, _)| holder.id == room);
-            let (source, line) = holders.swap_remove(here.ok_or(ChatError::UnknownLine(id))?);
-            let lineage = source.lineage();
-            holders.retain(|(holder, copy)| {
-                let is_same = copy.at == line.at && copy.account == line.account;
-                is_same && lineage.is_source_of(&holder.lineage(), line.at)
-            });
-            let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);
-            let edited = commits.first().and_then(|commit| commit.lines.last());
-            let edited = edited.cloned();
-            let now = edited.as_ref().unwrap_or(&line);
-            for (branch, copy) in holders {
-                let followed = LineEdit::for_copies(&line.text, &now.text, &now.changes);
-                let Some(mut edit) = followed.filter(|edit| copy.edited(edit).is_some()) else {
-                    continue;
-                };
-                if !may_read((&branch, &copy), (&source, now)) {
-                    edit = LineEdit::Delete;
-                }
-                commits.extend(self.edited(branch, &copy, &edit).await?);
+    ) -> Result<Option<RoomLine>, RoomError> {
+        // The line's author and the room's owner are members of every branch that has it.
+        let mut holders = self.store().rooms_with_line(account, id).await?;
+        let here = holders.iter().position(|(holder, _)| holder.id == room);
+        let (source, line) = holders.swap_remove(here.ok_or(ChatError::UnknownLine(id))?);
+        let lineage = source.lineage();
+        holders.retain(|(holder, copy)| {
+            let is_same = copy.at == line.at && copy.account == line.account;
+            is_same && lineage.is_source_of(&holder.lineage(), line.at)
+        });
+        let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);
+        let edited = commits.first().and_then(|commit| commit.lines.last());
+        let edited = edited.cloned();
+        let now = edited.as_ref().unwrap_or(&line);
+        for (branch, copy) in holders {
+            let followed = LineEdit::for_copies(&line.text, &now.text, &now.changes);
+            let Some(mut edit) = followed.filter(|edit| copy.edited(edit).is_some()) else {
+                continue;
+            };
+            if !may_read((&branch, &copy), (&source, now)) {
+                edit = LineEdit::Delete;
             }
-            if commits.is_empty() || self.store().commit_rooms(commits).await? {
-                return Ok(edited.ok_or(ChatError::UnknownLine(id))?);
-            }
+            commits.extend(self.edited(branch, &copy, &edit).await?);
         }
-        Err(busy())
+        if !commits.is_empty() && !self.store().commit_rooms(commits).await? {
+            return Ok(None);
+        }
+        Ok(Some(edited.ok_or(ChatError::UnknownLine(id))?))
     }
 
     /// The commit that deletes the gossip about a line, and then edits it. `None` if it is deleted already.

@@ -1,4 +1,6 @@
 //! What chats and rooms have in common.
 
 pub(crate) mod answer;
+pub(crate) mod commands;
 pub mod hub;
+pub(crate) mod typed;

@@ -11,17 +11,20 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_model::{ConversationId, LineEdit};
-use parlor_ports::rooms::{RoomCommand, RoomLineCommand, RoomLineResult};
+use parlor_ports::rooms::RoomError;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 
 async fn command(
     app: &AppState,
     person: &Person,
-    LinePath(room, line): LinePath,
-    command: RoomLineCommand,
-) -> Result<RoomLineResult, Problem> {
+    room: ConversationId,
+    command: TalkCommand,
+) -> Result<TalkOutcome, Problem> {
     let visitor = app.visitor(person).await?;
     let rooms = app.rooms()?;
-    Ok(rooms.command_line(&visitor, room, line, command).await?)
+    Ok(rooms
+        .talk_command(&visitor, room, (app.ids)(), command)
+        .await?)
 }
 
 /// Edit a line of a room, or choose one of its versions
@@ -41,12 +44,12 @@ async fn command(
 pub(crate) async fn change_room_line(
     person: Person,
     State(app): State<AppState>,
-    path: LinePath,
+    LinePath(room, line): LinePath,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Json<RoomLineShape>, Problem> {
     let edit = change.edit(app.limits.text_bytes_max)?;
-    match command(&app, &person, path, RoomLineCommand::Edit(edit)).await? {
-        RoomLineResult::Changed(line) => Ok(Json((*line).into())),
+    match command(&app, &person, room, TalkCommand::Edit(line, edit)).await? {
+        TalkOutcome::Changed(line) => Ok(Json(line.into())),
         _ => Err(Problem::internal()),
     }
 }
@@ -66,9 +69,15 @@ pub(crate) async fn change_room_line(
 pub(crate) async fn delete_room_line(
     person: Person,
     State(app): State<AppState>,
-    path: LinePath,
+    LinePath(room, line): LinePath,
 ) -> Result<StatusCode, Problem> {
-    command(&app, &person, path, RoomLineCommand::Edit(LineEdit::Delete)).await?;
+    command(
+        &app,
+        &person,
+        room,
+        TalkCommand::Edit(line, LineEdit::Delete),
+    )
+    .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -87,9 +96,30 @@ pub(crate) async fn delete_room_line(
 pub(crate) async fn regenerate_room_line(
     person: Person,
     State(app): State<AppState>,
-    path: LinePath,
+    LinePath(room, line): LinePath,
 ) -> Result<StatusCode, Problem> {
-    command(&app, &person, path, RoomLineCommand::Regenerate).await?;
+    command(&app, &person, room, TalkCommand::Regenerate(line)).await?;
+    Ok(StatusCode::ACCEPTED)
+}
+
+/// Have a character continue a line in a room
+///
+/// As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+#[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/continue", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    responses(
+        (status = 202, description = "The character is asked."),
+        (status = 403, description = "`not_owner`, `guest_lines_spent`"),
+        (status = 404, description = "`unknown_line`"),
+        (status = 422, description = "`impossible`"),
+        IdErrors, RoomErrors,
+    ))]
+pub(crate) async fn continue_room_line(
+    person: Person,
+    State(app): State<AppState>,
+    LinePath(room, line): LinePath,
+) -> Result<StatusCode, Problem> {
+    command(&app, &person, room, TalkCommand::Continue(line)).await?;
     Ok(StatusCode::ACCEPTED)
 }
 
@@ -110,13 +140,21 @@ pub(crate) async fn regenerate_room_line(
 pub(crate) async fn branch_room(
     person: Person,
     State(app): State<AppState>,
-    path: LinePath,
+    LinePath(room, line): LinePath,
 ) -> Result<(StatusCode, Json<RoomShape>), Problem> {
-    let branch = match command(&app, &person, path, RoomLineCommand::Branch).await? {
-        RoomLineResult::Branched(room) => RoomShape::of(&room, person.account.0, &app.worlds),
+    let branch = match command(&app, &person, room, TalkCommand::Branch(line)).await? {
+        TalkOutcome::Branched(branch) => branch,
         _ => return Err(Problem::internal()),
     };
-    Ok((StatusCode::CREATED, Json(branch)))
+    let made = app
+        .store
+        .room(branch)
+        .await?
+        .ok_or(RoomError::UnknownRoom)?;
+    Ok((
+        StatusCode::CREATED,
+        Json(RoomShape::of(&made, person.account.0, &app.worlds)),
+    ))
 }
 
 /// Stop the characters of a room
@@ -130,8 +168,6 @@ pub(crate) async fn stop_room(
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
 ) -> Result<StatusCode, Problem> {
-    app.rooms()?
-        .command(person.account.0, id, RoomCommand::Stop)
-        .await?;
+    command(&app, &person, id, TalkCommand::Stop).await?;
     Ok(StatusCode::NO_CONTENT)
 }

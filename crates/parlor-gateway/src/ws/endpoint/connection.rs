@@ -10,7 +10,8 @@ use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::MessageId;
 use parlor_model::room::RoomLine;
-use parlor_ports::chat::{ChatError, CommandResult, JoinResult, SessionCommand, Visitor};
+use parlor_ports::chat::{ChatError, JoinResult, Visitor};
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
 
 /// A person's socket in a session, and a record of what has been sent on it.
@@ -121,13 +122,13 @@ impl Connection {
 
     /// Runs a command, and sends what is meant only for its sender. All other results reach them as they do
     /// everybody else.
-    async fn command(&mut self, command: SessionCommand) -> Result<(), Ending> {
+    async fn command(&mut self, command: TalkCommand) -> Result<(), Ending> {
         let (chat, session) = (&self.endpoint.chat, self.joined.connection.slot.talk);
         let id = (self.endpoint.ids)();
         let reply = match chat.command(&self.visitor, session, id, command).await {
-            Ok(CommandResult::Branched(branch)) => ServerFrame::Branched {
+            Ok(TalkOutcome::Branched(branch)) => ServerFrame::Branched {
                 session_id: session,
-                branch: branch.id,
+                branch,
             },
             Ok(_) => return Ok(()),
             Err(error) => {

@@ -166,6 +166,10 @@ impl HistoryReader<'_> {
         // If the person has written again since, the answer to that line covers both.
         let is_theirs = |line: &SessionLine| line.role == SpeakerRole::User;
         let last = history.lines.iter().rposition(is_theirs);
+        if let Some(AnswerTask::GoOn { after, .. }) = said.task {
+            let is_overtaken = last.is_some_and(|last| history.lines[last].order > after);
+            return Ok((!is_overtaken && !history.lines.is_empty()).then_some(history));
+        }
         let Some(last) = last.filter(|last| history.lines[*last].id == said.message_id) else {
             return Ok(None);
         };

@@ -1,22 +1,20 @@
-//! What a person does in a session besides saying lines.
+//! The tables of chats, as commands read and write them. Work for the character goes to it as a task on the bus.
 
-use super::{ChatService, answer_request, guests};
+use super::{ChatService, answer_request};
+use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
+use async_trait::async_trait;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{
-    AnswerState, AnswerTask, ConversationId, EventId, LineEdit, MessageId, Session, SessionLine,
-    SpeakerRole,
+    AnswerState, AnswerTask, ChatTask, ConversationId, EventId, LineEdit, MessageId, Session,
+    SessionLine, SpeakerRole,
 };
-use parlor_ports::PortError;
-use parlor_ports::chat::{ChatError, CommandResult, SessionCommand, SessionNotice, Visitor};
-use parlor_ports::guests::GuestSpending;
+use parlor_ports::PortResult;
+use parlor_ports::chat::{ChatError, SessionNotice, Visitor};
+use parlor_ports::rooms::RoomError;
 use parlor_ports::session_edits::SessionBranch;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use uuid::Uuid;
-
-/// Maximum attempts at an edit that keeps losing to concurrent edits.
-const EDIT_TRIES_MAX: usize = 5;
-/// A line of at least this many bytes can't be continued.
-const CONTINUED_BYTES_MAX: usize = 32_000;
-/// How many lines after a person's line are searched for its answer.
-const ANSWER_WITHIN: u32 = 200;
 
 impl ChatService {
     pub(super) async fn run_command(
@@ -24,176 +22,211 @@ impl ChatService {
         visitor: &Visitor,
         session: ConversationId,
         id: Uuid,
-        command: SessionCommand,
-    ) -> Result<CommandResult, ChatError> {
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, ChatError> {
+        let unknown = ChatError::UnknownSession(session);
         let found = self.store().session(session).await?;
         let found = found.filter(|found| found.owner == visitor.account);
-        let session = found.ok_or(ChatError::UnknownSession(session))?;
-        if command != SessionCommand::Stop {
-            self.quota.take(visitor.account).await?;
-        }
-        if visitor.is_guest() && !matches!(command, SessionCommand::Stop | SessionCommand::Edit(..))
-        {
-            let (runner, spending) = (&self.parts.runner, Some(GuestSpending::Answer));
-            guests::admit(runner, visitor.account, &session.world, spending).await?;
-        }
-        match command {
-            SessionCommand::Regenerate(line) => {
-                let line = self.line_to_regenerate(session.id, line).await?;
-                self.request_answer(&session, visitor, id, line, false)
-                    .await
-            }
-            SessionCommand::Continue(line) => {
-                let line = self.line(session.id, line).await?;
-                check_continuable(&line).map_err(ChatError::Impossible)?;
-                self.request_answer(&session, visitor, id, line, true).await
-            }
-            SessionCommand::Edit(line, edit) => self.edit(&session, line, &edit).await,
-            SessionCommand::Stop => {
-                self.store().stop_session(session.id).await?;
-                let stopped = AnswerState::Stopped;
-                self.parts.notify_status(session.id, stopped, false).await;
-                Ok(CommandResult::Stopped)
-            }
-            SessionCommand::Branch(line) => self.branch(session, visitor, id, line).await,
-        }
+        let tables = ChatTables {
+            service: self,
+            session: found.ok_or_else(|| unknown.clone())?,
+            visitor,
+            id,
+        };
+        let run = CommandRun {
+            tables,
+            runner: &self.parts.runner,
+            quota: &self.quota,
+            visitor,
+            id,
+        };
+        run.carry_out(command).await.map_err(|error| match error {
+            RoomError::Chat(error) => error,
+            // The others are about seats, and a chat has one for its owner alone.
+            _ => unknown,
+        })
     }
 
-    async fn line(&self, session: ConversationId, id: MessageId) -> Result<SessionLine, ChatError> {
-        let line = self.store().session_line(session, id).await?;
-        line.filter(|line| !line.changes.deleted)
-            .ok_or(ChatError::UnknownLine(id))
-    }
-
-    /// The character's line to regenerate: this one, or the next after it. If there is none, the person's last line.
-    async fn line_to_regenerate(
-        &self,
-        session: ConversationId,
-        id: MessageId,
-    ) -> Result<SessionLine, ChatError> {
-        let line = self.line(session, id).await?;
-        if line.role == SpeakerRole::Ai {
-            return Ok(line);
-        }
-        let mut later = self
-            .store()
-            .session_lines(session, line.order, ANSWER_WITHIN)
-            .await?;
-        // An answer to a line that follows the next answer doesn't belong to this line.
-        let mut since_answer = later
-            .iter()
-            .skip_while(|line| line.role == SpeakerRole::User);
-        let next = since_answer.find(|line| !line.changes.deleted);
-        if next.is_some_and(|next| next.role == SpeakerRole::User) {
-            return Err(ChatError::Impossible(
-                "its answer was deleted, and the talk has gone on: branch off at this line",
-            ));
-        }
-        later.retain(|line| !line.changes.deleted);
-        let answer = later.iter().find(|line| line.role == SpeakerRole::Ai);
-        Ok(answer.or(later.last()).cloned().unwrap_or(line))
-    }
-
-    /// Has the character answer a person's line, or regenerate or continue one of its own.
-    async fn request_answer(
-        &self,
-        session: &Session,
-        visitor: &Visitor,
-        id: Uuid,
-        line: SessionLine,
-        continues: bool,
-    ) -> Result<CommandResult, ChatError> {
+    /// A chat with the names of its two seats.
+    pub(super) fn as_talk(&self, session: &Session, visitor: &Visitor) -> Room {
         let world = self.parts.runner.worlds().get(&session.world);
-        let world = world.ok_or(ChatError::CharacterLeft)?;
-        let request = answer_request(&world, session, visitor).ok_or(ChatError::CharacterLeft)?;
-        let state = self.store().session_state(session.id).await?;
-        let stops = state.ok_or(ChatError::UnknownSession(session.id))?.stops;
-        let revision = line.changes.revision;
-        // Notify the session first: a scripted answer would otherwise arrive before the notice.
-        if line.role == SpeakerRole::User {
-            let writing = AnswerState::Writing;
-            self.parts.notify_status(session.id, writing, false).await;
-            let task = AnswerTask::Retry { stops };
-            self.parts.ask(&request, EventId(id), line.id, task).await?;
-            return Ok(CommandResult::Answering(line));
-        }
-        let notice = SessionNotice::Rewriting {
-            line: line.id,
-            revision,
-            continues,
-        };
-        self.parts.notify(session.id, notice).await;
-        let task = if continues {
-            AnswerTask::Continue { revision, stops }
-        } else {
-            AnswerTask::Regenerate { revision, stops }
-        };
-        self.parts.ask(&request, EventId(id), line.id, task).await?;
-        Ok(CommandResult::Rewriting(line))
-    }
-
-    async fn edit(
-        &self,
-        session: &Session,
-        id: MessageId,
-        edit: &LineEdit,
-    ) -> Result<CommandResult, ChatError> {
-        for _ in 0..EDIT_TRIES_MAX {
-            let before = self.line(session.id, id).await?;
-            let no_version =
-                ChatError::Impossible("the line has no such version: they count from 0");
-            let line = before.edited(edit).ok_or(no_version)?;
-            if self.parts.replace(session.id, &before, edit, &line).await? {
-                if let Some(world) = self.parts.runner.worlds().get(&session.world)
-                    && line.role == SpeakerRole::User
-                {
-                    self.count_help(&world, session.id, &line).await;
-                }
-                return Ok(CommandResult::Changed(line));
-            }
-        }
-        Err(PortError::retryable("a line can't be changed", "other edits keep changing it").into())
-    }
-
-    /// Begins a session with another's lines up to this one. If that line is the person's, it is answered there.
-    async fn branch(
-        &self,
-        from: Session,
-        visitor: &Visitor,
-        id: Uuid,
-        line: MessageId,
-    ) -> Result<CommandResult, ChatError> {
-        let last = self.line(from.id, line).await?;
-        let store = self.store();
-        let bytes = store.branch_bytes(from.id, last.order).await?;
-        self.quota.admit_branch(visitor.account, bytes).await?;
-        let branch = SessionBranch {
-            id: ConversationId(id),
-            source: from.id,
-            last: last.clone(),
-            now: self.parts.runner.clock().now(),
-        };
-        store.branch_session(&branch).await?;
-        let session = store.session(branch.id).await?;
-        let session = session.ok_or(ChatError::UnknownSession(from.id))?;
-        if last.role == SpeakerRole::User {
-            let event = EventId::derive(id, "branched").0;
-            self.request_answer(&session, visitor, event, last, false)
-                .await?;
-        }
-        Ok(CommandResult::Branched(session))
+        let me = world.and_then(|world| Some(world.character(&session.character)?.name.clone()));
+        let me = me.unwrap_or_else(|| session.address.as_str().into());
+        let person = visitor.name.as_deref().unwrap_or(NAMELESS);
+        Room::of_chat(session, me, person.into())
     }
 }
 
-/// Why a line can't be continued, if it can't.
-fn check_continuable(line: &SessionLine) -> Result<(), &'static str> {
-    if line.role == SpeakerRole::User {
-        Err("only a line of the character's can be continued")
-    } else if line.fallback {
-        Err("a stand-in spoke this line: regenerate it")
-    } else if line.text.len() >= CONTINUED_BYTES_MAX {
-        Err("this line is at the maximum length: say something, and the character goes on")
-    } else {
+struct ChatTables<'a> {
+    service: &'a ChatService,
+    session: Session,
+    visitor: &'a Visitor,
+    /// The id of whatever the command creates.
+    id: Uuid,
+}
+
+impl ChatTables<'_> {
+    async fn lines(&self, after: u32, limit: u32) -> PortResult<Vec<RoomLine>> {
+        let store = self.service.store();
+        let lines = store.session_lines(self.session.id, after, limit).await?;
+        let of_chat = |line| RoomLine::of_chat(line, self.session.owner);
+        Ok(lines.into_iter().map(of_chat).collect())
+    }
+
+    /// Gives the character a task about a line. `task` is told how often the chat has been stopped so far.
+    async fn ask(
+        &self,
+        line: MessageId,
+        task: impl FnOnce(u32) -> AnswerTask + Send,
+    ) -> Result<(), RoomError> {
+        let (parts, session) = (&self.service.parts, &self.session);
+        let world = parts.runner.worlds().get(&session.world);
+        let world = world.ok_or(ChatError::CharacterLeft)?;
+        let request = answer_request(&world, session, self.visitor);
+        let request = request.ok_or(ChatError::CharacterLeft)?;
+        let state = self.service.store().session_state(session.id).await?;
+        let task = task(state.ok_or(RoomError::UnknownRoom)?.stops);
+        // Notify the session first: a scripted answer would otherwise arrive before the notice.
+        if let Some(revision) = task.rewrites() {
+            let notice = SessionNotice::Rewriting {
+                line,
+                revision,
+                continues: matches!(task, AnswerTask::Continue { .. }),
+            };
+            parts.notify(session.id, notice).await;
+        } else {
+            let writing = AnswerState::Writing;
+            parts.notify_status(session.id, writing, false).await;
+        }
+        Ok(parts.ask(&request, EventId(self.id), line, task).await?)
+    }
+}
+
+#[async_trait]
+impl TalkTables for ChatTables<'_> {
+    /// The store copies them itself.
+    type Copies = ();
+
+    async fn talk(&self) -> Result<Room, RoomError> {
+        Ok(self.service.as_talk(&self.session, self.visitor))
+    }
+
+    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>> {
+        let line = self
+            .service
+            .store()
+            .session_line(self.session.id, id)
+            .await?;
+        Ok(line.map(|line| RoomLine::of_chat(line, self.session.owner)))
+    }
+
+    async fn heard_after(
+        &self,
+        _: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        self.lines(order, limit).await
+    }
+
+    async fn heard_before(
+        &self,
+        _: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        let earlier = order.saturating_sub(1);
+        let count = earlier.min(limit);
+        self.lines(earlier - count, count).await
+    }
+
+    fn seat_called(&self, _: &Room, _: &str) -> Result<SeatNumber, RoomError> {
+        let why = "a chat has one character: leave out whom you address";
+        Err(ChatError::Impossible(why).into())
+    }
+
+    async fn is_being_answered(&self, _: &Room, line: &RoomLine) -> PortResult<bool> {
+        let state = self.service.store().session_state(self.session.id).await?;
+        Ok(
+            state
+                .is_some_and(|state| state.lines == line.order && state.stopped_after < line.order),
+        )
+    }
+
+    async fn answer(&self, line: &RoomLine) -> Result<(), RoomError> {
+        self.ask(line.id, |stops| AnswerTask::Retry { stops }).await
+    }
+
+    async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError> {
+        let revision = line.changes.revision;
+        let task = |stops| match task {
+            ChatTask::Continue => AnswerTask::Continue { revision, stops },
+            _ => AnswerTask::Regenerate { revision, stops },
+        };
+        self.ask(line.id, task).await
+    }
+
+    async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), RoomError> {
+        let after = further.last.order;
+        let task = |stops| AnswerTask::GoOn { after, stops };
+        self.ask(further.asked, task).await
+    }
+
+    async fn stop(&self) -> Result<(), RoomError> {
+        let (service, session) = (self.service, self.session.id);
+        service.store().stop_session(session).await?;
+        let stopped = AnswerState::Stopped;
+        service.parts.notify_status(session, stopped, false).await;
         Ok(())
+    }
+
+    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, RoomError> {
+        let (parts, session) = (&self.service.parts, &self.session);
+        let before = SessionLine::from(line.clone());
+        let edited = before.edited(edit).ok_or(ChatError::UnknownLine(line.id))?;
+        if !parts.replace(session.id, &before, edit, &edited).await? {
+            return Ok(None);
+        }
+        if let Some(world) = parts.runner.worlds().get(&session.world)
+            && edited.role == SpeakerRole::User
+        {
+            self.service.count_help(&world, session.id, &edited).await;
+        }
+        Ok(Some(RoomLine::of_chat(edited, session.owner)))
+    }
+
+    async fn copies(&self, talk: &Room, last: &RoomLine) -> Result<((), u64), RoomError> {
+        let bytes = self
+            .service
+            .store()
+            .branch_bytes(talk.id, last.order)
+            .await?;
+        Ok(((), bytes))
+    }
+
+    async fn branch(
+        &self,
+        talk: &Room,
+        last: &RoomLine,
+        (): (),
+    ) -> Result<Option<ConversationId>, RoomError> {
+        let store = self.service.store();
+        let branch = SessionBranch {
+            id: ConversationId(self.id),
+            source: talk.id,
+            last: last.clone().into(),
+            now: self.service.parts.runner.clock().now(),
+        };
+        store.branch_session(&branch).await?;
+        let session = store.session(branch.id).await?;
+        let branched = ChatTables {
+            session: session.ok_or(RoomError::UnknownRoom)?,
+            id: EventId::derive(self.id, "branched").0,
+            ..*self
+        };
+        if last.role == SpeakerRole::User {
+            branched.answer(last).await?;
+        }
+        Ok(Some(branch.id))
     }
 }

@@ -16,8 +16,9 @@ use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
-use parlor_model::{ConversationId, LineEdit, MessageId};
-use parlor_ports::chat::{CommandResult, SessionCommand};
+use parlor_model::{ConversationId, LineEdit, MessageId, SessionLine};
+use parlor_ports::chat::ChatError;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -38,8 +39,8 @@ pub(super) async fn command(
     chat: &ChatEndpoint,
     person: &Person,
     session: ConversationId,
-    command: SessionCommand,
-) -> Result<CommandResult, Problem> {
+    command: TalkCommand,
+) -> Result<TalkOutcome, Problem> {
     let visitor = chat.visitor(person).await?;
     let done = chat.chat.command(&visitor, session, (chat.ids)(), command);
     Ok(done.await?)
@@ -86,12 +87,12 @@ pub(crate) async fn change_line(
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Json<LineShape>, Problem> {
     let edit = change.edit(chat.text_bytes_max)?;
-    let done = command(&chat, &person, session, SessionCommand::Edit(line, edit)).await?;
+    let done = command(&chat, &person, session, TalkCommand::Edit(line, edit)).await?;
     let shape = match (done, chat.auth.store.session(session).await?) {
-        (CommandResult::Changed(line), Some(session)) => {
-            with_help(&chat.worlds, &session, vec![line]).pop()
+        (TalkOutcome::Changed(line), Some(session)) => {
+            with_help(&chat.worlds, &session, vec![line.line.into()]).pop()
         }
-        (CommandResult::Changed(line), None) => Some(line.into()),
+        (TalkOutcome::Changed(line), None) => Some(SessionLine::from(line.line).into()),
         _ => None,
     };
     shape.map(Json).ok_or_else(Problem::internal)
@@ -113,7 +114,7 @@ pub(crate) async fn delete_line(
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
 ) -> Result<StatusCode, Problem> {
-    let delete = SessionCommand::Edit(line, LineEdit::Delete);
+    let delete = TalkCommand::Edit(line, LineEdit::Delete);
     command(&chat, &person, session, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -152,7 +153,7 @@ pub(crate) async fn regenerate_line(
     JsonBody(body): JsonBody<AnswerOptions>,
 ) -> Result<Response, Problem> {
     let is_streamed = stream::is_wanted(body.stream, &headers);
-    let command = SessionCommand::Regenerate(line);
+    let command = TalkCommand::Regenerate(line);
     ask(&chat, &person, session, command, is_streamed).await
 }
 
@@ -178,7 +179,7 @@ pub(crate) async fn continue_line(
     JsonBody(body): JsonBody<AnswerOptions>,
 ) -> Result<Response, Problem> {
     let is_streamed = stream::is_wanted(body.stream, &headers);
-    let command = SessionCommand::Continue(line);
+    let command = TalkCommand::Continue(line);
     ask(&chat, &person, session, command, is_streamed).await
 }
 
@@ -187,15 +188,15 @@ async fn ask(
     chat: &ChatEndpoint,
     person: &Person,
     session: ConversationId,
-    command: SessionCommand,
+    command: TalkCommand,
     is_streamed: bool,
 ) -> Result<Response, Problem> {
     let connection = HubConnection::open(chat, person, session, None, is_streamed).await?;
     let id = (chat.ids)();
     let done = chat.chat.command(&connection.visitor, session, id, command);
     let awaited = match done.await? {
-        CommandResult::Answering(line) => AwaitedAnswer::answer_to(line, &connection).await?,
-        CommandResult::Rewriting(line) => AwaitedAnswer::change_of(line),
+        TalkOutcome::Answering(line) => AwaitedAnswer::answer_to(line.into(), &connection).await?,
+        TalkOutcome::Rewriting(line) => AwaitedAnswer::change_of(line.into()),
         _ => return Err(Problem::internal()),
     };
     Ok(answer::respond(connection, awaited, is_streamed).await)
@@ -219,11 +220,14 @@ pub(crate) async fn branch_session(
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
 ) -> Result<(StatusCode, Json<SessionShape>), Problem> {
-    let branch = match command(&chat, &person, session, SessionCommand::Branch(line)).await? {
-        CommandResult::Branched(branch) => {
-            SessionShape::of(branch, &chat.worlds, person.name.as_deref())
-        }
+    let branch = match command(&chat, &person, session, TalkCommand::Branch(line)).await? {
+        TalkOutcome::Branched(branch) => branch,
         _ => return Err(Problem::internal()),
     };
-    Ok((StatusCode::CREATED, Json(branch)))
+    let made = chat.auth.store.session(branch).await?;
+    let made = made.ok_or(ChatError::UnknownSession(branch))?;
+    Ok((
+        StatusCode::CREATED,
+        Json(SessionShape::of(made, &chat.worlds, person.name.as_deref())),
+    ))
 }

@@ -27,7 +27,8 @@ use axum::routing::{MethodFilter, on};
 use axum::{Json, Router};
 use connection::HubConnection;
 use parlor_model::{ConversationId, MessageId, Session};
-use parlor_ports::chat::{ChatError, SessionChoice, SessionCommand};
+use parlor_ports::chat::{ChatError, SessionChoice};
+use parlor_ports::talk::command::TalkCommand;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
@@ -193,7 +194,7 @@ pub(crate) async fn stop_answer(
     State(chat): State<ChatEndpoint>,
     Id(session): Id<ConversationId>,
 ) -> Result<StatusCode, Problem> {
-    lines::command(&chat, &person, session, SessionCommand::Stop).await?;
+    lines::command(&chat, &person, session, TalkCommand::Stop).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

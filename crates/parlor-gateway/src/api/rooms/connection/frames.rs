@@ -2,14 +2,16 @@
 
 use crate::api::rooms::json::{RoomLineShape, RoomMemberShape};
 use crate::problem::Problem;
-use crate::ws::client_frame::{self, ClientFrame, FrameMistake, content, mistake, object, own_id};
+use crate::ws::client_frame::{
+    self, ClientFrame, FrameMistake, content, mistake, object, own_id, typed,
+};
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, SeatNumber};
 use parlor_model::{ConversationId, MessageId, SpeakerRole};
-use parlor_ports::chat::SessionCommand;
-use parlor_ports::rooms::{RoomCommand, RoomError, RoomLineCommand, SentRoomLine};
+use parlor_ports::rooms::{RoomCommand, RoomError, SentRoomLine};
+use parlor_ports::talk::command::TalkCommand;
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;
@@ -83,7 +85,7 @@ pub(super) fn failure(error: RoomError) -> Utf8Bytes {
 pub(super) enum RoomClientFrame {
     Line(SentRoomLine),
     Command(RoomCommand),
-    LineCommand(MessageId, RoomLineCommand),
+    Talk(TalkCommand),
 }
 
 /// Parses a frame. `new_id` provides the id for a line without one.
@@ -105,41 +107,47 @@ pub(super) fn read(
                 .filter(|to| !to.is_boolean())
                 .or(sent.get("to"));
             let (whisper, to) = (whispered_to.is_some(), members(to)?);
-            let id = own_id(&sent)?.unwrap_or_else(|| MessageId(new_id()));
-            let text = content(&mut sent, bytes_max)?;
-            return Ok(RoomClientFrame::Line(SentRoomLine {
-                id,
-                text,
-                to,
-                whisper,
-            }));
+            return match typed(content(&mut sent)?, own_id(&sent)?, bytes_max)? {
+                ClientFrame::Line { content, id } => Ok(RoomClientFrame::Line(SentRoomLine {
+                    id: id.unwrap_or_else(|| MessageId(new_id())),
+                    text: content,
+                    to,
+                    whisper,
+                })),
+                ClientFrame::Command(command) => {
+                    addressed(command, to, whisper).map(RoomClientFrame::Talk)
+                }
+            };
         }
         Some("leave") => RoomCommand::SetPresent(who.map(member).transpose()?, false),
         Some("return") => RoomCommand::SetPresent(who.map(member).transpose()?, true),
-        Some("stop") => RoomCommand::Stop,
-        Some("regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
-            return line_command(client_frame::read(text, bytes_max, true)?);
+        Some("stop" | "regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
+            let command =
+                client_frame::command(kind.as_ref().and_then(Value::as_str), sent, bytes_max);
+            return command.map(RoomClientFrame::Talk);
         }
         Some(_) => {
-            let known = "'type' is message, leave, return, stop, regenerate, choose, edit, delete or branch";
+            let known = "'type' is message, leave, return, stop, regenerate, continue, choose, edit, delete or branch";
             return Err(mistake("unknown_type", known));
         }
     };
     Ok(RoomClientFrame::Command(command))
 }
 
-/// A chat's command for a line, as a room's.
-fn line_command(frame: ClientFrame) -> Result<RoomClientFrame, FrameMistake> {
-    let (line, command) = match frame {
-        ClientFrame::Command(SessionCommand::Regenerate(id)) => (id, RoomLineCommand::Regenerate),
-        ClientFrame::Command(SessionCommand::Edit(id, edit)) => (id, RoomLineCommand::Edit(edit)),
-        ClientFrame::Command(SessionCommand::Branch(id)) => (id, RoomLineCommand::Branch),
-        _ => {
-            let why = "a line of a room can't be continued: ask them to go on";
-            return Err(mistake("impossible", why));
-        }
-    };
-    Ok(RoomClientFrame::LineCommand(line, command))
+/// The command that a blank line stands for, with the character whom it addresses.
+fn addressed(
+    mut command: TalkCommand,
+    mut members: Vec<String>,
+    whisper: bool,
+) -> Result<TalkCommand, FrameMistake> {
+    if whisper || members.len() > 1 {
+        let form = "a blank 'content' asks one character to go on: name at most one in 'to', and don't whisper";
+        return Err(mistake("invalid_content", form));
+    }
+    if let TalkCommand::GoOn { to, .. } = &mut command {
+        *to = members.pop();
+    }
+    Ok(command)
 }
 
 fn members(list: Option<&Value>) -> Result<Vec<String>, FrameMistake> {

@@ -22,7 +22,8 @@ use parlor_model::crisis::HelpThrottle;
 use parlor_model::room::{NamedRoomLine, Room};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::chat::{ChatError, Visitor};
-use parlor_ports::rooms::{LastLine, RoomApi, RoomError, RoomLineResult};
+use parlor_ports::rooms::{LastLine, RoomApi, RoomError};
+use parlor_ports::talk::command::TalkOutcome;
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
 use parlor_ports::usage::count_crisis_help;
 use serde::Deserialize;
@@ -249,11 +250,10 @@ impl RoomClient {
                 let done = rooms.command(slot.account, slot.talk, command).await;
                 done.map(|_| None)
             }
-            RoomClientFrame::LineCommand(line, command) => {
-                let done = rooms.command_line(&self.visitor, slot.talk, line, command);
+            RoomClientFrame::Talk(command) => {
+                let done = rooms.talk_command(&self.visitor, slot.talk, (options.ids)(), command);
                 match done.await {
-                    Ok(RoomLineResult::Branched(branch)) => {
-                        let branch = branch.id;
+                    Ok(TalkOutcome::Branched(branch)) => {
                         let frame = ServerFrame::Branched { session_id, branch };
                         return self.socket.send(frame.text()).await;
                     }

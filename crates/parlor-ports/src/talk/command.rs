@@ -1,0 +1,45 @@
+//! What a person does in a talk besides saying a line.
+
+use parlor_model::room::{NamedRoomLine, RoomLine};
+use parlor_model::{ConversationId, LineEdit, MessageId};
+
+/// A person may change their own lines, and a character's that was said because of them or in a talk that they own.
+/// Anybody may branch off at a line that they heard. Somebody who has lost their seat may still delete what they said
+/// or caused.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum TalkCommand {
+    /// Write another version of this character's line, or of the answer to this person's line; a first answer if it
+    /// has none.
+    Regenerate(MessageId),
+    /// Continue this line of a character's.
+    Continue(MessageId),
+    Edit(MessageId, LineEdit),
+    /// An empty line: a character says a further line, or answers the person's last if that has no answer.
+    GoOn {
+        /// Repeating an id refers to the same line.
+        id: Option<MessageId>,
+        /// Who is to go on: a name, slug or seat.
+        to: Option<String>,
+    },
+    /// The characters say no more until somebody speaks.
+    Stop,
+    /// A talk of the person's own with the lines that they heard up to this one, which is answered there if it is
+    /// theirs.
+    Branch(MessageId),
+}
+
+/// What came of a [`TalkCommand`].
+#[derive(Debug, Clone, PartialEq)]
+pub enum TalkOutcome {
+    /// This line of the person's is being answered.
+    Answering(RoomLine),
+    /// A character says a further line after this one. If the command was a repetition, it may have been said already.
+    GoingOn(RoomLine),
+    /// This line of a character's is being regenerated or continued.
+    Rewriting(RoomLine),
+    /// The line after the change.
+    Changed(NamedRoomLine),
+    Stopped,
+    /// The id of the new talk.
+    Branched(ConversationId),
+}

@@ -1,0 +1,194 @@
+//! Carries out a person's command in a talk of any shape: [`rules`] says what is allowed and what is meant, this
+//! module what it costs and in which order it happens, and the [`TalkTables`] of chats or of rooms write it down.
+
+mod rules;
+mod tables;
+
+pub(crate) use rules::cause_of;
+pub(crate) use tables::{FurtherLine, TalkTables};
+
+use super::typed;
+use crate::chat::guests;
+use crate::chat::quota::LineQuota;
+use crate::step::StepRunner;
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
+use parlor_ports::PortError;
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::guests::GuestSpending;
+use parlor_ports::rooms::RoomError;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use rules::Deed;
+use uuid::Uuid;
+
+/// Most attempts at a change when others keep committing first.
+pub(crate) const CHANGE_TRIES_MAX: usize = 16;
+/// How many nearby lines are searched for a line's answer or its cause, or for one that is not deleted.
+pub(crate) const NEAR_LINES: u32 = 200;
+
+/// The error after [`CHANGE_TRIES_MAX`] attempts.
+pub(crate) fn busy() -> RoomError {
+    PortError::retryable("a talk can't be changed", "too many changes at once").into()
+}
+
+/// One person's command in one talk.
+pub(crate) struct CommandRun<'a, Tables> {
+    pub(crate) tables: Tables,
+    pub(crate) runner: &'a StepRunner,
+    pub(crate) quota: &'a LineQuota,
+    pub(crate) visitor: &'a Visitor,
+    /// A new id.
+    pub(crate) id: Uuid,
+}
+
+type Outcome = Result<TalkOutcome, RoomError>;
+
+impl<Tables: TalkTables> CommandRun<'_, Tables> {
+    pub(crate) async fn carry_out(&self, command: TalkCommand) -> Outcome {
+        // Somebody who has used up their quota can still stop what they have started.
+        if command != TalkCommand::Stop {
+            self.quota.take(self.visitor.account).await?;
+        }
+        match command {
+            TalkCommand::Regenerate(line) => self.regenerate(line).await,
+            TalkCommand::Continue(line) => {
+                let (talk, line) = self.line_for(Deed::Change, line).await?;
+                rules::check_continuable(&line)?;
+                self.rewrite(&talk, line, ChatTask::Continue).await
+            }
+            TalkCommand::Edit(line, edit) => self.edit(line, &edit).await,
+            TalkCommand::GoOn { id, to } => {
+                let asked = id.unwrap_or(MessageId(self.id));
+                self.go_on(asked, to.as_deref()).await
+            }
+            TalkCommand::Stop => {
+                self.seat_in(&self.tables.talk().await?)?;
+                self.tables.stop().await?;
+                Ok(TalkOutcome::Stopped)
+            }
+            TalkCommand::Branch(line) => self.branch(line).await,
+        }
+    }
+
+    fn seat_in(&self, talk: &Room) -> Result<SeatNumber, RoomError> {
+        let seat = talk.seat_of(self.visitor.account);
+        seat.ok_or(RoomError::UnknownRoom)
+    }
+
+    /// The talk and one of its lines as they are now, if the person may do this to the line.
+    async fn line_for(&self, deed: Deed, id: MessageId) -> Result<(Room, RoomLine), RoomError> {
+        let talk = self.tables.talk().await?;
+        let found = self.tables.line(id).await?;
+        let line = rules::permitted(&talk, self.visitor.account, deed, id, found)?;
+        Ok((talk, line))
+    }
+
+    /// A guest pays for whatever may make a character write, once nothing else speaks against it.
+    async fn spend_as_guest(&self, talk: &Room) -> Result<(), ChatError> {
+        if !self.visitor.is_guest() {
+            return Ok(());
+        }
+        let spending = Some(GuestSpending::Answer);
+        guests::admit(self.runner, self.visitor.account, &talk.world, spending).await
+    }
+
+    async fn regenerate(&self, id: MessageId) -> Outcome {
+        let (talk, mut line) = self.line_for(Deed::Change, id).await?;
+        if line.role == SpeakerRole::User {
+            let later = self.tables.heard_after(line.seat, line.order, NEAR_LINES);
+            line = rules::to_regenerate(&talk, &line, &later.await?)?.clone();
+        }
+        if line.role == SpeakerRole::Ai {
+            return self.rewrite(&talk, line, ChatTask::Answer).await;
+        }
+        self.spend_as_guest(&talk).await?;
+        self.tables.answer(&line).await?;
+        Ok(TalkOutcome::Answering(line))
+    }
+
+    async fn rewrite(&self, talk: &Room, line: RoomLine, task: ChatTask) -> Outcome {
+        rules::check_present(talk, line.seat)?;
+        self.spend_as_guest(talk).await?;
+        self.tables.rewrite(&line, task).await?;
+        Ok(TalkOutcome::Rewriting(line))
+    }
+
+    async fn go_on(&self, asked: MessageId, to: Option<&str>) -> Outcome {
+        let talk = self.tables.talk().await?;
+        let seat = self.seat_in(&talk)?;
+        let said = self.tables.line(SessionLine::answer_id(asked)).await?;
+        if said.iter().any(|said| !said.audience.contains(&seat)) {
+            let why = "somebody else's line has this id: make a new one";
+            return Err(ChatError::Impossible(why).into());
+        }
+        let before = said
+            .as_ref()
+            .map_or(talk.state.lines + 1, |said| said.order);
+        let heard = self.tables.heard_before(seat, before, NEAR_LINES).await?;
+        let last = heard.into_iter().rfind(|line| !line.changes.deleted);
+        let last = last.ok_or(ChatError::NothingSaid)?;
+        if said.is_some() {
+            return Ok(TalkOutcome::GoingOn(last));
+        }
+        let named = to
+            .map(|who| self.tables.seat_called(&talk, who))
+            .transpose()?;
+        let is_open = named.is_none() && last.seat == seat;
+        if is_open && self.tables.is_being_answered(&talk, &last).await? {
+            return Ok(TalkOutcome::Answering(last));
+        }
+        let further = FurtherLine {
+            asked,
+            last: &last,
+            speaker: rules::to_go_on(&talk, seat, named, &last)?,
+        };
+        self.spend_as_guest(&talk).await?;
+        self.tables.go_on(further).await?;
+        Ok(TalkOutcome::GoingOn(last))
+    }
+
+    /// Replaces a line's words, chooses one of its versions, or deletes it.
+    async fn edit(&self, id: MessageId, edit: &LineEdit) -> Outcome {
+        let deed = match edit {
+            LineEdit::Delete => Deed::Delete,
+            _ => Deed::Change,
+        };
+        for _ in 0..CHANGE_TRIES_MAX {
+            let (talk, line) = self.line_for(deed, id).await?;
+            let edit = match edit {
+                LineEdit::Replace(text) => LineEdit::Replace(self.filled(&talk, &line, text)?),
+                other => other.clone(),
+            };
+            if deed == Deed::Change && line.edited(&edit).is_none() {
+                let why = "the line has no such version: they count from 0";
+                return Err(ChatError::Impossible(why).into());
+            }
+            if let Some(edited) = self.tables.edit(&line, &edit).await? {
+                return Ok(TalkOutcome::Changed(talk.named(edited)));
+            }
+        }
+        Err(busy())
+    }
+
+    /// New words for a line. In a character's line, `{{char}}` is its speaker.
+    fn filled(&self, talk: &Room, line: &RoomLine, text: &str) -> Result<String, RoomError> {
+        let seat = self.seat_in(talk)?;
+        let to: Vec<_> = [&line.seat].into_iter().chain(&line.to).copied().collect();
+        Ok(typed::filled(talk, text.to_owned(), seat, &to)?)
+    }
+
+    async fn branch(&self, id: MessageId) -> Outcome {
+        for attempt in 0..CHANGE_TRIES_MAX {
+            let (talk, last) = self.line_for(Deed::Copy, id).await?;
+            let (copies, bytes) = self.tables.copies(&talk, &last).await?;
+            if attempt == 0 {
+                self.quota.admit_branch(self.visitor.account, bytes).await?;
+                self.spend_as_guest(&talk).await?;
+            }
+            if let Some(branch) = self.tables.branch(&talk, &last, copies).await? {
+                return Ok(TalkOutcome::Branched(branch));
+            }
+        }
+        Err(busy())
+    }
+}
