@@ -82,7 +82,7 @@ impl RoomRules {
         let present = room.present().map(|member| member.seat);
         let audience = present.filter(hears).collect();
         let to = if said.to.is_empty() {
-            Addressing::of(room, &said.text, said.seat).of_person(room)
+            Addressing::of(room, &said.text, said.seat).of_person(room, said.seat)
         } else {
             said.to
         };

@@ -31,6 +31,10 @@ pub(crate) struct Table {
 
 impl Table {
     pub(crate) fn new(settings: &Value, people: &[&str], seed: u64) -> Self {
+        Self::of(&CAST, settings, people, seed)
+    }
+
+    fn of(cast: &[&str], settings: &Value, people: &[&str], seed: u64) -> Self {
         let character = |(n, name): (usize, &&str)| Character {
             dialect: "d".into(),
             likes: if *name == "Ross" {
@@ -41,7 +45,7 @@ impl Table {
             ..Character::new(Slug::new(format!("c{n}")).unwrap(), (*name).to_owned())
         };
         let world = world_of(
-            CAST.iter().enumerate().map(character).collect(),
+            cast.iter().enumerate().map(character).collect(),
             json!({ "rooms": settings }),
         );
         let engine = Engine::new(world.clone(), seed, Duration::ZERO).unwrap();
@@ -162,6 +166,84 @@ fn who_is_addressed_answers_in_any_script() {
     let ross = table.seat("Ross");
     RoomRules::set_standing(&mut table.room, ross, MemberStanding::Away);
     assert_eq!(table.answering("Ross, are you there?"), "");
+}
+
+#[test]
+fn a_plain_word_calls_on_nobody_who_is_named_like_it() {
+    let cast = [
+        "Will Turner",
+        "Hope",
+        "Mark",
+        "Thistle",
+        "Élodie",
+        "Rachel Green",
+    ];
+    let mut table = Table::of(&cast, &json!({}), &["Ann"], 7);
+    for (text, expected) in [
+        ("What will you do Élodie?", "Élodie"),
+        ("I hope you slept well Élodie", "Élodie"),
+        ("i hope you will come elodie", "Élodie"),
+        ("Will you come Élodie?", "Élodie"),
+        ("Will Hope come?", "Hope"),
+        ("I will, Hope.", "Hope"),
+        ("I hope Hope is well.", "Hope"),
+        ("Hope you slept well.", ""),
+        ("Mark my words.", ""),
+        ("I WILL NOT", ""),
+        ("Will do!", ""),
+        ("There is no hope.", ""),
+        ("Is it green?", ""),
+        ("Does thistle grow here?", ""),
+        ("i sat on a thistle", ""),
+        ("Will, do you hope so?", "Will Turner"),
+        ("will what do you think", "Will Turner"),
+        ("Ask will turner about it.", "Will Turner"),
+        ("thank you hope", "Hope"),
+        ("hope and mark: dinner?", "Hope + Mark"),
+        ("ask @mark about it", "Mark"),
+        ("What about thistle?", "Thistle"),
+        ("is thistle coming", "Thistle"),
+    ] {
+        let to = table.say("Ann", text, &[]).to;
+        assert_eq!(table.room.names_of(&to).join(" + "), expected, "{text}");
+    }
+}
+
+#[test]
+fn everyone_calls_on_all_who_are_at_the_table() {
+    let mut table = Table::new(&json!({ "lines_max": 8 }), &["Ann"], 7);
+    let oak = table.seat("Oak");
+    RoomRules::set_standing(&mut table.room, oak, MemberStanding::Away);
+    for (text, answers) in [
+        ("Everyone, please introduce yourselves.", 5),
+        ("everybody say hi", 5),
+        ("Good morning everyone!", 5),
+        ("What do you all think?", 5),
+        ("Hi all, where is Ross?", 5),
+        ("Hi Ross and everyone", 5),
+        ("dinner is ready @everyone come", 5),
+        ("Hola a todos", 5),
+        ("大家好！", 5),
+        ("Everyone knows that.", 1),
+        ("That is all.", 1),
+        ("Ross, how is everyone?", 1),
+    ] {
+        let answering = table.answering(text);
+        assert_eq!(answering.split(" + ").count(), answers, "{text}");
+    }
+}
+
+#[test]
+fn those_whom_the_limit_left_out_answer_first_when_everyone_is_called_again() {
+    let mut table = Table::new(&json!({ "lines_max": 3 }), &["Ann"], 7);
+    let mut speakers = std::collections::BTreeSet::new();
+    for _ in 0..2 {
+        table.say("Ann", "Hello everyone.", &[]);
+        let answers = table.play("Hello.");
+        assert_eq!(answers.len(), 3);
+        speakers.extend(answers.iter().map(|line| line.seat));
+    }
+    assert_eq!(speakers.len(), SEATED);
 }
 
 #[test]

@@ -1,0 +1,98 @@
+//! Recognises a clause that turns to the whole table.
+
+use super::plain_words::{is_among, only_greets};
+use parlor_model::words::Word;
+
+/// These mean the table wherever they stand, folded as [`Word::text`] is.
+const EVERYONE: [&str; 13] = [
+    "everyone",
+    "everybody",
+    "yall",
+    "you all",
+    "you both",
+    "you two",
+    "you three",
+    "you guys",
+    "all of you",
+    "both of you",
+    "each of you",
+    "ihr alle",
+    "tout le monde",
+];
+/// These do only as a call: "hi all", but not "that is all".
+const CALLS: [&str; 12] = [
+    "all",
+    "guys",
+    "folks",
+    "alle",
+    "leute",
+    "zusammen",
+    "todos",
+    "tous",
+    "tutti",
+    "все",
+    "ребята",
+    "всем привет",
+];
+/// The same in scripts without spaces, where they begin the clause.
+const DENSE_CALLS: [&str; 6] = ["大家", "各位", "みんな", "みなさん", "皆さん", "여러분"];
+/// Most letters after one of those: 大家好.
+const AFTER_DENSE_CHARS_MAX: usize = 2;
+/// A clause with one of these asks for something.
+const REQUESTS: &str = "please yourself yourselves";
+/// So does one in which one of these follows "everyone".
+const IMPERATIVES: &str =
+    "to answer come describe give introduce listen look name pick say share speak take tell";
+
+/// How a clause turns to the whole table. "Everyone knows that" doesn't.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ToEveryone {
+    /// "What does everyone think?"
+    Asked,
+    /// "Good morning everyone", "@all".
+    Called,
+}
+
+impl ToEveryone {
+    /// `said` are the words of the clause, and `is_name` knows those of the members' names.
+    pub(super) fn of(
+        clause: &str,
+        said: &[Word],
+        is_question: bool,
+        is_name: impl Fn(&str) -> bool,
+    ) -> Option<Self> {
+        let is_call = |(start, end): (usize, usize)| {
+            clause[..said[start].start].ends_with('@')
+                || (end == said.len() && only_greets(&said[..start], &is_name))
+        };
+        let mut calls = places(said, &EVERYONE).chain(places(said, &CALLS));
+        if calls.any(is_call) || is_dense_call(clause) {
+            return Some(Self::Called);
+        }
+        let is_asked = |(_, end): (usize, usize)| {
+            let next = said.get(end);
+            is_question
+                || next.is_some_and(|word| is_among(IMPERATIVES, word))
+                || said.iter().any(|word| is_among(REQUESTS, word))
+        };
+        places(said, &EVERYONE).any(is_asked).then_some(Self::Asked)
+    }
+}
+
+/// Where these phrases stand: the index of the first word, and that after the last.
+fn places<'a>(said: &'a [Word], phrases: &'a [&str]) -> impl Iterator<Item = (usize, usize)> {
+    phrases.iter().flat_map(move |phrase| {
+        let length = phrase.split(' ').count();
+        let windows = said.windows(length).enumerate();
+        windows
+            .filter(move |(_, words)| words.iter().map(|word| &*word.text).eq(phrase.split(' ')))
+            .map(move |(start, _)| (start, start + length))
+    })
+}
+
+fn is_dense_call(clause: &str) -> bool {
+    let mut rests = DENSE_CALLS
+        .iter()
+        .filter_map(|call| clause.trim().strip_prefix(call));
+    rests.any(|rest| rest.chars().count() <= AFTER_DENSE_CHARS_MAX)
+}
