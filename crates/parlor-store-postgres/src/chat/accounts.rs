@@ -1,7 +1,7 @@
 //! Accounts of the people who sign in, the grants that keep them signed in, and public keys.
 
 use crate::chat::catalogue;
-use crate::chat::{room_deletion, sessions};
+use crate::chat::{room_deletion, rooms, sessions};
 use crate::companions::runs;
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_fields};
@@ -246,6 +246,7 @@ impl AccountStore for PostgresStore {
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
         self.with_transaction("can't delete an account", |mut transaction| async move {
             transaction.run(query!(BAR_REFERENCES_SQL, id)).await?;
+            rooms::forget_titles_by(&mut transaction, id.0).await?;
             room_deletion::forget_account(&mut transaction, id.0).await?;
             let deleted = transaction.run(query!(DELETE_SQL, id)).await?;
             for belongings in DELETE_BELONGINGS_SQL {

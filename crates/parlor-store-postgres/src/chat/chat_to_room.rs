@@ -1,6 +1,6 @@
 //! Moves a chat into the tables of rooms.
 
-use super::{rooms, session_edits, sessions};
+use super::{room_commit, session_edits, sessions};
 use crate::connection::TimedConnection;
 use crate::decode::decode_at;
 use crate::parameter::query;
@@ -34,7 +34,10 @@ pub(super) async fn convert(
     );
     let members: Vec<_> = room.members.iter().collect();
     if connection.run(lock).await? == 0
-        || connection.run(rooms::commit(room, &members, &[])).await? == 0
+        || connection
+            .run(room_commit::commit(room, &members, &[]))
+            .await?
+            == 0
     {
         return Ok(false);
     }

@@ -1,7 +1,6 @@
 //! Deleting a room, and what rooms lose with an account.
 
 use super::consequences::{queue_deliveries, tell_of_deletion, void_summaries};
-use super::rooms;
 use crate::connection::TimedConnection;
 use crate::parameter::query;
 use sqlx::Error;
@@ -36,7 +35,6 @@ pub(super) async fn forget_account(
     connection: &mut TimedConnection,
     account: Uuid,
 ) -> Result<(), Error> {
-    rooms::forget_titles_by(connection, account).await?;
     for sql in [DELETE_OWNED_SQL, TELL_OF_LINES_SQL] {
         query!(sql, account).execute(connection.patient()).await?;
     }

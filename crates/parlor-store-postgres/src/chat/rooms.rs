@@ -1,6 +1,6 @@
 //! Rooms.
 
-use super::consequences::{queue_deliveries, void_summaries};
+use super::room_commit::{LINE_SQL, commit, taken_back_from, void_summaries_of};
 use super::{chat_to_room, room_deletion};
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_fields};
@@ -12,7 +12,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore, is_taken_back};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};
 use parlor_ports::session_edits::SessionState;
 use sqlx::Error;
 use sqlx::types::Json;
@@ -76,39 +76,6 @@ const REWRITE_LINES_SQL: &str = "
 UPDATE room_lines SET line = l FROM jsonb_array_elements($2) l WHERE room_id = $1 AND id = (l ->> 'id')::uuid";
 const DROP_MEMBER_SQL: &str = "DELETE FROM room_members WHERE room_id = $1 AND seat = $2";
 const REVISIONS_SQL: &str = "SELECT id, revision FROM rooms WHERE id = ANY ($1)";
-const LINE_SQL: &str = "SELECT line FROM room_lines WHERE room_id = $1 AND id = $2";
-const COMMIT_SQL: &str = concat!(
-    "WITH made AS (
-    INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
-    SELECT $1, $2, $3, $4, $5, $6, $7 WHERE $2 = 1 ON CONFLICT DO NOTHING RETURNING id
-), changed AS (
-    UPDATE rooms SET revision = $2, updated_at = $3, state = $4
-    WHERE id = $1 AND revision = $2 - 1 AND NOT EXISTS (SELECT FROM room_lines WHERE room_id = $1 AND id = ANY ($10))
-    RETURNING id
-), room AS (
-    SELECT id FROM made UNION ALL SELECT id FROM changed
-), members AS (
-    INSERT INTO room_members (room_id, seat, account, member)
-    SELECT room.id, (m ->> 'seat')::bigint, (m ->> 'account')::uuid, m FROM room, jsonb_array_elements($8) m
-    ON CONFLICT (room_id, seat) DO UPDATE SET member = excluded.member
-), lines AS (
-    INSERT INTO room_lines (room_id, line_order, id, account, line)
-    SELECT room.id, (l ->> 'order')::bigint, (l ->> 'id')::uuid, (l ->> 'account')::uuid, l
-    FROM room, jsonb_array_elements($9) l
-    ON CONFLICT (room_id, id) DO UPDATE SET line = excluded.line
-), told AS (",
-    queue_deliveries!(
-        "SELECT room.id, true, $5::text, 'line',
-            CASE WHEN (l #>> '{changes,deleted}')::boolean THEN 'deleted' WHEN l ? 'changes' THEN 'changed' END,
-            (l ->> 'id')::uuid, (l ->> 'order')::bigint, CASE WHEN l ? 'changes' THEN now() ELSE (l ->> 'at')::timestamptz END
-         FROM room, jsonb_array_elements($9) l"
-    ),
-    ") SELECT id FROM room"
-);
-/// Those that the characters of the room $1 in the world $2 have of the people $3.
-const VOID_SUMMARIES_SQL: &str = void_summaries!(
-    "SELECT person, $2::text, member #>> '{character,slug}' FROM room_members, unnest($3::uuid[]) person WHERE room_id = $1"
-);
 const RENEW_HOST_SQL: &str = "
 WITH gone AS (
     DELETE FROM room_hosts
@@ -320,56 +287,6 @@ pub(super) async fn merge_seats(
             .await?;
     }
     Ok(())
-}
-
-/// The accounts of those lines that take their stored words back.
-async fn taken_back_from(
-    connection: &mut TimedConnection,
-    room: &Room,
-    lines: &[RoomLine],
-) -> Result<Vec<Uuid>, Error> {
-    let mut people = Vec::new();
-    for line in lines {
-        if line.changes.is_none() {
-            continue;
-        }
-        let find = query!(LINE_SQL, room.id, line.id);
-        let before = connection.row(find, decode::<RoomLine>).await?;
-        if before.is_some_and(|before| is_taken_back(&before, line)) {
-            people.extend(line.account);
-        }
-    }
-    Ok(people)
-}
-
-async fn void_summaries_of(
-    connection: &mut TimedConnection,
-    room: &Room,
-    people: &[Uuid],
-) -> Result<(), Error> {
-    if !people.is_empty() {
-        let void = query!(VOID_SUMMARIES_SQL, room.id, &room.world, array(people));
-        connection.run(void).await?;
-    }
-    Ok(())
-}
-
-/// The statement gives one row if the room has the next revision, and otherwise writes nothing.
-pub(super) fn commit<'q>(room: &Room, members: &[&RoomMember], lines: &[RoomLine]) -> Query<'q> {
-    let new = lines.iter().filter(|line| line.changes.is_none());
-    query!(
-        COMMIT_SQL,
-        room.id,
-        room.revision,
-        room.updated_at,
-        Json(&room.state),
-        &room.world,
-        room.owner,
-        room.created_at,
-        Json(members),
-        Json(lines),
-        array(new.map(|line| line.id)),
-    )
 }
 
 /// The statement gives the lines in any order.

@@ -1,7 +1,7 @@
 //! Accounts of the people who sign in, the grants that keep them signed in, and public keys.
 
 use crate::chat::catalogue;
-use crate::chat::{room_deletion, sessions};
+use crate::chat::{room_deletion, rooms, sessions};
 use crate::codec::{self, first};
 use crate::companions::runs;
 use crate::decode::{decode, decode_fields};
@@ -191,6 +191,7 @@ impl AccountStore for SqliteStore {
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
         self.write("delete an account", move |tx| {
+            rooms::forget_titles_by(tx.conn, id.0)?;
             room_deletion::forget_account(tx.conn, id.0)?;
             let deleted = tx.run(DELETE, params![id])? > 0;
             sessions::delete(tx, id.0, None)?;

@@ -1,6 +1,6 @@
 //! Moves a chat into the tables of rooms.
 
-use super::{rooms, sessions};
+use super::{room_commit, sessions};
 use crate::codec::first;
 use crate::decode::decode;
 use crate::fault::Result;
@@ -20,14 +20,14 @@ pub(super) fn convert(tx: &mut Tx<'_>, room: &Room, seen: SessionState) -> Resul
     let Some(chat_seq) = tx.row(UNCHANGED, values, first::<i64>)? else {
         return Ok(false);
     };
-    let Some(room_seq) = rooms::write_head(tx.conn, room, &room.members)? else {
+    let Some(room_seq) = room_commit::write_head(tx.conn, room, &room.members)? else {
         return Ok(false);
     };
     // The orders of a chat have no gaps.
     for after in (0..seen.lines).step_by(LINES_SINCE_MAX as usize) {
         let piece = params![room.id, after, LINES_SINCE_MAX];
         for line in tx.rows(sessions::LINES, piece, decode)? {
-            rooms::write_line(tx.conn, room_seq, &RoomLine::of_chat(line, room.owner))?;
+            room_commit::write_line(tx.conn, room_seq, &RoomLine::of_chat(line, room.owner))?;
         }
     }
     sessions::forget_events(tx.conn, room.owner, Some(room.id))?;

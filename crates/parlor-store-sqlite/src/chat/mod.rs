@@ -11,6 +11,7 @@ mod invitations;
 pub(crate) mod keys;
 mod memories;
 mod person_usage;
+mod room_commit;
 mod room_deletion;
 mod rooms;
 mod session_edits;

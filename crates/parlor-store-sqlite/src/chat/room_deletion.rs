@@ -1,6 +1,6 @@
 //! Deleting a room, and what rooms lose with an account.
 
-use super::{deliveries, rooms, summaries};
+use super::{deliveries, summaries};
 use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
@@ -20,7 +20,6 @@ pub(super) fn delete(conn: &Connection, room: ConversationId) -> Result<()> {
 
 /// Call it before the account is deleted, which takes its seats and lines along.
 pub(super) fn forget_account(conn: &Connection, account: Uuid) -> Result<()> {
-    rooms::forget_titles_by(conn, account)?;
     for room in conn.rows(OWNED, params![account], decode)? {
         delete(conn, room)?;
     }
