@@ -50,6 +50,7 @@ mod openai;
 mod openai_model;
 mod opening;
 mod ops;
+mod options;
 mod outages;
 mod own_users;
 mod pain;

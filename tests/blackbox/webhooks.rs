@@ -1,7 +1,10 @@
-//! A webhook is notified of lines, moods and endings, whatever fails.
+//! A webhook is notified of what happens in chats and rooms, whatever fails.
 
+use crate::options::{KINDS, OwnTalk, start};
+use crate::rooms::{Guest, ask};
 use crate::with_model::{ModelChat, python, text};
 use parlor_blackbox::{Receiver, Setting, Signed, Socket, until};
+use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -110,4 +113,110 @@ async fn a_webhook_is_told_everything_after_failures_and_a_crash() {
 #[tokio::test]
 async fn so_it_is_by_roles_on_postgresql() {
     is_told(Setting::Split).await;
+}
+
+/// A webhook that takes everything.
+struct Listener(Receiver);
+
+impl Listener {
+    async fn of(chat: &ModelChat) -> Self {
+        let receiver = Receiver::start(|_, _| (204, String::new())).await;
+        chat.scratch
+            .parlor(&["webhook", "add", &receiver.url])
+            .await
+            .well();
+        Self(receiver)
+    }
+
+    /// Waits for an event of this type that has `value` in `field`, and returns its `data`.
+    async fn told(&self, kind: &str, field: &str, value: &Value) -> Value {
+        let find = || {
+            let bodies = self.0.received().into_iter();
+            let mut events =
+                bodies.map(|request| serde_json::from_str::<Value>(&request.body).unwrap());
+            events.find(|event| event["type"] == kind && event["data"][field] == *value)
+        };
+        until(kind, || async { find().is_some() }).await;
+        find().unwrap()["data"].take()
+    }
+}
+
+async fn is_told_of_changes(setting: Setting) {
+    let chat = start(setting).await;
+    let listener = Listener::of(&chat).await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    for kind in KINDS {
+        let told = async |event: &str, field: &str, value: &Value| {
+            listener
+                .told(&format!("{kind}.{event}"), field, value)
+                .await
+        };
+        let talk = OwnTalk::begin(&chat.api, &ann, kind, "tony-stark", json!({})).await;
+        let talk_id = format!("{kind}_id");
+        let answer = talk.say("Is it copper?").await;
+        let said = told("line", "id", &answer["id"]).await;
+        assert_eq!(said[&talk_id], talk.made["id"]);
+        assert_eq!(said["content"], answer["content"]);
+
+        let line = format!("/messages/{}", text(&answer["id"]));
+        talk.ask(Method::PATCH, &line, json!({ "content": "It is tin." }))
+            .await
+            .expect(200);
+        let changed = told("line_changed", "id", &answer["id"]).await;
+        assert_eq!(changed["content"], "It is tin.");
+        assert_eq!(changed["revision"], 1);
+
+        talk.ask(Method::DELETE, &line, Value::Null)
+            .await
+            .expect(204);
+        let deleted = told("line_deleted", "id", &answer["id"]).await;
+        assert_eq!(deleted["order"], 2);
+        assert_eq!(deleted.get("content"), None);
+
+        talk.ask(Method::DELETE, "", Value::Null).await.expect(204);
+        let gone = told("deleted", &talk_id, &talk.made["id"]).await;
+        assert_eq!(gone["world"], talk.made["world"]);
+    }
+}
+
+#[tokio::test]
+async fn a_webhook_is_told_of_new_changed_and_deleted_lines_in_every_talk() {
+    is_told_of_changes(Setting::Embedded).await;
+}
+
+#[tokio::test]
+async fn so_it_is_of_changes_on_postgresql() {
+    is_told_of_changes(Setting::Shared).await;
+}
+
+#[tokio::test]
+async fn a_line_of_a_room_names_only_its_witnesses() {
+    let chat = start(Setting::Embedded).await;
+    let (api, listener) = (&chat.api, Listener::of(&chat).await);
+    let [ann, bob] = [Guest::up(api, "Ann").await, Guest::up(api, "Bob").await];
+    let id_of = async |who: &Guest| who.0.get(api, "/me").await.expect(200)["id"].take();
+    let [anns_id, bobs_id] = [id_of(&ann).await, id_of(&bob).await];
+    let room = ann.make(api, json!({ "characters": ["tony-stark"] })).await;
+    bob.accept(api, &room).await.expect(200);
+    let _anns = ann.sit(api, &room, "").await;
+    let mut bobs = bob.sit(api, &room, "").await;
+
+    let aloud = ask(&mut bobs, json!({ "content": "Tony, good evening." })).await;
+    let aloud = listener.told("room.line", "id", &aloud["id"]).await;
+    assert_eq!(aloud["heard_by"], json!([anns_id, bobs_id]));
+    assert_eq!(aloud["account_id"], Value::Null);
+
+    let whisper =
+        json!({ "content": "It is for her birthday.", "to": ["tony-stark"], "whisper": true });
+    ask(&mut bobs, whisper.clone()).await;
+    let told = listener
+        .told("room.line", "content", &whisper["content"])
+        .await;
+    assert_eq!(told["heard_by"], json!([bobs_id]));
+    assert_eq!(told["account_id"], bobs_id);
+
+    bob.ask(api, Method::DELETE, "/me", Value::Null)
+        .await
+        .expect(204);
+    listener.told("room.line_deleted", "id", &told["id"]).await;
 }
