@@ -9,32 +9,78 @@
 //! From format 7 on a model has answered her over `/v1`, partly from its cache, and has failed once.
 
 use flate2::read::GzDecoder;
-use parlor_blackbox::{Api, Server, Signed, Socket, command, ended};
+use parlor_blackbox::{Api, Server, Signed, Socket, command, ended, until};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::fs::{self, File};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use tempfile::TempDir;
+
+const UP: &str = "up companions chatlings --quiet --listen=127.0.0.1:0";
+
+fn stored(file: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("stored")
+        .join(file)
+}
+
+/// A data directory with the store of this format.
+fn unpacked(format: &str) -> TempDir {
+    let dir = tempfile::tempdir().unwrap();
+    let packed = File::open(stored(&format!("{format}.db.gz"))).unwrap();
+    let mut database = File::create(dir.path().join("parlor.db")).unwrap();
+    std::io::copy(&mut GzDecoder::new(packed), &mut database).unwrap();
+    dir
+}
+
+fn parlor(dir: &TempDir, args: &str) -> Command {
+    let mut parlor = command(dir.path());
+    parlor.args(args.split(' ')).arg("--data-dir=.");
+    parlor
+}
+
+async fn opens_whole(dir: &TempDir, format: &str) {
+    let mut server = Server::start(format, parlor(dir, UP));
+    marla_goes_on(&server.ready().await.api().await, format).await;
+    let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
+    assert_eq!(
+        ended(parlor(dir, "export --world friends")).await.well(),
+        said
+    );
+}
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("stored");
     for number in 1..=7 {
         let format = &format!("format-{number}");
-        let dir = tempfile::tempdir().unwrap();
-        let packed = File::open(stored.join(format!("{format}.db.gz"))).unwrap();
-        let mut database = File::create(dir.path().join("parlor.db")).unwrap();
-        std::io::copy(&mut GzDecoder::new(packed), &mut database).unwrap();
-        let parlor = |args: &str| {
-            let mut parlor = command(dir.path());
-            parlor.args(args.split(' ')).arg("--data-dir=.");
-            parlor
-        };
-        let up = parlor("up companions chatlings --quiet --listen=127.0.0.1:0");
-        let mut server = Server::start(format, up);
-        marla_goes_on(&server.ready().await.api().await, format).await;
-        let said = fs::read_to_string(stored.join(format!("{format}.friends.jsonl"))).unwrap();
-        assert_eq!(ended(parlor("export --world friends")).await.well(), said);
+        opens_whole(&unpacked(format), format).await;
     }
+}
+
+/// Format 8 copies the pending deliveries of webhooks. With this many, that takes long enough to be killed in it.
+#[tokio::test]
+async fn a_killed_migration_is_finished_at_the_next_start() {
+    let dir = unpacked("format-7");
+    let open = || rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    let never_due = "
+        INSERT INTO webhooks VALUES (zeroblob(16), 'http://hook.invalid', x'07', 'elsewhere');
+        WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300000)
+        INSERT INTO webhook_deliveries (webhook, session, kind, ord, at, due_at)
+        SELECT zeroblob(16), (SELECT id FROM sessions), 'line', 1, 0, 4e15 FROM n";
+    open().execute_batch(never_due).unwrap();
+
+    let mut killed = Server::start("killed", parlor(&dir, UP));
+    let log = dir.path().join("parlor.db-wal");
+    until("the migration writes", || async {
+        fs::metadata(&log).is_ok_and(|log| log.len() > 1 << 20)
+    })
+    .await;
+    killed.kill();
+
+    opens_whole(&dir, "format-7").await;
+    let count = "SELECT count(*) FROM webhook_deliveries WHERE NOT in_room";
+    assert_eq!(open().query_row(count, [], |row| row.get(0)), Ok(300_000));
 }
 
 pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
