@@ -26,6 +26,7 @@ mod copies;
 mod deploy;
 mod docs;
 mod doctor;
+mod doors;
 mod exchange;
 mod experiments;
 mod farewell;

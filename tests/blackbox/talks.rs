@@ -1,8 +1,9 @@
-//! Accidents while people talk with characters over a gateway: each of the services is killed, and each of
+//! Accidents while people talk with characters over a gateway, in every shape of talk: each of the services is killed, and each of
 //! the servers that they need crashes. Nothing is lost, nothing is said twice, the order is kept, and soon
 //! everybody is served again. `PARLOR_TEST_PEOPLE=500` makes it a crowd that says 200 lines a second; the
 //! counts are printed (`--nocapture`).
 
+use crate::doors::{Shape, with_rooms};
 use parlor_blackbox::{Api, Database, Instance, SOON, Scratch, Server, Signed, Socket};
 use parlor_model::{MessageId, SessionLine};
 use reqwest::Method;
@@ -13,7 +14,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// Accounts whose sessions these are: signing up costs more than talking.
+/// Accounts whose talks these are: signing up costs more than talking.
 const ACCOUNTS: usize = 20;
 /// How often each person says something: 500 of them say 200 lines a second.
 const SAY_EVERY: Duration = Duration::from_millis(2_500);
@@ -91,7 +92,8 @@ struct Person {
     who: usize,
     account: Signed,
     hall: Arc<Hall>,
-    session: Option<String>,
+    shape: Shape,
+    talk: String,
     /// The last line that they received.
     last: Option<(String, u64)>,
     said: u64,
@@ -105,10 +107,7 @@ impl Person {
     }
 
     async fn connect(&mut self) -> Option<Socket> {
-        let mut path = format!("tony-stark?token={}", self.account.token);
-        if let Some(session) = &self.session {
-            path += &format!("&session={session}");
-        }
+        let mut path = self.shape.socket_path(&self.talk, &self.account);
         if let Some((last, _)) = &self.last {
             path += &format!("&after={last}");
         }
@@ -121,9 +120,7 @@ impl Person {
         let hello = tokio::time::timeout(patience, socket.next()).await.ok()?;
         let hello = hello.ok()?;
         assert_eq!(hello["type"], "connection", "{hello}");
-        let session = hello["session_id"].as_str().unwrap();
-        assert!(self.session.as_ref().is_none_or(|known| known == session));
-        self.session = Some(session.to_owned());
+        assert_eq!(hello["session_id"], self.talk);
         self.connections += 1;
         Some(socket)
     }
@@ -251,10 +248,10 @@ async fn accidents(hall: &Hall, server: &Server, servers: &[(&str, Instance)]) {
 
 /// All that a person said is there once, in its order, each with its answer.
 async fn is_whole(api: &Api, person: &Person) -> usize {
-    let session = person.session.as_ref().unwrap();
+    let talk = format!("{}/{}", person.shape.path(), person.talk);
     let (mut lines, mut after) = (Vec::new(), 0);
     loop {
-        let path = format!("/me/sessions/{session}/messages?limit=200&after={after}");
+        let path = format!("{talk}/messages?limit=200&after={after}");
         let page = person.account.get(api, &path).await.expect(200);
         let page = page["items"].as_array().unwrap().clone();
         let Some(last) = page.last() else { break };
@@ -294,6 +291,8 @@ async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
     // The limit on lines per minute is irrelevant here.
     let settings = "[limits]\nlines_per_minute = 1000000\n";
     std::fs::write(scratch.dir().join("parlor.toml"), settings).unwrap();
+    let world = std::fs::read_to_string(&scratch.world.source).unwrap();
+    std::fs::write(&scratch.world.source, with_rooms(world)).unwrap();
     let server = scratch.launch(&["--no-start", "--quiet", "--cache", &url(1)]);
     server.roles_ready(&SERVICES).await;
     let api = Api::new(server.roles()["gateway"].address.clone().unwrap());
@@ -307,20 +306,22 @@ async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
         stop: AtomicBool::new(false),
         served: (0..=people).map(|_| Served::default()).collect(),
     });
-    let talks = (0..people).map(|who| {
+    let mut talks = Vec::new();
+    for (who, shape) in (0..people).zip(Shape::ALL.into_iter().cycle()) {
+        let account = accounts[who % ACCOUNTS].clone();
         let person = Person {
             who,
-            account: accounts[who % ACCOUNTS].clone(),
+            talk: shape.begin(&api, &account).await,
+            shape,
+            account,
             hall: hall.clone(),
-            session: None,
             last: None,
             said: 0,
             again: 0,
             connections: 0,
         };
-        tokio::spawn(person.talk())
-    });
-    let talks: Vec<_> = talks.collect();
+        talks.push(tokio::spawn(person.talk()));
+    }
     let visitor = Signed::up(&api, "visitor").await;
     let looking = look_around(Api::new(api.base.clone()), visitor, hall.clone(), people);
     let looking = tokio::spawn(looking);

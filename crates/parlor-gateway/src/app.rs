@@ -1,6 +1,7 @@
 //! The gateway: options in, router out.
 
 use crate::api::accounts::me::sign_ins;
+use crate::api::chat::endpoint::{self, ChatEndpoint};
 use crate::api::chat::talk;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
@@ -17,7 +18,6 @@ use crate::options::{AuthMode, GatewayOptions};
 use crate::quota;
 use crate::state::AppState;
 use crate::web::page_beneath;
-use crate::ws::endpoint::{self, ChatEndpoint};
 use axum::Router;
 use axum::extract::Request;
 use axum::http::StatusCode;

@@ -50,6 +50,7 @@ pub mod webhooks;
 mod ws;
 
 pub use api::bonds::{BondsEvery, BondsRequest, WorldBonds};
+pub use api::chat::endpoint::ChatEndpoint;
 pub use api::knows::{Knowledge, KnowledgeRequest, WitnessedLineShape};
 pub use app::{Gateway, characters_router, document};
 pub use auth::{Admin, Auth, AuthService, Person};
@@ -63,5 +64,4 @@ pub use options::{AuthMode, GatewayOptions, Upstreams};
 pub use problem::Problem;
 pub use proxy::HttpProxy;
 pub use serve::serve;
-pub use ws::endpoint::ChatEndpoint;
 pub use ws::proxy::WebSocketProxy;

@@ -1,6 +1,7 @@
 //! The small listener that every role has: health, readiness and metrics. A character's listener also serves its
 //! world's aliases, which start a conversation with that character speaking first.
 
+use crate::api::chat::endpoint::ChatEndpoint;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::routes;
@@ -9,7 +10,6 @@ use crate::auth::AuthService;
 use crate::ids::Ids;
 use crate::limits::RequestLimits;
 use crate::middleware::guard::HostGuard;
-use crate::ws::endpoint::ChatEndpoint;
 use axum::Router;
 use parlor_model::{Slug, World};
 use parlor_ports::bus::Bus;

@@ -38,6 +38,7 @@ pub mod recallable;
 pub mod room;
 mod sampling;
 pub mod session;
+pub mod shown_help;
 pub mod spelling;
 pub mod talk;
 pub mod text;

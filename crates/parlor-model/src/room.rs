@@ -175,6 +175,9 @@ pub struct RoomTurn {
     /// Who may hear it: nobody who missed its cause, unless it is gossip.
     pub audience: Vec<SeatNumber>,
     pub whisper: bool,
+    /// The asker hears it even if they are not connected then, and will fetch it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_owed: bool,
     /// How many more lines may follow from it.
     pub lines_left: u32,
     /// The earliest time at which it is said.

@@ -64,6 +64,8 @@ pub struct SentRoomLine {
     pub to: Vec<String>,
     /// True if only the addressees hear it.
     pub whisper: bool,
+    /// True if its sender hears the answers even when they are no longer connected by then.
+    pub is_owed: bool,
 }
 
 /// The last line that a reconnecting client has.

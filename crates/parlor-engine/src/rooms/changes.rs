@@ -126,6 +126,8 @@ impl RoomRules {
             whisper: line.whisper,
             lines_left: REPEATS_MAX,
             rewrites: Some(line.id),
+            // Its readers are those of the line, whoever is connected.
+            is_owed: true,
             task,
             ..turn_after(cause, RoomTurnKind::Answer, line.seat, request.host)
         };

@@ -4,6 +4,7 @@
 //! carries how many may still follow from it, so no loop can cost more.
 
 mod addressing;
+mod answers;
 mod changes;
 mod gossip;
 mod lapses;
@@ -11,6 +12,7 @@ mod owed;
 mod seating;
 mod stake;
 
+pub use answers::LineAnswers;
 pub use changes::{Rewording, TurnRequest};
 pub use owed::FirstLine;
 pub use seating::SeatRefusal;
@@ -21,7 +23,9 @@ use crate::mood::bond_after;
 use crate::settings::{self, rooms::Rooms};
 use crate::treatment::Treatment;
 use addressing::{Addressing, is_question};
+use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
+use owed::attends;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{Character, ChatTask, Dice, LineChanges, MessageId, Pain, SpeakerRole, World};
@@ -171,9 +175,7 @@ impl RoomRules {
         let is_there = |seat: &SeatNumber| {
             turn.kind == RoomTurnKind::Gossip
                 || turn.rewrites.is_some()
-                || room
-                    .member(*seat)
-                    .is_some_and(|member| hears(room, turn, member))
+                || attends(room, turn, *seat)
         };
         turn.audience.iter().copied().filter(is_there).collect()
     }
@@ -281,6 +283,7 @@ impl RoomRules {
         if let Some(speaker) = speaker {
             let turn = RoomTurn {
                 asker: before.asker,
+                is_owed: before.is_owed,
                 lines_left: before.lines_left - 1,
                 due_at: line.at + self.settings.pause.duration(),
                 ..turn_after(line, RoomTurnKind::GoOn, speaker, before.host)
@@ -320,7 +323,7 @@ fn record_line(room: &mut Room, line: &RoomLine) {
 /// A turn that is due immediately after a line, and that leads to no further lines.
 fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uuid) -> RoomTurn {
     RoomTurn {
-        id: MessageId::derive(line.id.0, &format!("{kind:?} {speaker} {}", line.order)),
+        id: turn_id(line, kind, speaker),
         kind,
         speaker,
         to: line.seat,
@@ -328,6 +331,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         asker: line.seat,
         audience: line.audience.clone(),
         whisper: line.whisper,
+        is_owed: false,
         lines_left: 0,
         due_at: line.at,
         host,
@@ -349,13 +353,9 @@ fn queue(room: &mut Room, turn: RoomTurn) {
 }
 
 fn is_awaited(room: &Room, turn: &RoomTurn) -> bool {
-    let mut people = room.members.iter().filter(|member| member.is_person());
-    people.any(|member| turn.audience.contains(&member.seat) && hears(room, turn, member))
-}
-
-/// True if a member of a turn's audience would hear its line now.
-fn hears(room: &Room, turn: &RoomTurn, member: &RoomMember) -> bool {
-    member.is_present() || (member.has_seat() && owed::is_owed(room, turn))
+    let is_person = |seat| room.member(seat).is_some_and(RoomMember::is_person);
+    let mut audience = turn.audience.iter();
+    audience.any(|seat| is_person(*seat) && attends(room, turn, *seat))
 }
 
 fn is_gentle(room: &Room) -> bool {

@@ -1,6 +1,7 @@
-//! Turns that are taken also while their person is not connected, as all are in a chat: a check-in, and the answer
-//! that a chat still owed when it became a room.
+//! Turns that are taken also while their person is not connected, as all are in a chat: the answers to a line that
+//! came over HTTP, a check-in, and the answer that a chat still owed when it became a room.
 
+use super::answers::leads_on_from;
 use super::{RoomRules, queue, turn_after};
 use chrono::{DateTime, Utc};
 use parlor_model::room::{
@@ -22,6 +23,14 @@ pub struct FirstLine {
 }
 
 impl RoomRules {
+    /// Has the answers to a line said to its sender even if they are not connected by then.
+    pub fn owe_answers(room: &mut Room, line: &RoomLine) {
+        let turns = room.state.turns.iter_mut();
+        for turn in turns.filter(|turn| leads_on_from(turn, line)) {
+            turn.is_owed = true;
+        }
+    }
+
     /// The seats of a character and of a person, in this order, unless one of them has none or has left the table.
     pub fn seats_for_check_in(
         room: &Room,
@@ -55,6 +64,7 @@ impl RoomRules {
             asker: first.person,
             whisper: room.seated().count() > audience.len(),
             audience,
+            is_owed: true,
             lines_left: 0,
             due_at: now,
             host: first.host,
@@ -85,6 +95,7 @@ impl RoomRules {
         if let Some(line) = unanswered(latest).filter(|line| line.order > stopped_after) {
             let turn = RoomTurn {
                 id: SessionLine::answer_id(line.id),
+                is_owed: true,
                 ..turn_after(line, RoomTurnKind::Answer, CHARACTER_SEAT, host)
             };
             room.state.confided_answer = Some(turn.id);
@@ -93,9 +104,12 @@ impl RoomRules {
     }
 }
 
-/// True for a turn that waits for nobody to connect.
-pub(super) fn is_owed(room: &Room, turn: &RoomTurn) -> bool {
-    matches!(turn.task, ChatTask::CheckIn(_)) || room.state.confided_answer == Some(turn.id)
+/// True if the member in this seat is there for a turn's line. Somebody who has left the table is owed nothing.
+pub(super) fn attends(room: &Room, turn: &RoomTurn, seat: SeatNumber) -> bool {
+    let is_owed = turn.is_owed && turn.asker == seat;
+    room.member(seat).is_some_and(|member| {
+        member.is_present() || (is_owed && member.standing == MemberStanding::Seated)
+    })
 }
 
 /// The person's latest line, if nothing follows it but answers to earlier ones.

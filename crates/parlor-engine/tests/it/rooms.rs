@@ -148,6 +148,30 @@ impl Table {
 }
 
 #[test]
+fn an_owed_answer_is_said_to_its_asker_unless_they_have_left_the_table() {
+    let hears_answer = |is_owed: bool, standing| {
+        let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
+        let line = table.say("Ann", "Ross, any news?", &[]);
+        if is_owed {
+            RoomRules::owe_answers(&mut table.room, &line);
+        }
+        let ann = table.room.member_mut(line.seat).unwrap();
+        ann.hosts.clear();
+        ann.standing = standing;
+        let before = RoomRules::answers_to(&table.room, &line, Vec::new(), &[]);
+        let later = table.play("None.");
+        let mut after = RoomRules::answers_to(&table.room, &line, later, &[]);
+        let answer = after.said.remove(0);
+        assert_eq!(before.pending, [answer.id]);
+        assert!(after.pending.is_empty());
+        answer.audience.contains(&line.seat)
+    };
+    assert!(hears_answer(true, MemberStanding::Seated));
+    assert!(!hears_answer(true, MemberStanding::Away));
+    assert!(!hears_answer(false, MemberStanding::Seated));
+}
+
+#[test]
 fn who_is_addressed_answers_in_any_script() {
     let mut table = Table::new(&json!({}), &["Ann", "Bob"], 7);
     for (text, expected) in [

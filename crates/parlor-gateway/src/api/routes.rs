@@ -13,10 +13,10 @@ use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, events, feeds, knows,
     lists, look, messages, profile, search, travel, worlds,
 };
+use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
 use crate::openapi::{self, also_at};
 use crate::state::AppState;
-use crate::ws::endpoint::ChatEndpoint;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -69,7 +69,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         // Rooms
         .routes(routes!(rooms::list_rooms, rooms::make_room))
         .routes(routes!(rooms::read_room, rooms::change_room, rooms::delete_room))
-        .routes(routes!(rooms::room_lines))
+        .routes(routes!(rooms::room_lines, rooms::talk::say_in_room))
+        .routes(routes!(rooms::talk::room_events))
         .routes(routes!(rooms::room_gossip))
         .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))

@@ -2,11 +2,11 @@
 
 use crate::access::Viewer;
 use crate::api::chat::characters::picture_of;
+use crate::api::chat::endpoint::find;
 use crate::extract::header_text;
 use crate::json;
 use crate::middleware::request_span::scheme;
 use crate::state::AppState;
-use crate::ws::endpoint::find;
 use axum::http::HeaderMap;
 use parlor_model::session::character_id;
 use parlor_model::text::shorten;

@@ -6,6 +6,7 @@ use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::room::RoomLine;
 use parlor_model::{AnswerState, ConversationId, LineChanges, MessageId, SpeakerRole};
 use parlor_ports::chat::ChatError;
+use parlor_ports::rooms::RoomError;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -147,8 +148,20 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// The error frame for a line that failed.
-    pub(crate) fn failure(error: &ChatError) -> Self {
+    /// The error frame for a request that failed.
+    pub(crate) fn refusal(error: RoomError) -> Self {
+        if let RoomError::Chat(error) = &error {
+            return Self::failure(error);
+        }
+        let problem = Problem::from(error);
+        Self::Error {
+            code: problem.code(),
+            message: problem.detail().to_owned(),
+            retry_after: None,
+        }
+    }
+
+    fn failure(error: &ChatError) -> Self {
         let (code, retry_after) = match error {
             ChatError::NoAccount => ("no_account", None),
             ChatError::Full(_) => ("full", Some(5)),
@@ -179,7 +192,7 @@ impl<'a> ServerFrame<'a> {
     }
 }
 
-pub(super) fn time(time: DateTime<Utc>) -> String {
+pub(crate) fn time(time: DateTime<Utc>) -> String {
     time.to_rfc3339_opts(SecondsFormat::Micros, true)
 }
 

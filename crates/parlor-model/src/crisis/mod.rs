@@ -15,9 +15,7 @@ mod text_keys;
 pub use language::{CrisisLanguage, LanguageFile, PainTable};
 pub use pain::{Pain, PainLanguage, Tact};
 
-use crate::conversation::SpeakerRole;
 use crate::dice::Dice;
-use crate::session::SessionLine;
 use harmless::HarmlessTexts;
 use include_dir::{Dir, include_dir};
 use index::LanguageIndex;
@@ -34,8 +32,6 @@ static BUNDLED_PAIN: LazyLock<LanguageIndex<PainLanguage>> = LazyLock::new(|| {
 /// Why a bundled file can't be wrong.
 const READ: &str = "a test reads each of them";
 
-/// Help can be shown again this many lines after it was last shown in a conversation.
-pub const SHOWN_AGAIN_AFTER: u32 = 20;
 /// Answers stay gentle while a crisis line is among this many of the person's latest lines.
 pub const GENTLE_LINES: usize = 6;
 /// Answers stay careful while a painful line is among this many of the latest lines of people.
@@ -265,29 +261,5 @@ impl Crisis {
             Self::Earlier(language) | Self::Overheard(language) => &language.later,
         };
         unsaid(answers, said, dice)
-    }
-}
-
-/// Ensures that help is shown when a conversation first needs it, but not again with every line.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct HelpThrottle(Option<u32>);
-
-impl HelpThrottle {
-    /// The language in which to show help with a session's line; `None` if the line needs none or help was shown
-    /// recently. Lines must be passed in order.
-    pub fn with(&mut self, help: &CrisisHelp, line: &SessionLine) -> Option<Arc<CrisisLanguage>> {
-        let is_theirs = line.role == SpeakerRole::User;
-        let language = is_theirs.then(|| help.recognise(&line.text)).flatten()?;
-        self.is_due(line.order).then(|| language.clone())
-    }
-
-    /// True if help should be shown with the crisis line at `order`.
-    pub fn is_due(&mut self, order: u32) -> bool {
-        let again = |last: u32| order >= last.saturating_add(SHOWN_AGAIN_AFTER);
-        let is_due = self.0.is_none_or(again);
-        if is_due {
-            self.0 = Some(order);
-        }
-        is_due
     }
 }

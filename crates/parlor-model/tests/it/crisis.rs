@@ -2,7 +2,8 @@
 //! Both sides are tables: `crisis/spoken.txt` (language and words) and `crisis/harmless.txt`.
 
 use crate::vocabulary::{SMALL, read};
-use parlor_model::crisis::{HelpThrottle, SHOWN_AGAIN_AFTER};
+use parlor_model::room::{PERSON_SEAT, RoomLine};
+use parlor_model::shown_help::{HelpThrottle, SHOWN_AGAIN_AFTER};
 use parlor_model::{Crisis, CrisisHelp, Dice, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
 
@@ -97,7 +98,8 @@ fn help_is_shown_again_only_after_a_while() {
             at: chrono::DateTime::UNIX_EPOCH,
             changes: Default::default(),
         };
-        shown.with(&help, &line).is_some()
+        let line = RoomLine::of_chat(line, Uuid::nil());
+        shown.with_line(Some(&help), PERSON_SEAT, &line).is_some()
     };
     let (person, character) = (SpeakerRole::User, SpeakerRole::Ai);
     assert!(!is_shown(1, person, "Hi!"));

@@ -11,6 +11,7 @@ use super::source::FoundChat;
 use super::writer::{MessageWriter, WriterHandle};
 use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use crate::step::root_span::RootSpan;
+use crate::talk::help;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
 use crate::talk::typed;
 use async_trait::async_trait;
@@ -18,7 +19,7 @@ use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::recallable::is_recallable;
-use parlor_model::room::{PERSON_SEAT, Room, TalkSetup};
+use parlor_model::room::{PERSON_SEAT, Room, RoomLine, TalkSetup};
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
@@ -32,7 +33,6 @@ use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkSlot;
-use parlor_ports::usage::count_crisis_help;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -233,18 +233,6 @@ impl ChatService {
         Ok((session, lines, waits))
     }
 
-    /// Counts it if this line causes the person to be shown crisis help.
-    async fn count_help(&self, world: &World, session: ConversationId, line: &SessionLine) {
-        let help = world.crisis.as_ref();
-        let needs_help = help.is_some_and(|help| help.recognise(&line.text).is_some());
-        if needs_help && self.parts.hub.shows_help(session, line.order) {
-            let day = self.parts.runner.clock().now().date_naive();
-            if let Err(error) = count_crisis_help(&**self.store(), &world.name, day).await {
-                tracing::warn!(%error, world.name = %world.name, "shown help was not counted");
-            }
-        }
-    }
-
     /// Notifies everybody in these sessions, in any process, that the sessions were deleted.
     async fn announce_deleted(&self, gone: &[ConversationId]) {
         let holders = self.parts.cache.holders(gone).await.unwrap_or_default();
@@ -341,7 +329,8 @@ impl Chat for ChatService {
         if let Some(event) = traced_event {
             span.said(session.id, id, &world.name, event);
         }
-        self.count_help(&world, session.id, &said).await;
+        let line = RoomLine::of_chat(said.clone(), slot.account);
+        help::count_for_line(&self.parts.runner, &world, &self.parts.hub, slot, &line).await;
         let activity = &self.parts.runner.activity;
         activity.session_line(session.id, &session.character, &said, "stored a line");
         Ok(said)

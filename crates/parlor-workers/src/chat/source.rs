@@ -3,7 +3,6 @@
 
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
 use async_trait::async_trait;
-use parlor_model::crisis::HelpThrottle;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
@@ -34,7 +33,6 @@ pub struct ChatSource {
     rewriting: Option<(MessageId, u32)>,
     /// Lines that arrived out of order for some client.
     early: Vec<Arc<NamedRoomLine>>,
-    help_shown: HelpThrottle,
 }
 
 /// A chat as a client that joins it finds it in the store.
@@ -103,11 +101,6 @@ impl ChatHub {
             let is_listening = open.listeners.is_listening(slot);
             is_listening.then(|| open.source.session.clone())
         })?
-    }
-
-    /// True if help should be shown with the line of this order, which mentions suicide or self-harm.
-    pub(super) fn shows_help(&self, session: ConversationId, order: u32) -> bool {
-        self.with(session, |open| open.source.help_shown.is_due(order)) == Some(true)
     }
 
     /// The sessions that somebody is in.
@@ -192,7 +185,6 @@ impl ChatSource {
             unanswered_since: None,
             rewriting: None,
             early: Vec::new(),
-            help_shown: HelpThrottle::default(),
         }
     }
 

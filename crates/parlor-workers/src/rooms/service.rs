@@ -4,7 +4,7 @@ use super::local::LocalRoom;
 use super::{RoomHost, RoomService, impossible, rules};
 use crate::chat::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
-use crate::talk::typed;
+use crate::talk::{help, typed};
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
 use parlor_model::room::{
@@ -245,6 +245,7 @@ impl RoomApi for RoomService {
             guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
         }
         let (rules, locked) = (rules(&runtime)?, local.lock().await);
+        let mut newest = None;
         let say = locked.change(|room| {
             let seat = room.seat_of(slot.account).ok_or(RoomError::UnknownRoom)?;
             if rules.is_deserted(room) {
@@ -272,11 +273,20 @@ impl RoomApi for RoomService {
                 whisper: line.whisper,
                 host: host.id,
             };
-            Ok(Some(rules.say(room, said, host.runner.clock().now())))
+            let said = rules.say(room, said, host.runner.clock().now());
+            if line.is_owed {
+                RoomRules::owe_answers(room, &said);
+            }
+            newest = Some(said.clone());
+            Ok(Some(said))
         });
         let said = say.await;
+        drop(locked);
         host.speak_in(&local);
         let known = said?;
+        if let Some(new) = newest.filter(|_| known.is_none()) {
+            help::count_for_line(&host.runner, runtime.engine.world(), &host.hub, slot, &new).await;
+        }
         if known.as_ref().is_some_and(|known| known.seat != slot.seat) {
             let why = "somebody else's line has this id: make a new one";
             return Err(impossible(why));

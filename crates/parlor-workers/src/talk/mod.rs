@@ -2,5 +2,6 @@
 
 pub(crate) mod answer;
 pub(crate) mod commands;
+pub(crate) mod help;
 pub mod hub;
 pub(crate) mod typed;

@@ -1,10 +1,10 @@
 //! Resolves the character named in the path of a memory or check-in route.
 
 use crate::access::Viewer;
+use crate::api::chat::endpoint::find;
 use crate::auth::Person;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
-use crate::ws::endpoint::find;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::session::character_id;

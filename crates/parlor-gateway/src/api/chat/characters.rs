@@ -4,12 +4,12 @@ mod draft;
 
 use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;
+use crate::api::chat::endpoint::find;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::extract::{JsonBody, Path, Query, read_body};
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
-use crate::ws::endpoint::find;
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};

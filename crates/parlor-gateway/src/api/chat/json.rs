@@ -2,9 +2,10 @@
 
 use crate::api::talk::options::TalkOptionsShape;
 use chrono::{DateTime, Utc};
-use parlor_model::crisis::HelpThrottle;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{PERSON_SEAT, RoomLine};
 use parlor_model::session::character_id;
+use parlor_model::shown_help::HelpThrottle;
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::worlds::Worlds;
@@ -102,7 +103,7 @@ pub(crate) struct LineShape {
     timestamp: DateTime<Utc>,
     /// Where to get help; shown with a line that speaks of suicide or self-harm.
     #[serde(skip_serializing_if = "Option::is_none")]
-    help: Option<String>,
+    pub(super) help: Option<String>,
     /// How often it was changed; omitted if it never was.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
@@ -194,10 +195,11 @@ pub(super) fn with_help(
     let crisis = world.and_then(|world| world.crisis.clone());
     let mut shown = HelpThrottle::default();
     let lines = lines.into_iter().map(|line| {
-        let language = crisis.as_ref().and_then(|help| shown.with(help, &line));
+        let line = RoomLine::of_chat(line, session.owner);
+        let language = shown.with_line(crisis.as_deref(), PERSON_SEAT, &line);
         LineShape {
             help: language.map(|language| language.help.clone()),
-            ..LineShape::from(line)
+            ..LineShape::from(SessionLine::from(line))
         }
     });
     lines.collect()

@@ -3,6 +3,7 @@
 mod acquaintance;
 pub(crate) mod characters;
 pub(crate) mod check_ins;
+pub(crate) mod endpoint;
 pub(crate) mod json;
 pub(crate) mod memories;
 pub(crate) mod search;

@@ -4,6 +4,7 @@ use crate::api::chat::json::LastWords;
 use crate::api::talk::options::TalkOptionsShape;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomMember, SeatNumber};
+use parlor_model::shown_help::HelpThrottle;
 use parlor_model::{Name, SpeakerRole};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
@@ -164,6 +165,9 @@ pub(crate) struct RoomLineShape {
     fallback: bool,
     /// When it was said.
     timestamp: DateTime<Utc>,
+    /// Where to get help; shown with a line of yours that speaks of suicide or self-harm. Frames have it apart.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) help: Option<String>,
     /// How often it was changed; omitted if it never was.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
@@ -206,8 +210,31 @@ impl From<NamedRoomLine> for RoomLineShape {
             heard_by: named.audience,
             fallback: line.fallback,
             timestamp: line.at,
+            help: None,
         }
     }
+}
+
+/// Converts lines, attaching the crisis help that this account was shown with each.
+pub(super) fn with_help(
+    worlds: &Worlds,
+    room: &Room,
+    account: Uuid,
+    lines: impl IntoIterator<Item = NamedRoomLine>,
+) -> Vec<RoomLineShape> {
+    let world = worlds.get(&room.world);
+    let crisis = world.and_then(|world| world.crisis.clone());
+    let mut shown = HelpThrottle::default();
+    let reader = room.seat_of(account);
+    let lines = lines.into_iter().map(|named| {
+        let language =
+            reader.and_then(|seat| shown.with_line(crisis.as_deref(), seat, &named.line));
+        RoomLineShape {
+            help: language.map(|language| language.help.clone()),
+            ..named.into()
+        }
+    });
+    lines.collect()
 }
 
 /// Somebody's rooms.

@@ -1,6 +1,6 @@
 //! Operations on a single line of a room, and stopping the characters.
 
-use super::json::{RoomLineShape, RoomShape};
+use super::json::{RoomLineShape, RoomShape, with_help};
 use crate::api::chat::talk::lines::{LineChange, LinePath};
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody};
@@ -48,10 +48,13 @@ pub(crate) async fn change_room_line(
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Json<RoomLineShape>, Problem> {
     let edit = change.edit(app.limits.text_bytes_max)?;
-    match command(&app, &person, room, TalkCommand::Edit(line, edit)).await? {
-        TalkOutcome::Changed(line) => Ok(Json(line.into())),
-        _ => Err(Problem::internal()),
-    }
+    let done = command(&app, &person, room, TalkCommand::Edit(line, edit)).await?;
+    let TalkOutcome::Changed(line) = done else {
+        return Err(Problem::internal());
+    };
+    let room = app.room(&person, room).await?;
+    let shape = with_help(&app.worlds, &room, person.account.0, [line]).pop();
+    shape.map(Json).ok_or_else(Problem::internal)
 }
 
 /// Delete a line of a room
@@ -83,7 +86,7 @@ pub(crate) async fn delete_room_line(
 
 /// Regenerate an answer in a room
 ///
-/// As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+/// As in a chat. It comes as `changed` to those who heard it.
 #[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(

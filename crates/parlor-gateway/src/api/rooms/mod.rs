@@ -1,11 +1,12 @@
 //! Rooms of several people and characters: creating them, and reading what the caller heard. The talking itself
-//! happens at `/ws/rooms/{id}`.
+//! happens in [`connection`] and [`talk`].
 
 pub(crate) mod connection;
 pub(crate) mod json;
 pub(crate) mod lines;
 pub(crate) mod members;
 mod planner;
+pub(crate) mod talk;
 
 use super::limit;
 use crate::api::chat::json::LastWords;
@@ -18,7 +19,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use json::{RoomLineList, RoomList, RoomShape};
+use json::{RoomLineList, RoomList, RoomShape, with_help};
 use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::room::Room;
 use parlor_model::{ConversationId, MessageId};
@@ -33,7 +34,8 @@ const WITH_LAST_WORDS: usize = 50;
 
 /// Make a room, or join in
 ///
-/// You talk in it over the WebSocket `/ws/rooms/{id}`, which `/asyncapi.json` describes.
+/// You talk in it with `POST /me/rooms/{id}/messages`, or over the WebSocket `/ws/rooms/{id}`, which `/asyncapi.json`
+/// describes.
 #[utoipa::path(post, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     request_body(content = RoomRequest),
     responses(
@@ -192,7 +194,7 @@ pub(crate) async fn room_lines(
     let room = app.room(&person, id).await?;
     let mut filter = query.filter(id)?;
     filter.heard_by = room.seat_of(person.account.0);
-    lines(&app, &room, filter).await
+    lines(&app, &person, &room, filter).await
 }
 
 /// What became of your lines where you joined in
@@ -212,7 +214,7 @@ pub(crate) async fn room_gossip(
     let room = app.room(&person, id).await?;
     let mut filter = query.filter(id)?;
     filter.gossip_about = Some(person.account.0);
-    let mut list = lines(&app, &room, filter).await?;
+    let mut list = lines(&app, &person, &room, filter).await?;
     for gossip in &mut list.items {
         let mut cause = gossip.passes_on.map(MessageId);
         for _ in 0..GOSSIP_LINES_MAX {
@@ -227,11 +229,13 @@ pub(crate) async fn room_gossip(
 
 async fn lines(
     app: &AppState,
+    person: &Person,
     room: &Room,
     filter: RoomLineFilter,
 ) -> Result<Json<RoomLineList>, Problem> {
     let lines = app.store.room_lines(filter).await?.into_iter();
+    let lines = lines.map(|line| room.named(line));
     Ok(Json(RoomLineList {
-        items: lines.map(|line| room.named(line).into()).collect(),
+        items: with_help(&app.worlds, room, person.account.0, lines),
     }))
 }

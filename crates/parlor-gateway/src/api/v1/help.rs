@@ -4,7 +4,7 @@
 use super::messages::SentTalk;
 use crate::problem::Problem;
 use parlor_model::client::{InterludeContent, ReplyForm};
-use parlor_model::crisis::SHOWN_AGAIN_AFTER;
+use parlor_model::shown_help::HelpThrottle;
 use parlor_model::{Crisis, Dice, World};
 use parlor_ports::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use uuid::Uuid;
@@ -29,13 +29,15 @@ impl Help {
         let Some(help) = &world.crisis else {
             return Self::default();
         };
-        let mut shown_before = None;
-        for (back, line) in talk.lines.iter_mut().rev().enumerate() {
+        let mut shown_at = None;
+        let mut last = 0;
+        for line in &mut talk.lines {
+            last += 1;
             if line.by == HistorySpeaker::Character
                 && let Some(words) = help.words_before_help(&line.text)
             {
                 line.text.truncate(words);
-                shown_before.get_or_insert(back);
+                shown_at = Some(last);
             }
         }
         // Help that came with calls does not count as shown: many clients hide that message.
@@ -48,14 +50,10 @@ impl Help {
         }
         let said = talk.lines.iter().rev();
         let crisis = help.look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
-        let is_due = shown_before.is_none_or(|back| back >= SHOWN_AGAIN_AFTER as usize);
-        let paragraph = match &crisis {
-            Crisis::Spoken(language) if is_due => Some(language.help.to_string()),
-            _ => None,
-        };
+        let language = HelpThrottle::shown_at(shown_at).with_answer(&crisis, last);
         Self {
             crisis,
-            paragraph,
+            paragraph: language.map(|language| language.help.clone()),
             is_apart: form.json.is_some(),
         }
     }

@@ -42,6 +42,7 @@ impl ChatTurn {
             asker: PERSON_SEAT,
             audience: vec![PERSON_SEAT, CHARACTER_SEAT],
             whisper: false,
+            is_owed: true,
             lines_left: 0,
             due_at: event.time,
             host: Uuid::nil(),

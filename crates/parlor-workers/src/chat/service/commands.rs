@@ -187,11 +187,6 @@ impl TalkTables for ChatTables<'_> {
         if !parts.replace(session.id, &before, edit, &edited).await? {
             return Ok(None);
         }
-        if let Some(world) = parts.runner.worlds().get(&session.world)
-            && edited.role == SpeakerRole::User
-        {
-            self.service.count_help(&world, session.id, &edited).await;
-        }
         Ok(Some(RoomLine::of_chat(edited, session.owner)))
     }
 

@@ -7,7 +7,7 @@ mod tables;
 pub(crate) use rules::cause_of;
 pub(crate) use tables::{FurtherLine, TalkTables};
 
-use super::typed;
+use super::{help, typed};
 use crate::chat::guests;
 use crate::chat::quota::LineQuota;
 use crate::step::StepRunner;
@@ -164,6 +164,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 return Err(ChatError::Impossible(why).into());
             }
             if let Some(edited) = self.tables.edit(&line, &edit).await? {
+                if let Some(seat) = talk.seat_of(self.visitor.account) {
+                    help::count_for_change(self.runner, &talk.world, seat, &edited).await;
+                }
                 return Ok(TalkOutcome::Changed(talk.named(edited)));
             }
         }

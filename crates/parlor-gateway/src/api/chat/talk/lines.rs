@@ -1,16 +1,16 @@
 //! Operations on a single line of a talk.
 
-use super::answer::{self, AnsweredLine};
-use super::awaited::AwaitedAnswer;
-use super::connection::HubConnection;
-use super::stream;
+use super::answered::AnsweredLine;
+use crate::api::chat::endpoint::ChatEndpoint;
+use crate::api::chat::endpoint::seat::ChatSeat;
 use crate::api::chat::json::{LineShape, SessionShape, with_help};
+use crate::api::talk::seat::ClientRequest;
+use crate::api::talk::{answer, stream};
 use crate::auth::{NamedPerson, Person};
 use crate::extract::{JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::Problem;
 use crate::ws::client_frame::checked;
-use crate::ws::endpoint::ChatEndpoint;
 use axum::Json;
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
@@ -191,15 +191,8 @@ async fn ask(
     command: TalkCommand,
     is_streamed: bool,
 ) -> Result<Response, Problem> {
-    let connection = HubConnection::open(chat, person, session, None, is_streamed).await?;
-    let id = (chat.ids)();
-    let done = chat.chat.command(&connection.visitor, session, id, command);
-    let awaited = match done.await? {
-        TalkOutcome::Answering(line) => AwaitedAnswer::answer_to(line.into(), &connection).await?,
-        TalkOutcome::Rewriting(line) => AwaitedAnswer::change_of(line.into()),
-        _ => return Err(Problem::internal()),
-    };
-    Ok(answer::respond(connection, awaited, is_streamed).await)
+    let connection = ChatSeat::resume(chat, person, session, None, is_streamed).await?;
+    answer::respond::<AnsweredLine>(connection, ClientRequest::Command(command), is_streamed).await
 }
 
 /// Begin another talk from this line

@@ -1,31 +1,29 @@
 //! Chat over HTTP, with the same features as the WebSocket and served by the same process.
 
-mod answer;
-mod awaited;
-mod connection;
+mod answered;
 pub(crate) mod lines;
-mod stream;
 
+use super::endpoint::seat::ChatSeat;
 use super::json::SessionShape;
 use crate::access::Viewer;
+use crate::api::chat::endpoint::ChatEndpoint;
 use crate::api::talk::options::TalkWish;
+use crate::api::talk::seat::ClientRequest;
+use crate::api::talk::{answer, stream};
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::{Problem, excerpt};
 use crate::proxy::{HttpProxy, forward};
 use crate::state::AppState;
-use crate::ws::client_frame::{FrameMistake, checked};
-use crate::ws::endpoint::ChatEndpoint;
-use answer::AnsweredLine;
-use awaited::AwaitedAnswer;
+use crate::ws::client_frame::{FrameMistake, typed};
+use answered::AnsweredLine;
 use axum::extract::State;
 use axum::handler::Handler;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::{MethodFilter, on};
 use axum::{Json, Router};
-use connection::HubConnection;
 use parlor_model::{ConversationId, MessageId, Session};
 use parlor_ports::chat::{ChatError, SessionChoice};
 use parlor_ports::talk::command::TalkCommand;
@@ -71,7 +69,11 @@ fn each_operation<T: 'static, S: Clone + Send + Sync + 'static>(
 
 impl From<FrameMistake> for Problem {
     fn from(FrameMistake(code, detail): FrameMistake) -> Self {
-        Self::refused(code, detail).with("field", "content")
+        match code {
+            // As when the room has no such member.
+            "unknown_member" => Self::not_found(code, detail),
+            _ => Self::refused(code, detail).with("field", "content"),
+        }
     }
 }
 
@@ -124,9 +126,10 @@ pub(crate) async fn begin_session(
     chat.chat.count_line(person.account.0).await?;
     let choice = SessionChoice::New(ConversationId((chat.ids)()), setup);
     let partner = (world.name.clone(), character.slug.clone());
-    let connection = HubConnection::join(&chat, &person, partner, choice, false).await?;
-    let session = Session::clone(&connection.joined.session);
-    let session = SessionShape::of(session, &chat.worlds, connection.visitor.name.as_deref());
+    let connection = ChatSeat::join(&chat, &person, partner, choice, false).await?;
+    let seat = &connection.client.seat;
+    let session = Session::clone(&seat.session);
+    let session = SessionShape::of(session, &chat.worlds, seat.visitor.name.as_deref());
     Ok((StatusCode::CREATED, Json(session)))
 }
 
@@ -134,7 +137,7 @@ pub(crate) async fn begin_session(
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"content": "Is the sky clear tonight?"}))]
 pub(crate) struct SaidLine {
-    /// The words.
+    /// The words. If they are blank, the character goes on.
     content: String,
     /// An id of your own. A line that is sent again with the same id is stored only once.
     id: Option<Uuid>,
@@ -155,7 +158,7 @@ pub(crate) struct SaidLine {
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
         (status = 403, description = "`guest_lines_spent`"),
         (status = 404, description = "`unknown_character`"),
-        (status = 422, description = "`invalid_content`, `too_long`"),
+        (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
         (status = 429, description = "`too_fast`, `full`"),
         IdErrors, SessionErrors,
     ))]
@@ -166,21 +169,11 @@ pub(crate) async fn say(
     headers: HeaderMap,
     JsonBody(body): JsonBody<SaidLine>,
 ) -> Result<Response, Problem> {
-    let content = checked(body.content, chat.text_bytes_max)?;
+    let line = typed(body.content, body.id.map(MessageId), chat.text_bytes_max)?;
+    let request = ClientRequest::of(line, &*chat.ids);
     let is_streamed = stream::is_wanted(body.stream, &headers);
-    let connection = HubConnection::open(&chat, &person, session, None, is_streamed).await?;
-    let id = MessageId(body.id.unwrap_or_else(|| (chat.ids)()));
-    let line = chat
-        .chat
-        .say(
-            connection.joined.connection.slot,
-            &connection.visitor,
-            id,
-            content,
-        )
-        .await?;
-    let awaited = AwaitedAnswer::answer_to(line, &connection).await?;
-    Ok(answer::respond(connection, awaited, is_streamed).await)
+    let connection = ChatSeat::resume(&chat, &person, session, None, is_streamed).await?;
+    answer::respond::<AnsweredLine>(connection, request, is_streamed).await
 }
 
 /// Stop the answer that is being written
@@ -223,10 +216,7 @@ pub(crate) async fn session_events(
     Query(query): Query<AfterLine>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let last = headers
-        .get("last-event-id")
-        .and_then(|id| id.to_str().ok()?.parse().ok());
-    let after = last.or(query.after).map(MessageId);
-    let connection = HubConnection::open(&chat, &person, session, after, true).await?;
+    let after = stream::last_event(&headers).or(query.after.map(MessageId));
+    let connection = ChatSeat::resume(&chat, &person, session, after, true).await?;
     Ok(stream::respond(connection, None))
 }

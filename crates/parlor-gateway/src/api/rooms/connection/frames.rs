@@ -1,17 +1,16 @@
 //! A room's frames in both directions: those of a chat, plus who they are from.
 
 use crate::api::rooms::json::{RoomLineShape, RoomMemberShape};
-use crate::problem::Problem;
-use crate::ws::client_frame::{
-    self, ClientFrame, FrameMistake, content, mistake, object, own_id, typed,
-};
-use crate::ws::frame::ServerFrame;
+use crate::api::talk::encoder::{ChatFrames, FrameSet};
+use crate::api::talk::seat::ClientRequest;
+use crate::ws::client_frame::{self, FrameMistake, content, mistake, object, own_id, typed};
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, SeatNumber};
 use parlor_model::{ConversationId, MessageId, SpeakerRole};
-use parlor_ports::rooms::{RoomCommand, RoomError, SentRoomLine};
+use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::command::TalkCommand;
+use parlor_ports::talk::connection::TalkUpdate;
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;
@@ -49,13 +48,6 @@ pub(super) enum RoomFrame<'a> {
 }
 
 impl RoomFrame<'_> {
-    pub(super) fn line(line: NamedRoomLine) -> Self {
-        match line.line.role {
-            SpeakerRole::User => Self::Echo(line.into()),
-            SpeakerRole::Ai => Self::AiResponse(line.into()),
-        }
-    }
-
     /// Serializes the frame with this room's id.
     pub(super) fn text(&self, session_id: ConversationId) -> Utf8Bytes {
         #[derive(Serialize)]
@@ -72,20 +64,36 @@ impl RoomFrame<'_> {
     }
 }
 
-/// The error frame for a request that failed.
-pub(super) fn failure(error: RoomError) -> Utf8Bytes {
-    if let RoomError::Chat(error) = &error {
-        return ServerFrame::failure(error).text();
-    }
-    let problem = Problem::from(error);
-    ServerFrame::from(FrameMistake(problem.code(), problem.detail().to_owned())).text()
-}
+pub(crate) struct RoomFrames;
 
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum RoomClientFrame {
-    Line(SentRoomLine),
-    Command(RoomCommand),
-    Talk(TalkCommand),
+impl FrameSet for RoomFrames {
+    fn line(&self, talk: ConversationId, named: &NamedRoomLine) -> Utf8Bytes {
+        let shape = named.clone().into();
+        let frame = match named.line.role {
+            SpeakerRole::User => RoomFrame::Echo(shape),
+            SpeakerRole::Ai => RoomFrame::AiResponse(shape),
+        };
+        frame.text(talk)
+    }
+
+    fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes> {
+        let frame = match update {
+            TalkUpdate::Changed(named) => RoomFrame::Changed(NamedRoomLine::clone(named).into()),
+            TalkUpdate::Typing(seat, from) => RoomFrame::Typing { from, seat: *seat },
+            TalkUpdate::Piece(piece) => RoomFrame::Delta {
+                from: &piece.from,
+                seat: piece.seat,
+                answers: piece.answers,
+                content: &piece.text,
+            },
+            TalkUpdate::Presence(room) => RoomFrame::Presence {
+                members: RoomMemberShape::all(room),
+            },
+            TalkUpdate::Outdated => RoomFrame::Outdated,
+            _ => return ChatFrames::ALL.notice(talk, update),
+        };
+        Some(frame.text(talk))
+    }
 }
 
 /// Parses a frame. `new_id` provides the id for a line without one.
@@ -93,61 +101,56 @@ pub(super) fn read(
     text: &str,
     bytes_max: usize,
     new_id: impl Fn() -> Uuid,
-) -> Result<RoomClientFrame, FrameMistake> {
+) -> Result<ClientRequest, FrameMistake> {
     let mut sent = object(text)?;
     let kind = sent.remove("type");
     let who = sent.get("who").filter(|who| !who.is_null());
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
-            let whispered_to = sent
-                .get("whisper")
-                .filter(|to| !matches!(to, Value::Null | Value::Bool(false)));
-            // `true` whispers to the members in `to`.
-            let to = whispered_to
-                .filter(|to| !to.is_boolean())
-                .or(sent.get("to"));
-            let (whisper, to) = (whispered_to.is_some(), members(to)?);
-            return match typed(content(&mut sent)?, own_id(&sent)?, bytes_max)? {
-                ClientFrame::Line { content, id } => Ok(RoomClientFrame::Line(SentRoomLine {
-                    id: id.unwrap_or_else(|| MessageId(new_id())),
-                    text: content,
-                    to,
-                    whisper,
-                })),
-                ClientFrame::Command(command) => {
-                    addressed(command, to, whisper).map(RoomClientFrame::Talk)
-                }
-            };
+            let line = typed(content(&mut sent)?, own_id(&sent)?, bytes_max)?;
+            let line = ClientRequest::of(line, new_id);
+            return said(line, sent.get("to"), sent.get("whisper"));
         }
         Some("leave") => RoomCommand::SetPresent(who.map(member).transpose()?, false),
         Some("return") => RoomCommand::SetPresent(who.map(member).transpose()?, true),
         Some("stop" | "regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
             let command =
                 client_frame::command(kind.as_ref().and_then(Value::as_str), sent, bytes_max);
-            return command.map(RoomClientFrame::Talk);
+            return command.map(ClientRequest::Command);
         }
         Some(_) => {
             let known = "'type' is message, leave, return, stop, regenerate, continue, choose, edit, delete or branch";
             return Err(mistake("unknown_type", known));
         }
     };
-    Ok(RoomClientFrame::Command(command))
+    Ok(ClientRequest::Seating(command))
 }
 
-/// The command that a blank line stands for, with the character whom it addresses.
-fn addressed(
-    mut command: TalkCommand,
-    mut members: Vec<String>,
-    whisper: bool,
-) -> Result<TalkCommand, FrameMistake> {
-    if whisper || members.len() > 1 {
-        let form = "a blank 'content' asks one character to go on: name at most one in 'to', and don't whisper";
-        return Err(mistake("invalid_content", form));
+/// Adds to what somebody has typed whom it is for. A blank line names the character who is to go on.
+pub(crate) fn said(
+    mut typed: ClientRequest,
+    to: Option<&Value>,
+    whisper: Option<&Value>,
+) -> Result<ClientRequest, FrameMistake> {
+    let whisper = whisper.filter(|to| !matches!(to, Value::Null | Value::Bool(false)));
+    // `true` whispers to the members in `to`.
+    let mut members = members(whisper.filter(|to| !to.is_boolean()).or(to))?;
+    match &mut typed {
+        ClientRequest::Line(line) => {
+            line.to = members;
+            line.whisper = whisper.is_some();
+        }
+        ClientRequest::Command(TalkCommand::GoOn { to, .. })
+            if whisper.is_none() && members.len() <= 1 =>
+        {
+            *to = members.pop();
+        }
+        _ => {
+            let form = "a blank 'content' asks one character to go on: name at most one in 'to', and don't whisper";
+            return Err(mistake("invalid_content", form));
+        }
     }
-    if let TalkCommand::GoOn { to, .. } = &mut command {
-        *to = members.pop();
-    }
-    Ok(command)
+    Ok(typed)
 }
 
 fn members(list: Option<&Value>) -> Result<Vec<String>, FrameMistake> {
@@ -180,7 +183,7 @@ mod tests {
             99,
             Uuid::nil,
         ) {
-            Ok(RoomClientFrame::Line(line)) => Ok((line.whisper, line.to.join("+"))),
+            Ok(ClientRequest::Line(line)) => Ok((line.whisper, line.to.join("+"))),
             Ok(other) => panic!("{other:?}"),
             Err(mistake) => Err(mistake.0),
         };

@@ -1,19 +1,21 @@
 //! The chat endpoint: `GET /ws/{character}`.
 
-mod connection;
+pub(super) mod seat;
 
-use self::connection::Connection;
-use super::encoder::FrameEncoder;
-use super::frame::{ServerFrame, time};
-use super::handshake;
-use super::socket::{CloseReason, TimedSocket, close};
+use self::seat::ChatSeat;
 use crate::access::Viewer;
 use crate::access_log;
+use crate::api::talk::client::TalkClient;
+use crate::api::talk::encoder::ChatFrames;
+use crate::api::talk::socket::TalkSocket;
 use crate::auth::{Auth, Person};
 use crate::extract::{Path, Query};
 use crate::ids::Ids;
 use crate::limits::{ChatLimits, RequestLimits};
 use crate::problem::Problem;
+use crate::ws::frame::{ServerFrame, time};
+use crate::ws::handshake;
+use crate::ws::socket::{CloseReason, close};
 use axum::Router;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{Utf8Bytes, WebSocket, WebSocketUpgrade};
@@ -88,6 +90,14 @@ impl ChatQuery {
     fn has_commands(&self) -> bool {
         self.frames.is_some_and(|set| set >= 2)
     }
+
+    fn frame_set(&self) -> &'static ChatFrames {
+        if self.has_commands() {
+            ChatFrames::ALL
+        } else {
+            ChatFrames::LINES
+        }
+    }
 }
 
 async fn upgrade_connection(
@@ -122,23 +132,14 @@ impl ChatEndpoint {
             Ok(joined) => joined,
             Err(end) => return Box::pin(close(socket, end, self.limits.send_time_max)).await,
         };
-        let world = self.worlds.get(&joined.session.world);
-        let crisis = world.and_then(|world| world.crisis.clone());
-        let (session, has_commands) = (joined.session.id, query.has_commands());
+        let session = joined.session.id;
         if access_log::may_log() {
             let character = &joined.session.character;
             tracing::info!(%session, character.slug = %character, "a client joined a session");
         }
-        let connection = Box::new(Connection {
-            socket: TimedSocket::new(socket, self.limits),
-            encoder: FrameEncoder::new(session, crisis, has_commands),
-            last: joined.session.lines,
-            endpoint: self,
-            viewer,
-            visitor,
-            joined,
-            has_commands,
-        });
+        let seat = ChatSeat::new(self, viewer, visitor, &joined, query.has_commands());
+        let client = TalkClient::new(seat, joined.connection, query.frame_set());
+        let connection = TalkSocket::new(socket, client);
         connection.serve(greeting, &signed_in).await;
         if access_log::may_log() {
             tracing::info!(%session, "a client left a session");

@@ -1,0 +1,59 @@
+//! Which lines answer a person's line.
+
+use super::RoomRules;
+use parlor_model::MessageId;
+use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+
+/// What has come of a line at the table.
+#[derive(Debug, Default)]
+pub struct LineAnswers {
+    /// The answers, and what characters said to those; oldest first.
+    pub said: Vec<RoomLine>,
+    /// The ids of the turns that will add to them.
+    pub pending: Vec<MessageId>,
+}
+
+impl RoomRules {
+    /// Finds what follows from `line` among the `later` lines and the room's turns. `expected` are the ids of turns
+    /// that are known to follow: those that somebody has asked for by a command can't be told from the line.
+    pub fn answers_to(
+        room: &Room,
+        line: &RoomLine,
+        later: Vec<RoomLine>,
+        expected: &[MessageId],
+    ) -> LineAnswers {
+        let mut said = Vec::new();
+        for next in later {
+            let is_cause = |cause: &RoomLine| follows_from(&next, cause);
+            if expected.contains(&next.id) || is_cause(line) || said.iter().any(is_cause) {
+                said.push(next);
+            }
+        }
+        let is_pending = |turn: &&RoomTurn| {
+            let mut causes = said.iter().chain([line]);
+            causes.any(|cause| leads_on_from(turn, cause))
+        };
+        let pending = room.state.turns.iter().filter(is_pending);
+        let pending = pending.map(|turn| turn.id).collect();
+        said.retain(|answer| !answer.changes.deleted);
+        LineAnswers { said, pending }
+    }
+}
+
+/// True if the turn adds a line at the table because of `cause`.
+pub(super) fn leads_on_from(turn: &RoomTurn, cause: &RoomLine) -> bool {
+    turn.cause == cause.id && turn.kind != RoomTurnKind::Gossip && turn.rewrites.is_none()
+}
+
+/// True if a character said `line` at the table because of `cause`.
+fn follows_from(line: &RoomLine, cause: &RoomLine) -> bool {
+    let kinds = [RoomTurnKind::Answer, RoomTurnKind::GoOn];
+    kinds
+        .into_iter()
+        .any(|kind| turn_id(cause, kind, line.seat) == line.id)
+}
+
+/// The id of what `speaker` says after `cause`.
+pub(super) fn turn_id(cause: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber) -> MessageId {
+    MessageId::derive(cause.id.0, &format!("{kind:?} {speaker} {}", cause.order))
+}

@@ -1,0 +1,190 @@
+//! Picks out the answer that a request is waiting for among all that happens in a talk.
+
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::{AnswerState, MessageId, SessionLine, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::store::Store;
+use parlor_ports::talk::connection::{TalkSlot, TalkUpdate};
+use std::time::Duration;
+
+/// How many of a chat's lines are read on each side of the line: earlier ones, whose answers may still arrive after
+/// it, and later ones, which may include its own answer.
+const AROUND: u32 = 16;
+/// How many of a room's lines after the line are searched for its answers. That is more than the turns that can be
+/// pending before them, with a person's line for each.
+const LATER_MAX: u32 = 200;
+
+/// A line after which a character is to speak.
+pub(crate) struct AskedLine {
+    pub(super) line: RoomLine,
+    /// The id of the character's line, if it is no answer but goes on.
+    pub(super) next: Option<MessageId>,
+}
+
+pub(crate) struct AwaitedAnswer {
+    /// The line that is answered, or rewritten.
+    pub(super) line: NamedRoomLine,
+    sign: AnswerSign,
+    /// Oldest first.
+    pub(super) answers: Vec<NamedRoomLine>,
+    /// The last reported state of the answer.
+    pub(super) state: Option<AnswerState>,
+    /// No further answer will come.
+    pub(super) is_over: bool,
+}
+
+/// What tells the answer from other lines.
+enum AnswerSign {
+    /// It is the line's next revision.
+    Revision,
+    /// It is the character's next line, unless that has the id of an answer to an earlier line.
+    NextLine { others: Vec<MessageId> },
+    /// A room's turns lead to any number of answers, and nobody is told when there will be none.
+    Turns {
+        slot: TalkSlot,
+        /// The turns that were seen pending, whose ids their lines will have.
+        expected: Vec<MessageId>,
+    },
+}
+
+impl AwaitedAnswer {
+    /// How long a request waits for an update before it calls [`Self::look`].
+    pub(super) const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+    fn new(line: NamedRoomLine, sign: AnswerSign) -> Self {
+        Self {
+            line,
+            sign,
+            answers: Vec::new(),
+            state: None,
+            is_over: false,
+        }
+    }
+
+    /// Waits for the next revision of a character's line.
+    pub(super) fn change_of(line: NamedRoomLine) -> Self {
+        Self::new(line, AnswerSign::Revision)
+    }
+
+    pub(crate) async fn in_chat(
+        store: &dyn Store,
+        talk: &Room,
+        asked: AskedLine,
+    ) -> PortResult<Self> {
+        let order = asked.line.order;
+        let near = store.session_lines(talk.id, order.saturating_sub(AROUND), 2 * AROUND);
+        let near = near.await?;
+        let before = near.iter().filter(|near| near.order < order);
+        let others = before.map(|near| SessionLine::answer_id(near.id)).collect();
+        let mut awaited = Self::new(talk.named(asked.line), AnswerSign::NextLine { others });
+        // Later lines arrive through the connection.
+        for known in near.into_iter().filter(|one| one.order <= talk.state.lines) {
+            awaited.observe_line(&talk.named(RoomLine::of_chat(known, talk.owner)));
+        }
+        Ok(awaited)
+    }
+
+    pub(crate) async fn in_room(
+        store: &dyn Store,
+        slot: TalkSlot,
+        talk: &Room,
+        asked: AskedLine,
+    ) -> PortResult<Self> {
+        let expected = Vec::from_iter(asked.next);
+        let mut awaited = Self::new(talk.named(asked.line), AnswerSign::Turns { slot, expected });
+        awaited.follow_turns(store).await?;
+        Ok(awaited)
+    }
+
+    pub(super) async fn observe(&mut self, update: &TalkUpdate, store: &dyn Store) {
+        match update {
+            _ if self.is_over => {}
+            TalkUpdate::Lines(lines) => {
+                for line in lines {
+                    self.observe_line(line);
+                }
+                self.look(store).await;
+            }
+            TalkUpdate::Changed(changed) if self.is_revised_as(&changed.line) => {
+                self.end_with(changed);
+            }
+            &TalkUpdate::Status { state, is_over } => {
+                self.state = Some(state);
+                // In a room it may be another's answer that is over, or one of several.
+                self.is_over = is_over && !matches!(self.sign, AnswerSign::Turns { .. });
+                self.look(store).await;
+            }
+            _ => {}
+        }
+    }
+
+    /// Finds out what no update tells. While the store is away, the answer stays pending.
+    pub(super) async fn look(&mut self, store: &dyn Store) {
+        if !self.is_over
+            && let Err(error) = self.follow_turns(store).await
+        {
+            tracing::debug!(%error, "a room's answers can't be read yet");
+        }
+    }
+
+    /// Reads which of a room's lines follow from the line, and whether any more will.
+    async fn follow_turns(&mut self, store: &dyn Store) -> PortResult<()> {
+        let AnswerSign::Turns { slot, expected } = &mut self.sign else {
+            return Ok(());
+        };
+        let Some(room) = store.room(slot.talk).await? else {
+            return Ok(());
+        };
+        let later = RoomLineFilter {
+            heard_by: Some(slot.seat),
+            after: self.line.line.order,
+            before: room.state.lines + 1,
+            ..RoomLineFilter::first(room.id, LATER_MAX)
+        };
+        let later = store.room_lines(later).await?;
+        let found = RoomRules::answers_to(&room, &self.line.line, later, expected);
+        self.answers = Vec::from_iter(found.said.into_iter().map(|line| room.named(line)));
+        for turn in &found.pending {
+            if !expected.contains(turn) {
+                expected.push(*turn);
+            }
+        }
+        if found.pending.is_empty() {
+            self.end();
+        }
+        Ok(())
+    }
+
+    fn observe_line(&mut self, named: &NamedRoomLine) {
+        let line = &named.line;
+        if let AnswerSign::NextLine { others } = &self.sign
+            && !self.is_over
+            && line.role == SpeakerRole::Ai
+            && line.order > self.line.line.order
+            && !line.changes.deleted
+            && !others.contains(&line.id)
+        {
+            self.end_with(named);
+        }
+    }
+
+    fn is_revised_as(&self, changed: &RoomLine) -> bool {
+        let line = &self.line.line;
+        matches!(self.sign, AnswerSign::Revision)
+            && changed.id == line.id
+            && changed.changes.revision > line.changes.revision
+    }
+
+    fn end_with(&mut self, answer: &NamedRoomLine) {
+        self.answers.push(answer.clone());
+        self.end();
+    }
+
+    fn end(&mut self) {
+        self.is_over = true;
+        self.state
+            .take_if(|state| matches!(state, AnswerState::Writing | AnswerState::Slow));
+    }
+}

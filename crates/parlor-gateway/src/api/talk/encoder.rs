@@ -1,0 +1,152 @@
+//! Turns a talk's updates into frames for one client, over a WebSocket or as server-sent events.
+
+use crate::ws::frame::ServerFrame;
+use axum::extract::ws::Utf8Bytes;
+use parlor_model::crisis::CrisisLanguage;
+use parlor_model::room::{NamedRoomLine, RoomLine, SeatNumber};
+use parlor_model::shown_help::HelpThrottle;
+use parlor_model::{ConversationId, CrisisHelp};
+use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
+use std::sync::Arc;
+
+/// The frames that a client understands.
+pub(crate) trait FrameSet: Sync {
+    /// The frame for a new line.
+    fn line(&self, talk: ConversationId, line: &NamedRoomLine) -> Utf8Bytes;
+
+    /// The frame for any other update, if the set has one.
+    fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes>;
+}
+
+/// A chat's frames, on which a room's are built.
+pub(crate) struct ChatFrames {
+    /// Commands and notices, besides lines, their pieces, `typing` and `help`.
+    pub(crate) has_commands: bool,
+}
+
+impl ChatFrames {
+    /// The first version.
+    pub(crate) const LINES: &Self = &Self {
+        has_commands: false,
+    };
+    pub(crate) const ALL: &Self = &Self { has_commands: true };
+}
+
+/// Tracks which lines one client has, and where it was shown help.
+pub(crate) struct FrameEncoder {
+    talk: ConversationId,
+    reader: SeatNumber,
+    set: &'static dyn FrameSet,
+    crisis: Option<Arc<CrisisHelp>>,
+    help_shown: HelpThrottle,
+    /// The order of the latest line that was sent, or said before the client came.
+    last: u32,
+}
+
+impl FrameEncoder {
+    pub(crate) fn new(
+        connection: &TalkConnection,
+        set: &'static dyn FrameSet,
+        crisis: Option<Arc<CrisisHelp>>,
+    ) -> Self {
+        Self {
+            talk: connection.slot.talk,
+            reader: connection.slot.seat,
+            set,
+            crisis,
+            help_shown: HelpThrottle::default(),
+            last: connection.room.state.lines,
+        }
+    }
+
+    /// The frames for an update; there may be none.
+    pub(crate) fn frames(&mut self, update: &TalkUpdate) -> Vec<Utf8Bytes> {
+        if let TalkUpdate::Lines(lines) = update {
+            return lines.iter().flat_map(|line| self.line(line)).collect();
+        }
+        match (self.set.notice(self.talk, update), update) {
+            (Some(frame), TalkUpdate::Changed(named)) => {
+                let line = &named.line;
+                let help = HelpThrottle::with_change(self.crisis.as_deref(), self.reader, line);
+                self.with_help(frame, line, help)
+            }
+            (frame, _) => Vec::from_iter(frame),
+        }
+    }
+
+    /// The frames for a new line.
+    pub(crate) fn line(&mut self, named: &NamedRoomLine) -> Vec<Utf8Bytes> {
+        let line = &named.line;
+        self.last = self.last.max(line.order);
+        let crisis = self.crisis.as_deref();
+        let help = self.help_shown.with_line(crisis, self.reader, line);
+        self.with_help(self.set.line(self.talk, named), line, help)
+    }
+
+    /// True if no update will bring this line any more.
+    pub(crate) fn has_passed(&self, line: &RoomLine) -> bool {
+        line.order <= self.last
+    }
+
+    /// The frame for a line once more, if it has passed.
+    pub(crate) fn repeated(&self, named: &NamedRoomLine) -> Option<Utf8Bytes> {
+        self.has_passed(&named.line)
+            .then(|| self.set.line(self.talk, named))
+    }
+
+    fn with_help(
+        &self,
+        frame: Utf8Bytes,
+        line: &RoomLine,
+        help: Option<Arc<CrisisLanguage>>,
+    ) -> Vec<Utf8Bytes> {
+        let help = help.map(|language| {
+            let frame = ServerFrame::Help {
+                session_id: self.talk,
+                answers: line.id,
+                language: &language.tag,
+                content: &language.help,
+            };
+            frame.text()
+        });
+        [frame].into_iter().chain(help).collect()
+    }
+}
+
+impl FrameSet for ChatFrames {
+    fn line(&self, talk: ConversationId, named: &NamedRoomLine) -> Utf8Bytes {
+        ServerFrame::line(talk, &named.line).text()
+    }
+
+    fn notice(&self, session_id: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes> {
+        let frame = match update {
+            TalkUpdate::Typing(..) => ServerFrame::Typing { session_id },
+            TalkUpdate::Piece(piece) => ServerFrame::Delta {
+                session_id,
+                answers: piece.answers,
+                content: &piece.text,
+            },
+            _ if !self.has_commands => return None,
+            TalkUpdate::Changed(named) => ServerFrame::changed(session_id, &named.line),
+            &TalkUpdate::Rewriting { line, continues } => ServerFrame::Rewriting {
+                session_id,
+                line,
+                continues,
+            },
+            TalkUpdate::RewritePiece(line, text) => ServerFrame::RewriteDelta {
+                session_id,
+                line: *line,
+                content: text,
+            },
+            &TalkUpdate::Status { state, is_over } => {
+                ServerFrame::status(session_id, state, is_over)
+            }
+            TalkUpdate::Lines(_)
+            | TalkUpdate::Presence(_)
+            | TalkUpdate::Outdated
+            | TalkUpdate::Withheld
+            | TalkUpdate::Gone => return None,
+        };
+        Some(frame.text())
+    }
+}

@@ -1,0 +1,159 @@
+//! A person's WebSocket in a talk, from the first frame to the last.
+
+use super::client::{ClientEvent, TalkClient};
+use super::seat::{ClientRequest, TalkSeat};
+use crate::auth::SignInWatch;
+use crate::ws::frame::ServerFrame;
+use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
+use axum::extract::ws::{Utf8Bytes, WebSocket};
+use parlor_model::room::NamedRoomLine;
+use parlor_ports::chat::ChatError;
+use parlor_ports::rooms::{RoomError, SentRoomLine};
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::connection::TalkUpdate;
+
+pub(crate) struct TalkSocket<Seat> {
+    socket: TimedSocket,
+    client: TalkClient<Seat>,
+}
+
+/// What is sent to a request's sender alone. All other results reach them as they do everybody else.
+type OwnReply = Result<Option<Utf8Bytes>, RoomError>;
+
+// What is boxed here takes no space in the task for as long as the connection is open.
+impl<Seat: TalkSeat> TalkSocket<Seat> {
+    /// It is boxed, as the future that serves it would otherwise hold it twice.
+    pub(crate) fn new(socket: WebSocket, client: TalkClient<Seat>) -> Box<Self> {
+        let socket = TimedSocket::new(socket, client.seat.parts().limits);
+        Box::new(Self { socket, client })
+    }
+
+    /// Sends the `first` frame, and serves the connection until either side ends it.
+    pub(crate) async fn serve(mut self: Box<Self>, first: Utf8Bytes, signed_in: &SignInWatch) {
+        let ended = match Box::pin(self.begin(first)).await {
+            Ok(()) => self.run(signed_in).await,
+            ended => ended,
+        };
+        self.client.seat.leave().await;
+        Box::pin(self.socket.end(ended)).await;
+    }
+
+    async fn begin(&mut self, first: Utf8Bytes) -> Result<(), Ending> {
+        self.socket.send(first).await?;
+        loop {
+            let missed = self.client.missed().await;
+            let missed = missed.map_err(|error| CloseReason::of(&error))?;
+            if missed.is_empty() {
+                return Ok(());
+            }
+            for line in &missed {
+                self.send_line(line).await?;
+            }
+        }
+    }
+
+    /// Runs until there is a reason to close the connection.
+    async fn run(&mut self, signed_in: &SignInWatch) -> Result<(), Ending> {
+        let shutdown = self.client.seat.parts().shutdown.clone();
+        let mut signed_out = std::pin::pin!(signed_in.ended());
+        loop {
+            tokio::select! {
+                () = shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
+                end = &mut signed_out => return Err(Some(end.into())),
+                event = self.client.next() => match event {
+                    ClientEvent::Update(update) => Box::pin(self.send_updates(update)).await?,
+                    ClientEvent::ConfirmDue => Box::pin(self.client.confirm()).await,
+                    ClientEvent::FellBehind => return Err(Some(CloseReason::SLOW)),
+                },
+                incoming = self.socket.next() => match incoming? {
+                    Incoming::Text(text) => Box::pin(self.handle_frame(&text)).await?,
+                    Incoming::PingDue => Box::pin(self.socket.ping()).await?,
+                },
+            }
+        }
+    }
+
+    /// Sends an update, and all that wait behind it.
+    async fn send_updates(&mut self, first: TalkUpdate) -> Result<(), Ending> {
+        let mut next = Some(first);
+        while let Some(update) = next {
+            match &update {
+                TalkUpdate::Gone => return Err(Some(Seat::GONE)),
+                TalkUpdate::Lines(lines) => {
+                    for line in lines {
+                        self.send_line(line).await?;
+                    }
+                }
+                other => {
+                    for frame in self.client.encoder.frames(other) {
+                        self.socket.send(frame).await?;
+                    }
+                }
+            }
+            next = self.client.waiting();
+        }
+        Ok(())
+    }
+
+    async fn send_line(&mut self, line: &NamedRoomLine) -> Result<(), Ending> {
+        // Somebody who only listens is not idle.
+        self.socket.keep_open();
+        for frame in self.client.encoder.line(line) {
+            self.socket.send(frame).await?;
+        }
+        Ok(())
+    }
+
+    async fn handle_frame(&mut self, text: &str) -> Result<(), Ending> {
+        // Or a client that sends a lot would be mistaken for a slow reader.
+        if let Some(update) = self.client.waiting() {
+            self.send_updates(update).await?;
+        }
+        self.carry_out(text).await?;
+        self.client.put_off_confirming();
+        Ok(())
+    }
+
+    async fn carry_out(&mut self, text: &str) -> Result<(), Ending> {
+        let seat = &self.client.seat;
+        let request = match seat.read(text) {
+            Ok(_) if !seat.may_meet() => return Err(Some(CloseReason::UNKNOWN)),
+            Ok(request) => request,
+            Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
+        };
+        self.socket.understood();
+        let reply = match request {
+            ClientRequest::Line(line) => say(&self.client, line).await,
+            ClientRequest::Command(command) => run_command(seat, command).await,
+            ClientRequest::Seating(command) => seat.rearrange(command).await.map(|()| None),
+        };
+        let reply = reply.unwrap_or_else(|error| {
+            if let RoomError::Chat(ChatError::Port(error)) = &error {
+                tracing::warn!(%error, talk = %seat.slot().talk, "a talk could not be changed");
+            }
+            Some(ServerFrame::refusal(error).text())
+        });
+        match reply {
+            Some(frame) => self.socket.send(frame).await,
+            None => Ok(()),
+        }
+    }
+}
+
+async fn say(client: &TalkClient<impl TalkSeat>, line: SentRoomLine) -> OwnReply {
+    match client.seat.say(line).await {
+        // The echo of a resent line does not go round again, but its sender still waits for one.
+        Ok(said) => Ok(said.and_then(|said| client.encoder.repeated(&said))),
+        // The close code says so.
+        Err(RoomError::Chat(ChatError::UnknownSession(_))) => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+async fn run_command(seat: &impl TalkSeat, command: TalkCommand) -> OwnReply {
+    let TalkOutcome::Branched(branch) = seat.command(command).await? else {
+        return Ok(None);
+    };
+    let session_id = seat.slot().talk;
+    Ok(Some(ServerFrame::Branched { session_id, branch }.text()))
+}

@@ -1,0 +1,130 @@
+//! The frames of a talk as server-sent events.
+
+use super::awaited::AwaitedAnswer;
+use super::request::{RequestConnection, RequestEvent};
+use super::seat::TalkSeat;
+use crate::api::events::{EVENT_STREAM, EVENT_STREAM_HEADERS};
+use axum::body::Body;
+use axum::extract::ws::Utf8Bytes;
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Response};
+use futures::{StreamExt, stream};
+use parlor_model::room::NamedRoomLine;
+use parlor_model::{MessageId, SpeakerRole};
+use parlor_ports::talk::connection::TalkUpdate;
+use std::convert::Infallible;
+use std::time::{Duration, Instant};
+
+/// After this much silence, a comment is sent to keep the stream alive.
+const KEEP_ALIVE: Duration = Duration::from_secs(10);
+const COMMENT: &str = ":\n\n";
+
+/// True if a request asks for events, in its `stream` field or else in its `Accept` header.
+pub(crate) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
+    let accepted = headers
+        .get(header::ACCEPT)
+        .and_then(|value| value.to_str().ok());
+    field.unwrap_or_else(|| accepted.is_some_and(|types| types.starts_with(EVENT_STREAM)))
+}
+
+/// The line with which a client's earlier stream ended.
+pub(crate) fn last_event(headers: &HeaderMap) -> Option<MessageId> {
+    headers.get("last-event-id")?.to_str().ok()?.parse().ok()
+}
+
+struct TalkStream<Seat: TalkSeat> {
+    connection: RequestConnection<Seat>,
+    /// The stream ends once this answer is complete.
+    awaited: Option<AwaitedAnswer>,
+    heard_at: Instant,
+}
+
+/// Streams the lines that the caller missed, then its live updates.
+pub(crate) fn respond(
+    mut connection: RequestConnection<impl TalkSeat>,
+    awaited: Option<AwaitedAnswer>,
+) -> Response {
+    connection.is_endless = awaited.is_none();
+    let mut live = TalkStream {
+        connection,
+        awaited,
+        heard_at: Instant::now(),
+    };
+    let first = format!("{COMMENT}{}", live.said_before());
+    let rest = stream::unfold(live, |mut rest| async move {
+        rest.next().await.map(|text| (text, rest))
+    });
+    let body = stream::iter([first]).chain(rest).map(Ok::<_, Infallible>);
+    (EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response()
+}
+
+impl<Seat: TalkSeat> TalkStream<Seat> {
+    /// For a request that is repeated: the events of its line and its answers, as far as they were there on connecting.
+    fn said_before(&mut self) -> String {
+        let Some(awaited) = &self.awaited else {
+            return String::new();
+        };
+        let known_through = self.connection.talk.state.lines;
+        let own = Some(&awaited.line).filter(|one| one.line.role == SpeakerRole::User);
+        let lines = own.into_iter().chain(&awaited.answers);
+        let known = lines.filter(|one| one.line.order <= known_through);
+        let known: Vec<_> = known.cloned().collect();
+        known.iter().map(|line| self.line_events(line)).collect()
+    }
+
+    async fn next(&mut self) -> Option<String> {
+        // If they can't be read, the client asks again with its last event.
+        let missed = self.connection.client.missed().await.ok()?;
+        if !missed.is_empty() {
+            return Some(missed.iter().map(|line| self.line_events(line)).collect());
+        }
+        let idle_max = self.connection.client.seat.parts().limits.idle_max;
+        let silent_since = Instant::now();
+        while !self.is_complete() && self.heard_at.elapsed() <= idle_max {
+            let event = match &mut self.awaited {
+                Some(awaited) => self.connection.follow(awaited).await,
+                None => self.connection.next(KEEP_ALIVE).await,
+            };
+            match event {
+                RequestEvent::Update(update) => {
+                    self.heard_at = Instant::now();
+                    return Some(self.events(&update));
+                }
+                RequestEvent::Silence if silent_since.elapsed() < KEEP_ALIVE => {}
+                RequestEvent::Silence => return Some(COMMENT.to_owned()),
+                RequestEvent::End => break,
+            }
+        }
+        None
+    }
+
+    /// True once all that was awaited is sent. The store may know of a line before the connection is told.
+    fn is_complete(&self) -> bool {
+        let encoder = &self.connection.client.encoder;
+        self.awaited.as_ref().is_some_and(|awaited| {
+            let last = awaited.answers.last().unwrap_or(&awaited.line);
+            awaited.is_over && encoder.has_passed(&last.line)
+        })
+    }
+
+    /// One event per frame.
+    fn events(&mut self, update: &TalkUpdate) -> String {
+        match update {
+            TalkUpdate::Lines(lines) => lines.iter().map(|line| self.line_events(line)).collect(),
+            _ => with_data(String::new(), self.connection.client.encoder.frames(update)),
+        }
+    }
+
+    /// A line's event carries the line's id, which a client uses to resume.
+    fn line_events(&mut self, named: &NamedRoomLine) -> String {
+        let frames = self.connection.client.encoder.line(named);
+        with_data(format!("id: {}\n", named.line.id), frames)
+    }
+}
+
+fn with_data(head: String, frames: Vec<Utf8Bytes>) -> String {
+    let frames = frames.iter();
+    frames.fold(head, |text, frame| {
+        text + "data: " + frame.as_str() + "\n\n"
+    })
+}
