@@ -107,6 +107,8 @@ struct Anns {
     character: String,
     unlisted: String,
     session: String,
+    /// A session that the walk turns into a room.
+    shared_session: String,
     line: String,
     /// With her private character.
     room: String,
@@ -191,6 +193,11 @@ impl<'a> House<'a> {
             .unwrap()
             .to_owned();
         let session = hello["session_id"].as_str().unwrap().to_owned();
+        let wish = json!({ "character": character });
+        let shared = self
+            .post(Caller::Ann, "/me/sessions", &wish)
+            .await
+            .expect(201);
         let wish = json!({ "characters": [character], "title": PROMPT });
         let room = self.post(Caller::Ann, "/me/rooms", &wish).await.expect(201);
         let room = room["id"].as_str().unwrap().to_owned();
@@ -211,6 +218,7 @@ impl<'a> House<'a> {
             character,
             unlisted,
             session,
+            shared_session: shared["id"].as_str().unwrap().to_owned(),
             line,
             room,
         }
@@ -229,6 +237,7 @@ impl<'a> Operation<'a> {
     fn of(document: &Value, method: &str, path: &'a str, world: &str, anns: &Anns) -> Self {
         let says = &document["paths"][path][method];
         let id = match path {
+            "/me/sessions/{id}/invite" | "/me/sessions/{id}/characters" => &anns.shared_session,
             _ if path.contains("/rooms/") => &anns.room,
             _ if path.contains("/sessions/") => &anns.session,
             _ if path.contains("/conversations/") => &anns.conversation,

@@ -27,9 +27,9 @@ const HELP: &str = "findahelpline.com";
 /// A world of six for whom a model speaks, and who pass on every line that they may.
 pub(crate) struct Gossips {
     scratch: Scratch,
-    provider: FakeProvider,
+    pub(crate) provider: FakeProvider,
     pub(crate) api: Api,
-    _server: Server,
+    server: Server,
 }
 
 impl Gossips {
@@ -55,8 +55,14 @@ impl Gossips {
             api: server.api().await,
             scratch,
             provider,
-            _server: server,
+            server,
         }
+    }
+
+    pub(crate) async fn crash_and_restart(&mut self) {
+        self.server.kill();
+        self.server = self.scratch.up(&["--pace=0"]).await;
+        self.api = self.server.api().await;
     }
 
     /// Joins Ross and Rachel once the world has fallen quiet.

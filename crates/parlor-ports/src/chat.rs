@@ -168,6 +168,9 @@ pub trait Chat: Send + Sync {
     /// account has no such session.
     async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool>;
 
+    /// Disconnects anybody in a session that has become a room.
+    async fn disconnect_all(&self, session: ConversationId);
+
     /// Deletes everything that this account said and was told, and disconnects anybody in its sessions.
     async fn delete_all(&self, account: Uuid) -> PortResult<u32>;
 }
@@ -179,7 +182,7 @@ pub enum SessionPush {
     /// A piece of the answer to this line was generated.
     Piece(ConversationId, MessageId, String),
     Notice(ConversationId, SessionNotice),
-    /// It was deleted.
+    /// It was deleted, or has become a room.
     Gone(ConversationId),
 }
 

@@ -126,6 +126,15 @@ pub trait RoomApi: Send + Sync {
     /// The lines in which a person told a character of themselves, in any talk, and which it recalls, best first.
     async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError>;
 
+    /// Turns one of the owner's chats into a room with the same id, in which `newcomer` has a seat too, or does neither.
+    /// An answer that the chat still owes is said in the room. The chat's connections are left to the caller.
+    async fn make_of_chat(
+        &self,
+        owner: &Visitor,
+        chat: ConversationId,
+        newcomer: Option<(RoomCharacter, Name)>,
+    ) -> Result<Arc<Room>, RoomError>;
+
     /// Replaces the room's invitation with a new one, which removed members may accept too.
     async fn invite(
         &self,

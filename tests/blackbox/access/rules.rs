@@ -173,6 +173,8 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /me/rooms/{id}/messages/{line}/regenerate", Owner),
     ("POST /me/rooms/{id}/stop", Owner),
     ("POST /me/sessions", SignedIn),
+    ("POST /me/sessions/{id}/characters", Owner),
+    ("POST /me/sessions/{id}/invite", Owner),
     ("POST /me/sessions/{id}/messages", Owner),
     ("POST /me/sessions/{id}/messages/{line}/branch", Owner),
     ("POST /me/sessions/{id}/messages/{line}/continue", Owner),

@@ -4,7 +4,7 @@ use super::RoomRules;
 use parlor_model::likeness::{NameLook, NamesInTalk, is_undisguised};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{
-    MemberStanding, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
+    MemberStanding, PERSON_SEAT, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };
 use parlor_model::{Name, Slug};
 use std::borrow::Cow;
@@ -204,6 +204,10 @@ fn add(
     character: Option<RoomCharacter>,
     standing: MemberStanding,
 ) -> SeatNumber {
+    // Until somebody takes the invitation, the two of a former chat are still among themselves.
+    if room.state.confided_through > 0 && room.state.seats == PERSON_SEAT {
+        room.state.confided_through = room.state.lines;
+    }
     room.state.seats += 1;
     room.members.push(RoomMember {
         seat: room.state.seats,

@@ -76,6 +76,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(members::accept_room_invitation))
         .routes(routes!(members::renew_room_invitation, members::revoke_room_invitation))
         .routes(routes!(members::bring_character))
+        .routes(routes!(rooms::from_chat::invite_to_session))
+        .routes(routes!(rooms::from_chat::bring_to_session))
         .routes(routes!(members::set_member_present, members::remove_member))
         .routes(routes!(rooms::lines::change_room_line, rooms::lines::delete_room_line))
         .routes(routes!(rooms::lines::regenerate_room_line))

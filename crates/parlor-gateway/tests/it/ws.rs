@@ -129,6 +129,8 @@ impl Chat for FakeChat {
         Ok(false)
     }
 
+    async fn disconnect_all(&self, _: ConversationId) {}
+
     async fn delete_all(&self, _: Uuid) -> PortResult<u32> {
         Ok(0)
     }

@@ -12,6 +12,16 @@ pub const CHARACTER_SEAT: SeatNumber = 1;
 pub const PERSON_SEAT: SeatNumber = 2;
 
 impl Room {
+    /// True for what [`Self::of_chat`] returns, and false for a stored room.
+    pub fn is_chat(&self) -> bool {
+        self.revision == 0
+    }
+
+    /// True for a line from the time when this room was a chat.
+    pub fn is_from_chat(&self, line: &RoomLine) -> bool {
+        line.order <= self.state.confided_through || self.state.confided_answer == Some(line.id)
+    }
+
     /// A chat with its two seats. It has no revision, and nobody is connected to it.
     pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
         let member = |seat, name| RoomMember {

@@ -233,8 +233,8 @@ impl ChatService {
         Ok((session, lines, waits))
     }
 
-    /// Notifies everybody in these sessions, in any process, that the sessions were deleted.
-    async fn announce_deleted(&self, gone: &[ConversationId]) {
+    /// Notifies everybody in these sessions, in any process, that the sessions are gone.
+    async fn announce_gone(&self, gone: &[ConversationId]) {
         let holders = self.parts.cache.holders(gone).await.unwrap_or_default();
         for (id, holders) in gone.iter().zip(holders) {
             for holder in holders {
@@ -383,15 +383,19 @@ impl Chat for ChatService {
     async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool> {
         let deleted = self.store().delete_session(session, account).await?;
         if deleted {
-            self.announce_deleted(&[session]).await;
+            self.announce_gone(&[session]).await;
         }
         Ok(deleted)
+    }
+
+    async fn disconnect_all(&self, session: ConversationId) {
+        self.announce_gone(&[session]).await;
     }
 
     async fn delete_all(&self, account: Uuid) -> PortResult<u32> {
         let gone = self.store().delete_sessions_of(account).await?;
         for chunk in gone.chunks(CALL_MAX) {
-            self.announce_deleted(chunk).await;
+            self.announce_gone(chunk).await;
         }
         Ok(u32::try_from(gone.len()).unwrap_or(u32::MAX))
     }

@@ -231,7 +231,7 @@ impl<'a> TalkSearch<'a> {
 /// True for a line that only a person and a character have heard.
 fn is_confided(room: &Room, line: &RoomLine) -> bool {
     let is_between_two = line.audience.len() <= 2 && line.passes_on.is_none();
-    is_between_two || line.order <= room.state.confided_through
+    is_between_two || room.is_from_chat(line)
 }
 
 impl OtherTalks {

@@ -100,6 +100,7 @@ impl RoomHost {
                 branched_from: lineage.branched_from,
                 options: source.options_for(new.owner),
                 confided_through: before.confided_through.min(last.order),
+                confided_answer: before.confided_answer,
                 place: before.place,
                 topic: before.topic,
                 joined_in: before.joined_in,

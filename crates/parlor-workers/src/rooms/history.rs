@@ -51,10 +51,9 @@ pub(super) async fn load_history(
     let after = if has_model { start(&heard, before) } else { 0 };
     let is_whole = after == 0 && heard.first().map_or(before, |line| line.order) == 1;
     // What was said while the room was a chat is for those two alone.
-    let confided_through = context.room.state.confided_through;
     let is_shared = |line: &RoomLine| {
         let mut listeners = context.audience.iter();
-        line.order > confided_through || listeners.all(|seat| line.audience.contains(seat))
+        !context.room.is_from_chat(line) || listeners.all(|seat| line.audience.contains(seat))
     };
     heard.retain(|line| {
         context.is_own_memory(line) && is_shared(line) && last.iter().all(|one| one.id != line.id)

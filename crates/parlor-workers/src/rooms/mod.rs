@@ -14,6 +14,7 @@
 mod branch;
 mod check_ins;
 mod confirm;
+mod from_chat;
 mod gossip;
 mod history;
 mod lines;
@@ -33,7 +34,7 @@ use crate::talk::answer::Answerer;
 use crate::talk::hub::ConnectionCounter;
 use local::LocalRoom;
 use parking_lot::Mutex;
-use parlor_engine::rooms::RoomRules;
+use parlor_engine::rooms::{RoomRules, SeatRefusal};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
 use parlor_ports::chat::ChatError;
@@ -115,6 +116,10 @@ impl RoomHost {
 /// A request that the room's state rules out.
 fn impossible(why: &'static str) -> RoomError {
     ChatError::Impossible(why).into()
+}
+
+fn full(refusal: SeatRefusal) -> RoomError {
+    RoomError::Full(refusal.to_string())
 }
 
 fn rules(runtime: &WorldRuntime) -> Result<&RoomRules, RoomError> {

@@ -1,17 +1,17 @@
 //! Handles people's requests about rooms.
 
 use super::local::LocalRoom;
-use super::{RoomHost, RoomService, impossible, rules};
+use super::{RoomHost, RoomService, full, impossible, rules};
 use crate::chat::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::{help, typed};
 use async_trait::async_trait;
-use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
+use parlor_engine::rooms::{PersonLine, RoomRules};
 use parlor_model::room::{
-    MemberStanding, NamedRoomLine, Room, RoomLine, RoomMember, RoomState, SeatNumber,
+    MemberStanding, NamedRoomLine, Room, RoomCharacter, RoomLine, RoomMember, RoomState, SeatNumber,
 };
 use parlor_model::session::title_of;
-use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole};
+use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
@@ -84,6 +84,15 @@ impl RoomApi for RoomService {
             return Ok(Vec::new());
         };
         Ok(self.0.answerer.memory().told(world, of).await?)
+    }
+
+    async fn make_of_chat(
+        &self,
+        owner: &Visitor,
+        chat: ConversationId,
+        newcomer: Option<(RoomCharacter, Name)>,
+    ) -> Result<Arc<Room>, RoomError> {
+        self.0.make_of_chat(owner, chat, newcomer).await
     }
 
     async fn invite(
@@ -442,7 +451,7 @@ impl RoomHost {
         Ok(MissedLines { earlier, latest })
     }
 
-    async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
+    pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
         self.quota.take(account).await?;
         self.check_rooms_of(account).await
     }
@@ -517,10 +526,6 @@ pub(super) fn find_seat(
             Err(RoomError::AmbiguousMember { text, members })
         }
     }
-}
-
-fn full(refusal: SeatRefusal) -> RoomError {
-    RoomError::Full(refusal.to_string())
 }
 
 /// The code of an invitation that may be given as a link.

@@ -10,7 +10,8 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use parlor_model::ConversationId;
+use parlor_model::room::RoomCharacter;
+use parlor_model::{ConversationId, Name, Slug};
 use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::{RoomCommand, RoomError};
 use serde::{Deserialize, Serialize};
@@ -123,11 +124,30 @@ pub(crate) async fn revoke_room_invitation(
 }
 
 /// A character to add to a room.
-#[derive(Debug, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Deserialize, ToSchema)]
 #[schema(example = json!({"character": "wren-delacroix"}))]
 pub(crate) struct RoomNewcomer {
     /// Slug, id or name of a character of the room's world.
     character: String,
+}
+
+impl RoomNewcomer {
+    pub(super) async fn find(
+        self,
+        app: &AppState,
+        person: Person,
+        world: &Slug,
+    ) -> Result<(RoomCharacter, Name), Problem> {
+        let planner = RoomPlanner {
+            app,
+            account: person.account,
+            viewer: person.into(),
+        };
+        let unknown = ChatError::UnknownCharacter(excerpt(&self.character));
+        let world = app.world(world.as_str())?;
+        let mut found = planner.characters(&world, &[self.character]).await?;
+        Ok(found.pop().ok_or(unknown)?)
+    }
 }
 
 /// Bring a character
@@ -146,18 +166,10 @@ pub(crate) async fn bring_character(
     person: Person,
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
-    JsonBody(RoomNewcomer { character }): JsonBody<RoomNewcomer>,
+    JsonBody(newcomer): JsonBody<RoomNewcomer>,
 ) -> Result<Json<RoomShape>, Problem> {
     let (account, world) = (person.account, app.room(&person, id).await?.world);
-    let planner = RoomPlanner {
-        app: &app,
-        account,
-        viewer: person.into(),
-    };
-    let unknown = ChatError::UnknownCharacter(excerpt(&character));
-    let world = app.world(world.as_str())?;
-    let mut found = planner.characters(&world, &[character]).await?;
-    let (character, name) = found.pop().ok_or(unknown)?;
+    let (character, name) = newcomer.find(&app, person, &world).await?;
     let bring = RoomCommand::Bring(character, name);
     let room = app.rooms()?.command(account.0, id, bring).await?;
     Ok(Json(RoomShape::of(&room, account.0, &app.worlds)))

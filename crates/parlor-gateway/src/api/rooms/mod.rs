@@ -2,6 +2,7 @@
 //! happens in [`connection`] and [`talk`].
 
 pub(crate) mod connection;
+pub(crate) mod from_chat;
 pub(crate) mod json;
 pub(crate) mod lines;
 pub(crate) mod members;

@@ -1,6 +1,7 @@
 //! Carries out a person's command in a talk of any shape: [`rules`] says what is allowed and what is meant, this
 //! module what it costs and in which order it happens, and the [`TalkTables`] of chats or of rooms write it down.
 
+mod across;
 mod rules;
 mod tables;
 
@@ -163,7 +164,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 let why = "the line has no such version: they count from 0";
                 return Err(ChatError::Impossible(why).into());
             }
-            if let Some(edited) = self.tables.edit(&line, &edit).await? {
+            if across::take_back(&**self.runner.store(), &talk, &line, &edit).await?
+                && let Some(edited) = self.tables.edit(&line, &edit).await?
+            {
                 if let Some(seat) = talk.seat_of(self.visitor.account) {
                     help::count_for_change(self.runner, &talk.world, seat, &edited).await;
                 }

@@ -1,0 +1,108 @@
+//! A chat becomes a room with the same id, lines and orders. Those who come later are in no audience of its lines.
+
+use super::{RoomHost, full, rules};
+use crate::chat::guests;
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use parlor_engine::rooms::RoomRules;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomCharacter, RoomLine};
+use parlor_model::session::title_of;
+use parlor_model::{ConversationId, Name, Session, SessionLine, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::rooms::RoomError;
+use parlor_ports::session_edits::SessionState;
+use std::sync::Arc;
+
+impl RoomHost {
+    /// See [`parlor_ports::rooms::RoomApi::make_of_chat`].
+    pub(super) async fn make_of_chat(
+        self: &Arc<Self>,
+        owner: &Visitor,
+        id: ConversationId,
+        newcomer: Option<(RoomCharacter, Name)>,
+    ) -> Result<Arc<Room>, RoomError> {
+        let (chat, _) = self.own_chat(owner, id).await?;
+        self.may_have_another_room(owner.account).await?;
+        if owner.is_guest() {
+            guests::admit(&self.runner, owner.account, &chat.world, None).await?;
+        }
+        for _ in 0..CHANGE_TRIES_MAX {
+            let (chat, seen) = self.own_chat(owner, id).await?;
+            let runtime = self.runtime(&chat.world)?;
+            let rules = rules(&runtime)?;
+            let me = runtime.engine.world().character(&chat.character);
+            let me = me.filter(|me| me.is_for(Some(owner.account)));
+            let me = me.ok_or(ChatError::CharacterLeft)?;
+            let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
+            (room.revision, room.state.lines) = (1, seen.lines);
+            seat(rules, &mut room, owner, newcomer.clone())?;
+            if room.state.title.is_empty() || self.is_titled_by_a_line(&chat).await? {
+                room.state.title = title_of_characters(&room);
+            }
+            let latest = self.latest_lines(&chat, seen).await?;
+            rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
+            if self.store().chat_to_room(&room, seen).await? {
+                let local = self.local_room(id).await?;
+                self.speak_in(&local);
+                return local.room();
+            }
+        }
+        Err(busy())
+    }
+
+    /// The counts are read first, so a change that the rest misses keeps the room from being stored.
+    async fn own_chat(
+        &self,
+        owner: &Visitor,
+        id: ConversationId,
+    ) -> Result<(Session, SessionState), RoomError> {
+        let state = self.store().session_state(id).await?;
+        let chat = self.store().session(id).await?;
+        let chat = chat.filter(|chat| chat.owner == owner.account);
+        Ok(chat.zip(state).ok_or(ChatError::UnknownSession(id))?)
+    }
+
+    async fn latest_lines(&self, chat: &Session, seen: SessionState) -> PortResult<Vec<RoomLine>> {
+        let after = seen.lines.saturating_sub(PIECE_LINES);
+        let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
+        let of_room = |line| RoomLine::of_chat(line, chat.owner);
+        Ok(lines.await?.into_iter().map(of_room).collect())
+    }
+
+    /// True if the title is the beginning of a line, which a newcomer must not read there.
+    async fn is_titled_by_a_line(&self, chat: &Session) -> PortResult<bool> {
+        let gives_title = |line: &SessionLine| {
+            let mut texts = line.changes.versions.iter().chain([&line.text]);
+            line.role == SpeakerRole::User && texts.any(|text| Some(title_of(text)) == chat.title)
+        };
+        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
+            let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
+            if lines.await?.iter().any(gives_title) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// Names the owner by the rules of rooms, and seats the newcomer.
+fn seat(
+    rules: &RoomRules,
+    room: &mut Room,
+    owner: &Visitor,
+    newcomer: Option<(RoomCharacter, Name)>,
+) -> Result<(), RoomError> {
+    if let Some((character, name)) = newcomer {
+        rules.seat_character(room, character, &name).map_err(full)?;
+    }
+    let seated = rules.seat_person(room, owner.account, owner.name.as_deref());
+    seated.map(drop).map_err(full)
+}
+
+fn title_of_characters(room: &Room) -> String {
+    let characters = room.seated().filter(|member| !member.is_person());
+    let names = Vec::from_iter(characters.map(|member| member.name.as_str()));
+    title_of(&names.join(", "))
+}

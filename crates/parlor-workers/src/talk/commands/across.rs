@@ -1,0 +1,100 @@
+//! Takes words back from copies in the other set of tables: a chat's branch may have become a room, and so may the
+//! chat whose branches are still chats.
+//!
+//! No transaction spans both sets. So these copies change first, and if the process dies then, the line itself is
+//! still there to be taken back again.
+
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
+use parlor_model::{LineEdit, Session};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::RoomCommit;
+use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::sessions::SessionFilter;
+use parlor_ports::store::Store;
+
+/// How many of a person's chats are read at a time.
+const CHATS_AT_ONCE: u32 = 200;
+
+/// Makes those copies follow an edit that a line is about to get. Returns false if another change came first.
+pub(super) async fn take_back(
+    store: &dyn Store,
+    talk: &Room,
+    line: &RoomLine,
+    edit: &LineEdit,
+) -> PortResult<bool> {
+    let edited = line.edited(edit).filter(|_| edit.takes_back());
+    let followed = edited.and_then(|now| LineEdit::for_copies(&line.text, &now.text, &now.changes));
+    match followed {
+        Some(edit) if talk.is_chat() => in_rooms(store, talk, line, &edit).await,
+        Some(edit) if talk.is_from_chat(line) => in_chats(store, talk, line, &edit).await,
+        _ => Ok(true),
+    }
+}
+
+async fn in_rooms(
+    store: &dyn Store,
+    chat: &Room,
+    line: &RoomLine,
+    edit: &LineEdit,
+) -> PortResult<bool> {
+    let source = chat.lineage();
+    let mut commits = Vec::new();
+    for (mut room, copy) in store.rooms_with_line(chat.owner, line.id).await? {
+        let is_same = copy.at == line.at && copy.account == line.account;
+        if is_same
+            && source.is_source_of(&room.lineage(), line.at)
+            && let Some(edited) = RoomRules::edit(&mut room, &copy, edit)
+        {
+            room.revision += 1;
+            let lines = vec![edited];
+            commits.push(RoomCommit { room, lines });
+        }
+    }
+    Ok(commits.is_empty() || store.commit_rooms(commits).await?)
+}
+
+async fn in_chats(
+    store: &dyn Store,
+    room: &Room,
+    line: &RoomLine,
+    edit: &LineEdit,
+) -> PortResult<bool> {
+    let source = room.lineage();
+    for chat in chats_beside(store, room).await? {
+        if source.is_source_of(&chat.lineage(), line.at)
+            && let Some(copy) = store.session_line(chat.id, line.id).await?
+            && let Some(edited) = copy.edited(edit).filter(|_| copy.at == line.at)
+        {
+            let replacement = LineReplacement {
+                session: chat.id,
+                line: edited,
+                taken_back: Some(copy.text),
+            };
+            if store.replace_line(&replacement).await?.is_none() {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
+}
+
+/// The owner's chats with the character of the chat that this room was.
+async fn chats_beside(store: &dyn Store, room: &Room) -> PortResult<Vec<Session>> {
+    let character = room.member(CHARACTER_SEAT);
+    let character = character.and_then(|member| member.character.as_ref());
+    let filter = SessionFilter {
+        owner: room.owner,
+        with: character.map(|me| (room.world.clone(), me.slug.clone())),
+    };
+    let mut chats = Vec::new();
+    let mut after = None;
+    loop {
+        let page = store.sessions(&filter, after, CHATS_AT_ONCE).await?;
+        chats.extend(page.items);
+        after = page.next;
+        if after.is_none() {
+            return Ok(chats);
+        }
+    }
+}
