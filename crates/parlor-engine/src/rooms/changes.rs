@@ -108,7 +108,7 @@ impl RoomRules {
     }
 
     /// Queues a turn in which a character writes another version of their line, which answers `cause`, or continues
-    /// it.
+    /// it. A continuation has the line itself as its cause.
     pub fn rewrite(
         room: &mut Room,
         line: &RoomLine,
@@ -119,7 +119,12 @@ impl RoomRules {
         room.state
             .turns
             .retain(|turn| turn.rewrites != Some(line.id));
+        let to = match task {
+            ChatTask::Continue => line.to.first().copied().unwrap_or(request.asker),
+            _ => cause.seat,
+        };
         let turn = RoomTurn {
+            to,
             id: MessageId::derive(line.id.0, &format!("anew {}", room.revision)),
             asker: request.asker,
             audience: line.audience.clone(),

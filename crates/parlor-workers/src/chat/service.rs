@@ -3,16 +3,15 @@
 mod commands;
 
 use super::events::AnswerRequest;
-use super::guests;
 use super::limits::ChatOptions;
 use super::parts::ChatParts;
-use super::quota::LineQuota;
 use super::source::FoundChat;
 use super::writer::{MessageWriter, WriterHandle};
 use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use crate::step::root_span::RootSpan;
-use crate::talk::help;
+use crate::talk::{guests, help};
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
+use crate::talk::quota::LineQuota;
 use crate::talk::typed;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};

@@ -2,7 +2,7 @@
 
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
-use crate::chat::quota::BRANCH_BYTES_MAX;
+use crate::talk::quota::BRANCH_BYTES_MAX;
 use parlor_model::LineChanges;
 use parlor_model::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};

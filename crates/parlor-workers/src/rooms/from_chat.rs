@@ -1,7 +1,7 @@
 //! A chat becomes a room with the same id, lines and orders. Those who come later are in no audience of its lines.
 
 use super::{RoomHost, full, rules};
-use crate::chat::guests;
+use crate::talk::guests;
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::nameless::NAMELESS;

@@ -129,10 +129,14 @@ impl TalkTables for RoomTables<'_> {
     async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError> {
         let room = self.local.room()?;
         rules(&*self.host.runtime(&room.world)?)?;
-        let earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;
-        let cause = cause_of(&room, line, &earlier);
-        let cause =
-            cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?;
+        let earlier;
+        let cause = if task == ChatTask::Continue {
+            line
+        } else {
+            earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;
+            let cause = cause_of(&room, line, &earlier);
+            cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?
+        };
         self.plan(|room, request| RoomRules::rewrite(room, line, cause, task.clone(), request))
             .await
     }

@@ -27,11 +27,11 @@ mod take_back;
 mod watch;
 
 use crate::chat::limits::ChatOptions;
-use crate::chat::quota::LineQuota;
 use crate::lease::{HeldLease, LeaseTerm};
 use crate::step::{StepRunner, WorldRuntime};
 use crate::talk::answer::Answerer;
 use crate::talk::hub::ConnectionCounter;
+use crate::talk::quota::LineQuota;
 use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::{RoomRules, SeatRefusal};

@@ -2,7 +2,7 @@
 
 use super::local::LocalRoom;
 use super::{RoomHost, RoomService, full, impossible, rules};
-use crate::chat::guests;
+use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::{help, typed};
 use async_trait::async_trait;

@@ -2,6 +2,8 @@
 
 pub(crate) mod answer;
 pub(crate) mod commands;
+pub(crate) mod guests;
 pub(crate) mod help;
 pub mod hub;
+pub mod quota;
 pub(crate) mod typed;

@@ -8,9 +8,8 @@ mod tables;
 pub(crate) use rules::cause_of;
 pub(crate) use tables::{FurtherLine, TalkTables};
 
-use super::{help, typed};
-use crate::chat::guests;
-use crate::chat::quota::LineQuota;
+use super::quota::LineQuota;
+use super::{guests, help, typed};
 use crate::step::StepRunner;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
