@@ -83,8 +83,7 @@ test('a guest is asked for a name, may talk without one, and has it at once in t
   await box(page).fill('Not yet said');
   await question.fill('Ines');
   await question.press('Enter');
-  await page.getByRole('list', { name: 'At the table' }).getByText(/^Ines/).waitFor();
-  assert.equal(await question.count(), 0);
+  await question.waitFor({ state: 'detached' });
   assert.equal(await box(page).inputValue(), 'Not yet said');
   await say(page, 'How are you?');
   await answered(page, 2);
@@ -112,7 +111,7 @@ test('a guest sees what is remembered of them', async () => {
   await press(page, 'Talk with Ross');
   await say(page, 'I live in Lisbon.');
   await answered(page, 1);
-  await press(page, 'What Ross remembers');
+  await press(page, 'Memory');
   assert.equal(await page.getByRole('textbox', { name: 'What Ross remembers' }).inputValue(), 'I live in Lisbon.');
   await page.context().close();
 });

@@ -4,7 +4,9 @@ import type { World } from './api/client';
 
 /** People own companions there, who talk while nobody is watching. */
 export const hasCompanions = (world: World): boolean => world.mechanics.includes('group');
-/** People talk with its characters. */
+/** People can talk with its characters. */
+export const hasTalks = (world: World): boolean => world.talk !== null;
+/** It is made for chat: its characters are in the gallery, and people may add their own. */
 export const hasChat = (world: World): boolean => world.routing.answers !== null;
 /** The visitor may read what is said there. */
 export const mayEnter = (world: World): boolean => world.access === 'open' || world.mayOperate;
@@ -20,9 +22,9 @@ export type MenuEntry = 'home' | 'worlds' | 'talks' | 'you';
 
 /** The menu for a server with these worlds, without entries for features that it lacks. */
 export function menuOf(worlds: readonly World[]): MenuEntry[] {
-  const hasTalks = worlds.some(({ talk }) => talk !== null);
-  const hasAccounts = hasTalks || worlds.some(({ access }) => access !== 'open');
-  const has = { home: true, worlds: worlds.length > 1, talks: hasTalks, you: hasAccounts };
+  const talks = worlds.some(hasTalks);
+  const hasAccounts = talks || worlds.some(({ access }) => access !== 'open');
+  const has = { home: true, worlds: worlds.length > 1, talks, you: hasAccounts };
   return (['home', 'worlds', 'talks', 'you'] as const).filter((entry) => has[entry]);
 }
 

@@ -8,19 +8,24 @@ type Schemas = components['schemas'];
 export class Acquaintance {
   /** What the person allows; null where the character waits for them. */
   checkIn = $state.raw<Schemas['CheckInShape'] | null>(null);
+  /** The character's id. For one who was named by a slug, it is null until their memory has been read. */
+  id = $state<string | null>(null);
 
-  readonly #params: { path: { id: string } };
   readonly #memoryParams: { path: { id: string }; query: { world?: string } };
 
   /** `character` is an id, or a slug of `world`. */
   constructor(readonly character: string, world?: string) {
-    this.#params = { path: { id: character } };
-    this.#memoryParams = { ...this.#params, query: world === undefined ? {} : { world } };
+    if (world === undefined) this.id = character;
+    this.#memoryParams = { path: { id: character }, query: world === undefined ? {} : { world } };
+  }
+
+  get #params(): { path: { id: string } } {
+    return { path: { id: this.id ?? this.character } };
   }
 
   async loadCheckIn(): Promise<void> {
     const { items } = await ask(client.GET('/me/check-ins'));
-    this.checkIn = items.find(({ character_id }) => character_id === this.character) ?? null;
+    this.checkIn = items.find(({ character_id }) => character_id === this.id) ?? null;
   }
 
   /** At this time of day, in the person's time zone. */
@@ -34,9 +39,15 @@ export class Acquaintance {
     this.checkIn = null;
   }
 
+  async read(): Promise<Schemas['MemoryShape']> {
+    const memory = await ask(client.GET('/me/memories/{id}', { params: this.#memoryParams }));
+    this.id = memory.character_id;
+    return memory;
+  }
+
   /** All that is remembered as one text; null where nothing lasts beyond a talk. */
   async remembered(): Promise<string | null> {
-    const { lasting, text, told } = await ask(client.GET('/me/memories/{id}', { params: this.#memoryParams }));
+    const { lasting, text, told } = await this.read();
     return lasting ? [text, ...told].filter((part) => part !== '').join('\n') : null;
   }
 

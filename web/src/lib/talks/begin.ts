@@ -1,14 +1,15 @@
 // Starts a talk from anywhere on the page.
 
 import { ask, client, Refusal, type World } from '../api/client';
+import { hasCompanions } from '../front';
 import { me } from '../me.svelte';
 import { to } from '../route';
 import { router } from '../router.svelte';
+import { Acquaintance } from './acquaintance.svelte';
+import { type ListedTalk, listedRoom, listedSession } from './list.svelte';
 import { type Room, rooms } from './rooms';
 import { sessions } from './sessions';
 import { pathOf, press, type Target } from './target';
-
-export const canTalk = (world: World): boolean => world.talk !== null;
 
 /** Resumes the last talk with this character, or begins one. */
 export const talkWith = (world: World, slug: string): Promise<void> => begin(world, { world: world.name, with: slug });
@@ -34,19 +35,24 @@ export async function enter(world: World | null, target: Target): Promise<string
   }
   if (!('with' in target)) return to.room((await rooms.create(target)).id);
   if (world === null) throw new Refusal('unknown_world', 404, 'There is no such world here.');
-  return world.talk === 'chat' ? chatWith(world, target.with) : roomWith(world, target.with);
+  const tables = world.rooms ? await tablesForTwo(world, target.with) : [];
+  // A chat is with a character of the cast, and only a room seats one's own companion.
+  if (hasCompanions(world)) return latestOf(tables) ?? to.room((await rooms.create({ world: world.name, characters: [target.with] })).id);
+  const id = await idOf(world, target.with);
+  const chats = (await sessions.page(null, id)).items.map(listedSession);
+  return latestOf([...chats, ...tables]) ?? to.chatWith(id);
 }
 
-async function chatWith(world: World, slug: string): Promise<string> {
+const latestOf = (talks: readonly ListedTalk[]): string | undefined => talks.toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at))[0]?.path;
+
+async function idOf(world: World, slug: string): Promise<string> {
   const { id } = await ask(client.GET('/api/worlds/{world}/characters/{slug}/profile', { params: { path: { world: world.name, slug } } }));
-  if (!id) return roomWith(world, slug);
-  const [latest] = (await sessions.page(null, id)).items;
-  return to.chatWith(id, latest?.id ?? null);
+  return id ?? (await new Acquaintance(slug, world.name).read()).character_id;
 }
 
-async function roomWith(world: World, slug: string): Promise<string> {
+/** The person's own rooms with this character alone. */
+async function tablesForTwo(world: World, slug: string): Promise<ListedTalk[]> {
   const isForTwo = ({ world: of, members, you, is_owner }: Room): boolean =>
     of === world.name && is_owner && members.length === 2 && members.some(({ seat, character }) => seat !== you && character === slug);
-  const [latest] = (await rooms.list()).filter(isForTwo).sort((a, b) => Date.parse(b.updated_at) - Date.parse(a.updated_at));
-  return to.room((latest ?? (await rooms.create({ world: world.name, characters: [slug] }))).id);
+  return (await rooms.list()).filter(isForTwo).map(listedRoom);
 }

@@ -1,11 +1,14 @@
-// A talk for two: a session with a character, created by the first line.
+// A talk for two: a session with a character, created by the first line or by the first choice of its owner.
 
+import { Refusal } from '../api/client';
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
+import type { Details, Wish } from './details';
 import type { Frame } from './frames';
 import type { TalkLine, WireLine } from './lines';
+import { newRooms, rooms } from './rooms';
 import { sessions } from './sessions';
-import { type Action, Talk, type Unsent } from './talk.svelte';
+import { Talk, type Unsent } from './talk.svelte';
 
 /** No session has this line, so asking for lines `after` it returns them all. */
 const BEGINNING = '00000000-0000-0000-0000-000000000000';
@@ -20,6 +23,10 @@ export class ChatTalk extends Talk {
 
   /** A new talk is stored under its character until something is said, since no list shows a session without lines. */
   #isNew: boolean;
+  #details = $state.raw<Details | null>(null);
+  /** The requests that make its session, and that make it a room. */
+  #beginning: Promise<string> | null = null;
+  #widening: Promise<unknown> | null = null;
 
   /** `character` and `session` are ids. */
   constructor(
@@ -39,8 +46,25 @@ export class ChatTalk extends Talk {
     return to.chatWith(this.character, this.session);
   }
 
-  allows(action: Action, line: TalkLine): boolean {
-    return action !== 'continue' || (line.role === 'ai' && !line.isFallback);
+  get isOwner(): boolean {
+    return true;
+  }
+
+  get details(): Details | null {
+    return this.#details;
+  }
+
+  async change(wish: Wish): Promise<void> {
+    this.#details = await sessions.change(await this.#begun(), wish);
+  }
+
+  bring(key: string): Promise<void> {
+    return this.#widen((id) => sessions.addCharacter(id, key));
+  }
+
+  /** Makes it a room with an invitation link. */
+  invite(): Promise<void> {
+    return this.#widen(sessions.invite);
   }
 
   async edit(line: TalkLine, text: string): Promise<void> {
@@ -48,10 +72,28 @@ export class ChatTalk extends Talk {
   }
 
   save(): void {
-    const [unsent, isBegun] = [this.toSave, this.lines.length > 0];
+    const [unsent, isBegun] = [this.toSave, this.lines.length > 0 || this.moved !== null];
     if (this.#isNew) saveDraft(this.account, this.character, unsent && !isBegun ? { ...unsent, session: this.session } : null);
     if (isBegun) this.#isNew = false;
     if (!this.#isNew && this.session !== null) saveDraft(this.account, this.session, unsent);
+  }
+
+  protected permits(): boolean {
+    return true;
+  }
+
+  protected override async prepare(): Promise<void> {
+    // A connection that did not wait for the session would make another.
+    await this.#beginning?.catch(() => undefined);
+    if (this.session !== null) this.#details ??= await sessions.find(this.session, this.character);
+  }
+
+  /** It may have become a room: here, in another tab, or since its link was kept. */
+  protected override async successor(): Promise<string | null> {
+    // The connection ends before the answer that has the invitation link.
+    await this.#widening?.catch(() => undefined);
+    const room = this.session === null ? null : await rooms.get(this.session).catch(() => null);
+    return room && to.room(room.id);
   }
 
   protected async linesBefore(order: number, limit: number): Promise<readonly WireLine[]> {
@@ -72,5 +114,31 @@ export class ChatTalk extends Talk {
     else if (frame.type === 'branched') this.branch = to.chatWith(this.character, frame.branch);
     else if (frame.type === 'status' && frame.state === 'writing' && this.rewriting === null) this.typing ??= { seat: null, text: '', answers: null };
     else if (frame.type === 'status' && frame.state === 'stopped' && this.typing?.text === '') this.typing = null;
+  }
+
+  /** The id of its session, which is made if there is none. */
+  async #begun(): Promise<string> {
+    if (this.session !== null) return this.session;
+    if (this.#beginning === null && this.state !== 'idle') throw new Refusal('impossible', 409, 'The talk is just beginning. Try again in a moment.');
+    this.#beginning ??= this.#begin().finally(() => {
+      this.#beginning = null;
+    });
+    return this.#beginning;
+  }
+
+  async #begin(): Promise<string> {
+    const session = await sessions.begin({ character: this.character });
+    this.session = session.id;
+    this.#details = session;
+    this.isLoaded = true;
+    this.open();
+    return session.id;
+  }
+
+  async #widen(request: (id: string) => Promise<unknown>): Promise<void> {
+    const id = await this.#begun();
+    this.#widening = request(id).then(() => newRooms.add(id));
+    await this.#widening;
+    this.moved = to.room(id);
   }
 }

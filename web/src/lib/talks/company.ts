@@ -1,6 +1,7 @@
 // Who is in a talk, in one shape for both chats and tables, so that one component can show either.
 
 import type { World } from '../api/client';
+import { casts } from '../casts.svelte';
 import { names } from '../format';
 import { worlds } from '../worlds.svelte';
 import { ChatTalk } from './chat.svelte';
@@ -33,6 +34,17 @@ export function companyOf(talk: AnyTalk): Company {
   const others = talk.members.filter((member) => member !== talk.you);
   const name = others.length === 1 ? (others[0]?.name ?? '') : 'the table';
   return { name, title: talk.room?.title ?? '', world: worldOf(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
+}
+
+/** All greetings that it could open with: those of its first character. Who joins in is not greeted. */
+export function greetingsOf(talk: AnyTalk, { character, world }: Company): GalleryCharacter['greetings'] {
+  if (talk instanceof ChatTalk) return character?.greetings ?? [];
+  const slug = talk.members.find(({ role }) => role === 'ai')?.character;
+  const cast = world && casts.of(world.name);
+  if (!slug || !cast || talk.room?.joined_in) return [];
+  // Only a world that is made for chat tells ids, and a slug may find a namesake in another world.
+  const first = gallery().find(cast.find((one) => one.slug === slug)?.id ?? slug);
+  return first?.world === world.name ? first.greetings : [];
 }
 
 /** The talk's status, as a sentence. */

@@ -30,7 +30,10 @@ export interface UnsentLine {
   whisper?: readonly number[];
 }
 
-export type SentFrame = UnsentLine | Command | { type: 'stop' } | { type: 'leave' | 'return'; who?: number };
+/** An empty line asks a character to go on. It is neither stored nor echoed. */
+type EmptyLine = { content: '' };
+
+export type SentFrame = UnsentLine | EmptyLine | Command | { type: 'stop' } | { type: 'leave' | 'return'; who?: number };
 
 /** How the server ends a connection for good; after any other end the page connects again. */
 export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410 } as const;

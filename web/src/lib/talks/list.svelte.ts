@@ -2,7 +2,7 @@
 
 import { plainly } from '../api/plain';
 import { names } from '../format';
-import { hasChat } from '../front';
+import { hasTalks } from '../front';
 import { me, perVisitor } from '../me.svelte';
 import { to } from '../route';
 import { worlds } from '../worlds.svelte';
@@ -71,11 +71,11 @@ class TalkList {
     return this.#attempt(async () => {
       const all = worlds.all ?? [];
       const [chats, tables] = await Promise.all([
-        all.some(hasChat) ? sessions.page(null) : { items: [], next: null },
+        all.some(hasTalks) ? sessions.page(null) : { items: [], next: null },
         all.some((world) => world.rooms) ? rooms.list() : [],
       ]);
       const latest = new Set(chats.items.map(({ id }) => id));
-      const older = chats.next === null ? [] : this.#chats.filter(({ id }) => !latest.has(id));
+      const older = chats.next === null ? [] : this.#chats.filter(({ id }) => !latest.has(id) && !tables.some((room) => room.id === id));
       this.#chats = [...chats.items.map(listedSession), ...older];
       if (older.length === 0) this.#next = chats.next;
       this.#rooms = tables.map(listedRoom);
@@ -97,9 +97,10 @@ class TalkList {
     for (let page = 1; page < PAGES_MAX && this.hasOlder && this.error === null; page += 1) await this.loadOlder();
   }
 
-  async rename(session: string, title: string): Promise<void> {
-    const renamed = listedSession(await sessions.rename(session, title));
-    this.#chats = this.#chats.map((talk) => (talk.id === session ? { ...talk, title: renamed.title } : talk));
+  retitle(id: string, title: string): void {
+    const retitled = (talk: ListedTalk): ListedTalk => (talk.id === id ? { ...talk, title } : talk);
+    this.#chats = this.#chats.map(retitled);
+    this.#rooms = this.#rooms.map(retitled);
   }
 
   /** It was deleted, or left. */

@@ -2,7 +2,7 @@
 
 import { ask, client, type World } from '../api/client';
 import { names, plural } from '../format';
-import { hasChat, hasCompanions } from '../front';
+import { hasCompanions, hasTalks } from '../front';
 import { to } from '../route';
 import { listedSession } from './list.svelte';
 import { sessions } from './sessions';
@@ -24,7 +24,7 @@ const NEWS_MAX = 4;
 export async function askNews(worlds: readonly World[]): Promise<News[]> {
   // If the nest is the only world, it is the home page and shows its own news.
   const nests = worlds.length > 1 ? worlds.filter(hasCompanions) : [];
-  const asked = [...(worlds.some(hasChat) ? [askCheckIns()] : []), ...nests.map(askCompanions)];
+  const asked = [...(worlds.some(hasTalks) ? [askCheckIns()] : []), ...nests.map(askCompanions)];
   const news = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
   return news.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, NEWS_MAX);
 }

@@ -2,9 +2,10 @@
 
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
+import type { Details, Wish } from './details';
 import type { Frame } from './frames';
 import { renamed, type TalkLine, type WireLine } from './lines';
-import { invitationLinks, type Member, type Room, rooms } from './rooms';
+import { invitationLinks, type Member, newRooms, type Room, rooms } from './rooms';
 import { type Action, Talk } from './talk.svelte';
 
 /** Characters who talk among themselves say their next line within this time, or have finished. */
@@ -12,6 +13,8 @@ const NEXT_LINE_MS_MAX = 5_000;
 
 export class RoomTalk extends Talk {
   room = $state.raw<Room | null>(null);
+  /** It has just become a room, and its owner has said nothing since. */
+  wasChat = $state(false);
 
   /** Characters have just spoken among themselves, and may go on. */
   #chatters = $state(false);
@@ -24,12 +27,21 @@ export class RoomTalk extends Talk {
     readonly id: string,
   ) {
     super();
+    this.wasChat = newRooms.delete(id);
     this.restore(loadDraft(account, id));
     this.open();
   }
 
   get path(): string {
     return to.room(this.id);
+  }
+
+  get isOwner(): boolean {
+    return this.room?.is_owner === true;
+  }
+
+  get details(): Details | null {
+    return this.room;
   }
 
   get members(): readonly Member[] {
@@ -48,20 +60,26 @@ export class RoomTalk extends Talk {
     return this.isBusy || this.#chatters;
   }
 
+  override get mayGoOn(): boolean {
+    return super.mayGoOn && !this.isAway;
+  }
+
   memberAt(seat: number | null | undefined): Member | undefined {
     return this.members.find((member) => member.seat === seat);
   }
 
-  allows(action: Action, line: TalkLine): boolean {
-    if (action === 'branch') return true;
-    if (action === 'continue') return false;
-    if (line.role === 'user') return line.seating?.seat === this.room?.you && action !== 'regenerate';
-    // People other than the owner may change the answers to their own lines.
-    return this.room?.is_owner === true || this.lines.findLast(({ order, role }) => order < line.order && role === 'user')?.seating?.seat === this.room?.you;
+  async change(wish: Wish): Promise<void> {
+    const changed = await rooms.change(this.id, wish);
+    // The connection knows better who is here.
+    this.room = { ...changed, members: this.room?.members ?? changed.members };
+  }
+
+  async bring(key: string): Promise<void> {
+    await rooms.addCharacter(this.id, key);
   }
 
   override say(content: string): void {
-    this.#hasLeft = false;
+    this.#hasLeft = this.wasChat = false;
     super.say(content);
   }
 
@@ -90,6 +108,13 @@ export class RoomTalk extends Talk {
 
   save(): void {
     saveDraft(this.account, this.id, this.toSave);
+  }
+
+  protected permits(action: Action, line: TalkLine): boolean {
+    if (action === 'branch') return true;
+    if (line.role === 'user') return line.seating?.seat === this.room?.you && action !== 'regenerate';
+    // People other than the owner may change the answers to their own lines.
+    return this.isOwner || this.lines.findLast(({ order, role }) => order < line.order && role === 'user')?.seating?.seat === this.room?.you;
   }
 
   protected override async prepare(): Promise<void> {

@@ -2,6 +2,7 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
+import type { Wish } from './details';
 
 type Schemas = components['schemas'];
 export type Room = Schemas['RoomShape'];
@@ -16,7 +17,10 @@ const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } }
 /** Links that were made on this page, by room: the server returns each only once. */
 export const invitationLinks = new Map<string, string>();
 
-function keepLink(room: Room): Room {
+/** Ids of chats that became rooms on this page, until those are opened. */
+export const newRooms = new Set<string>();
+
+export function keepLink(room: Room): Room {
   if (room.link) invitationLinks.set(room.id, location.origin + room.link);
   return room;
 }
@@ -27,6 +31,7 @@ export const rooms = {
   preview: (invite: string) => ask(client.POST('/api/invitations/preview', { body: { invite } })),
   join: (invite: string) => ask(client.POST('/me/rooms/join', { body: { invite } })),
   get: (id: string) => ask(client.GET('/me/rooms/{id}', inRoom(id))),
+  change: (id: string, body: Wish) => ask(client.PATCH('/me/rooms/{id}', { ...inRoom(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/rooms/{id}', inRoom(id))),
   /** The latest lines that the person heard before this order, oldest first. */
   linesBefore: async (id: string, before: number, limit: number) =>

@@ -2,31 +2,42 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
+import type { Wish } from './details';
+import { keepLink } from './rooms';
 
 export type Session = components['schemas']['SessionShape'];
 
 const PAGE = 50;
 
+const withId = (id: string) => ({ params: { path: { id } } });
+
+type Page = { items: Session[]; next: string | null };
+
+/** The wanted sessions of the first page that has any, newest first; with `character` (an id), only those with that character. */
+async function firstPage(isWanted: (session: Session) => boolean, cursor: string | null, character?: string): Promise<Page> {
+  let next = cursor;
+  for (;;) {
+    const query = { limit: PAGE, ...(next === null ? {} : { cursor: next }), ...(character ? { character_id: character } : {}) };
+    const page: { items: Session[]; nextCursor: string | null } = await ask(client.GET('/me/sessions', { params: { query } }));
+    const items = page.items.filter(isWanted);
+    next = page.nextCursor;
+    if (items.length > 0 || next === null) return { items, next };
+  }
+}
+
 export const sessions = {
-  /**
-   * One page of sessions, newest first; with `character` (an id), only those with that character. Sessions without
-   * lines are not worth resuming.
-   */
-  async page(cursor: string | null, character?: string): Promise<{ items: Session[]; next: string | null }> {
-    let next = cursor;
-    for (;;) {
-      const query = { limit: PAGE, ...(next === null ? {} : { cursor: next }), ...(character ? { character_id: character } : {}) };
-      const page: { items: Session[]; nextCursor: string | null } = await ask(client.GET('/me/sessions', { params: { query } }));
-      const items = page.items.filter(({ lines }) => lines > 0);
-      next = page.nextCursor;
-      if (items.length > 0 || next === null) return { items, next };
-    }
-  },
+  /** One page of sessions. Those without lines are not worth resuming. */
+  page: (cursor: string | null, character?: string) => firstPage(({ lines }) => lines > 0, cursor, character),
+  find: async (id: string, character: string) => (await firstPage((session) => session.id === id, null, character)).items[0] ?? null,
+  begin: (body: components['schemas']['NewSession']) => ask(client.POST('/me/sessions', { body })),
   /** The latest lines before this order, oldest first. */
   linesBefore: async (id: string, before: number, limit: number) =>
     (await ask(client.GET('/me/sessions/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
   edit: (id: string, line: string, content: string) =>
     ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line } }, body: { content } })),
-  rename: (id: string, title: string) => ask(client.PATCH('/me/sessions/{id}', { params: { path: { id } }, body: { title } })),
-  delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', { params: { path: { id } } })),
+  change: (id: string, body: Wish) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
+  delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
+  /** Each of these two makes it the room with the same id. */
+  invite: async (id: string) => keepLink(await ask(client.POST('/me/sessions/{id}/invite', withId(id)))),
+  addCharacter: (id: string, character: string) => ask(client.POST('/me/sessions/{id}/characters', { ...withId(id), body: { character } })),
 };

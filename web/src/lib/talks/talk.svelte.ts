@@ -5,6 +5,7 @@ import { isPassing, Refusal } from '../api/client';
 import { plainly } from '../api/plain';
 import { uuid } from '../uuid';
 import { Connection } from './connection';
+import type { Details, Wish } from './details';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
 import { lineOf, merged, renewed, type TalkLine, updated, type WireLine } from './lines';
 import { type Overtakers, saidSince } from './overtaking';
@@ -54,6 +55,8 @@ export abstract class Talk {
   failure = $state<string | null>(null);
   /** The URL of the talk that was just branched from a line of this one. */
   branch = $state<string | null>(null);
+  /** The URL at which this talk goes on. */
+  moved = $state<string | null>(null);
 
   #connection: Connection | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -66,8 +69,13 @@ export abstract class Talk {
 
   /** Its address on the page. */
   abstract get path(): string;
-  /** Whether this person may do that with the line. */
-  abstract allows(action: Action, line: TalkLine): boolean;
+  abstract get isOwner(): boolean;
+  /** Null until they are known. */
+  abstract get details(): Details | null;
+  /** Changes its details, as only the owner may. */
+  abstract change(wish: Wish): Promise<void>;
+  /** Gives a character a seat. `key` is a slug or an id. */
+  abstract bring(key: string): Promise<void>;
   /** Replaces a line's text. */
   abstract edit(line: TalkLine, text: string): Promise<void>;
   /** Keeps what the server does not have, for the next time that the talk is opened in this tab. */
@@ -76,6 +84,8 @@ export abstract class Talk {
   protected abstract linesBefore(order: number, limit: number): Promise<readonly WireLine[]>;
   /** Path and query of its WebSocket. */
   protected abstract address(): string;
+  /** Whether this person has the right to do that with the line. */
+  protected abstract permits(action: Action, line: TalkLine): boolean;
   /** Sees every frame before the shared handling does. */
   protected abstract notice(frame: Frame): void;
 
@@ -86,6 +96,20 @@ export abstract class Talk {
 
   get mayStop(): boolean {
     return this.isBusy;
+  }
+
+  get isFresh(): boolean {
+    return this.lines.length === 0 && this.unsent.length === 0;
+  }
+
+  /** There is something to go on from, and nothing else is under way. */
+  get mayGoOn(): boolean {
+    return this.state === 'live' && !this.isBusy && this.whisper === null && this.unsent.length === 0 && this.lines.some(({ isDeleted }) => !isDeleted);
+  }
+
+  /** Whether this person may do that with the line. */
+  allows(action: Action, line: TalkLine): boolean {
+    return this.permits(action, line) && (action !== 'continue' || (line.role === 'ai' && !line.isFallback));
   }
 
   /** Loads the latest lines, and connects. */
@@ -112,6 +136,11 @@ export abstract class Talk {
     this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? {} : { whisper: this.whisper }) }];
     this.open();
     if (this.unsent.length === 1) this.#sendFirst();
+  }
+
+  /** Asks a character for a further line. */
+  goOn(): void {
+    this.send({ content: '' });
   }
 
   /** The result is sent to everybody present. */
@@ -146,6 +175,11 @@ export abstract class Talk {
   /** Whatever else has to be known before it is shown. */
   protected async prepare(): Promise<void> {}
 
+  /** The URL at which it goes on, now that the server has ended it here; null if there is none. */
+  protected async successor(): Promise<string | null> {
+    return null;
+  }
+
   protected restore(unsent: Unsent | null): void {
     if (!unsent) return;
     this.draft = unsent.draft;
@@ -176,7 +210,7 @@ export abstract class Talk {
         address: () => this.address(),
         onframe: (frame) => this.#take(frame),
         onlost: () => this.#lost(),
-        onend: (code) => this.#end(code),
+        onend: (code) => void this.#end(code),
       });
     } catch (error) {
       if (this.#isClosed) return;
@@ -184,7 +218,7 @@ export abstract class Talk {
         this.#lost();
         this.#timer = setTimeout(() => void this.#load(), RETRY_MS);
       } else {
-        this.#end(error instanceof Refusal && error.status === 401 ? CLOSED.nobody : CLOSED.unknown);
+        await this.#end(error instanceof Refusal && error.status === 401 ? CLOSED.nobody : CLOSED.unknown);
       }
     }
   }
@@ -333,8 +367,13 @@ export abstract class Talk {
     this.#stopsWriting();
   }
 
-  #end(code: number): void {
+  async #end(code: number): Promise<void> {
     this.close();
+    const successor = code === CLOSED.nobody ? null : await this.successor();
+    if (successor !== null) {
+      this.moved = successor;
+      return;
+    }
     this.ended = code;
     this.state = 'ended';
     this.#stopsWriting();

@@ -1,7 +1,8 @@
 <script lang="ts">
   import MessageCircle from '@lucide/svelte/icons/message-circle';
   import type { World } from '../../lib/api/client';
-  import { canTalk, talkWith } from '../../lib/talks/begin';
+  import { hasTalks } from '../../lib/front';
+  import { talkWith } from '../../lib/talks/begin';
 
   /** `isMain`: the primary button of a character's page. */
   let { world, slug, name, isMain = false }: { world: World; slug: string; name: string; isMain?: boolean } = $props();
@@ -16,7 +17,7 @@
   }
 </script>
 
-{#if canTalk(world)}
+{#if hasTalks(world)}
   <button type="button" class="button primary" class:small={!isMain} class:main={isMain} aria-label={isMain ? undefined : `Talk with ${name}`} onclick={talk}>
     <MessageCircle size={isMain ? 20 : 16} aria-hidden="true" />{isMain ? 'Talk with them' : 'Talk'}
   </button>

@@ -1,28 +1,31 @@
 <script lang="ts">
-  import { onMount, untrack } from 'svelte';
+  import { onMount } from 'svelte';
   import { plainly } from '../../lib/api/plain';
+  import { me } from '../../lib/me.svelte';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import { gallery } from '../../lib/talks/gallery.svelte';
   import Sheet from '../Sheet.svelte';
 
   interface Props {
     acquaintance: Acquaintance;
     name: string;
-    /** False at a table and for a guest: characters write first only in chats, and to those with an account. */
-    hasCheckIns?: boolean;
     onclose: () => void;
   }
-  let { acquaintance, name, hasCheckIns = true, onclose }: Props = $props();
+  let { acquaintance, name, onclose }: Props = $props();
 
   const PER_WEEK = ['Once a week', 'Twice a week', '3 times a week', '4 times a week', '5 times a week', '6 times a week', 'Every day'];
-  const allowed = untrack(() => acquaintance.checkIn);
 
   /** Undefined until it is known; null where nothing lasts. */
   let memory = $state<string | null | undefined>();
-  let reason = $state(allowed?.reason ?? '');
-  let time = $state(allowed?.time ?? '18:00');
-  let perWeek = $state(allowed?.per_week ?? 2);
+  let isCheckInKnown = $state(false);
+  let reason = $state('');
+  let time = $state('18:00');
+  let perWeek = $state(2);
   /** The outcome of the last action, shown in the section where it was taken. */
   let outcome = $state.raw<{ part: string; text: string; failed: boolean } | null>(null);
+
+  /** Characters write first to those with an account, and only if those could begin a talk with them. */
+  const hasCheckIns = $derived(isCheckInKnown && acquaintance.id !== null && Boolean(gallery().find(acquaintance.id)));
 
   async function attempt(part: string, act: () => Promise<unknown>, done: string): Promise<void> {
     outcome = null;
@@ -38,6 +41,14 @@
     memory = await acquaintance.remembered();
   }
 
+  async function load(): Promise<void> {
+    await read();
+    if (me.isGuest) return;
+    await acquaintance.loadCheckIn();
+    if (acquaintance.checkIn) ({ reason, time, per_week: perWeek } = acquaintance.checkIn);
+    isCheckInKnown = true;
+  }
+
   function correct(event: SubmitEvent): void {
     event.preventDefault();
     void attempt('memory', () => acquaintance.correct(memory ?? '').then(read), `${name} remembers this, and nothing else from before.`);
@@ -48,7 +59,7 @@
     void attempt('check-in', () => acquaintance.allow(reason, time, perWeek), 'Their line will come in your latest talk.');
   }
 
-  onMount(() => void attempt('memory', read, ''));
+  onMount(() => void attempt('memory', load, ''));
 </script>
 
 {#snippet told(part: string)}

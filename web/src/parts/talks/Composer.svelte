@@ -10,6 +10,7 @@
     label: string;
     /** The line can't go yet, whatever it says. */
     isHeld?: boolean;
+    /** An empty text means "go on". */
     onsay: (text: string) => void;
     /** Content shown above the box. */
     children?: Snippet;
@@ -17,6 +18,8 @@
   let { talk, label, isHeld = false, onsay, children }: Props = $props();
 
   const unsent = $derived(talk.state === 'lost' ? talk.unsent.length : 0);
+  const isEmpty = $derived(talk.draft.trim() === '');
+  const goesOn = $derived(isEmpty && talk.mayGoOn);
 
   /** The longest text that the server accepts. If its limit is lower, it says so itself. */
   const TEXT_CHARS_MAX = 4_000;
@@ -24,7 +27,7 @@
   function say(event?: SubmitEvent): void {
     event?.preventDefault();
     const text = talk.draft.trim();
-    if (text === '' || isHeld) return;
+    if (isHeld || (isEmpty && !goesOn)) return;
     talk.draft = '';
     onsay(text);
   }
@@ -38,7 +41,8 @@
     // An input method that is choosing a word uses Enter for itself.
     if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
     event.preventDefault();
-    say();
+    // A key that is held down would ask for line after line.
+    if (!event.repeat) say();
   }
 </script>
 
@@ -53,12 +57,12 @@
     {#if talk.mayStop}
       <button type="button" class="button" onclick={() => talk.stop()}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
     {/if}
-    <button type="submit" class="button primary" disabled={isHeld || talk.draft.trim() === ''}>
-      <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">{talk.whisper === null ? 'Say it' : 'Whisper it'}</span>
+    <button type="submit" class="button primary" disabled={isHeld || (isEmpty && !goesOn)}>
+      <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">{goesOn ? 'Go on' : talk.whisper === null ? 'Say it' : 'Whisper it'}</span>
     </button>
   </div>
   <p class="hint soft">
-    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and said when the server is back.{:else}Enter says it, Shift and Enter begin a new line.{/if}
+    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and said when the server is back.{:else if goesOn}Enter in the empty box lets them go on.{:else}Enter says it, Shift and Enter begin a new line.{/if}
   </p>
 </form>
 

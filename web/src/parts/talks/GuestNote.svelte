@@ -10,7 +10,7 @@
   const FEW = 3;
 
   const left = $derived(me.account?.guest?.linesLeft ?? 0);
-  const latest = $derived(talk.lines.findLast(({ role }) => role === 'user')?.id);
+  const latest = $derived(talk.lines.at(-1)?.id);
 
   // The server counts, over all talks and tabs.
   $effect(() => {

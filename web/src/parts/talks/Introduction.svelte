@@ -3,7 +3,7 @@
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
-  import Line from './Line.svelte';
+  import Greeting from './Greeting.svelte';
   import TalkFace from './TalkFace.svelte';
 
   /** Shown before the first line: who the talk is with and, until the user has spoken, a way to start. */
@@ -15,7 +15,6 @@
   const slugs = $derived('others' in faces ? faces.others.map((member) => member.character) : [character?.slug]);
   const cast = $derived(world ? (casts.of(world.name) ?? []).filter(({ slug }) => slugs.includes(slug)) : []);
   const isForTwo = $derived(slugs.length === 1);
-  const isFresh = $derived(talk.lines.length === 0 && talk.unsent.length === 0);
   const likes = $derived([...new Set(character?.likes ?? cast.flatMap((one) => (isForTwo ? one.likes : one.likes.slice(0, 1))))]);
   const openers = $derived([isForTwo ? 'Hello! How was your day?' : 'Hello, everybody!', ...likes.slice(0, OPENERS_MAX).map((like) => `Tell me about ${like}.`)]);
   const advice = $derived.by(() => {
@@ -36,15 +35,12 @@
     {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
     {#if world?.model === null}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
     {advice}
+    {#if talk.details?.blank}This talk began blank: nothing from other talks is recalled in it.{/if}
   </p>
   {#if world?.model === null}<ConnectButton />{/if}
 </li>
-{#if character?.greeting}
-  <Line by="ai" name={character.name} text={character.greeting}>
-    {#snippet face()}<TalkFace of={faces} size="2.25rem" />{/snippet}
-  </Line>
-{/if}
-{#if isFresh && talk.state !== 'ended'}
+<Greeting {talk} {company} />
+{#if talk.isFresh && talk.state !== 'ended'}
   <li class="openers">
     {#each openers as opener (opener)}<button type="button" class="button small" onclick={() => begin(opener)}>{opener}</button>{/each}
   </li>

@@ -59,6 +59,10 @@
     if (talk?.account === me.account?.id) talk?.save();
   });
   $effect(() => {
+    const path = talk?.moved;
+    if (path) untrack(() => router.go(path + location.hash, { replace: true }));
+  });
+  $effect(() => {
     if (latest === undefined) return;
     const timer = setTimeout(() => void talkList().load(), SETTLE_MS);
     return () => clearTimeout(timer);

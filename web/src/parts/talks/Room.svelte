@@ -1,5 +1,6 @@
 <script lang="ts">
   import Users from '@lucide/svelte/icons/users';
+  import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
   import { names } from '../../lib/format';
   import { me } from '../../lib/me.svelte';
@@ -7,8 +8,8 @@
   import { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
+  import { invitationLinks } from '../../lib/talks/rooms';
   import Sheet from '../Sheet.svelte';
-  import ChatTools from './ChatTools.svelte';
   import CheckInNote from './CheckInNote.svelte';
   import Composer from './Composer.svelte';
   import GuestName from './GuestName.svelte';
@@ -17,6 +18,7 @@
   import RoomHead from './RoomHead.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
   import TableTools from './seats/TableTools.svelte';
+  import TalkTools from './TalkTools.svelte';
 
   interface Props {
     talk: AnyTalk;
@@ -28,7 +30,8 @@
 
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
-  let showsSeats = $state(false);
+  /** Who has just asked for an invitation link gets to see it. */
+  let showsSeats = $state(untrack(() => !isWide.current && talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
@@ -47,7 +50,8 @@
   function say(text: string): void {
     // Don't whisper to anyone who has since lost their seat.
     if (talk.whisper !== null) talk.whisper = whisperedTo.map(({ seat }) => seat);
-    talk.say(text);
+    if (text === '') talk.goOn();
+    else talk.say(text);
     lines?.follow();
   }
 </script>
@@ -55,11 +59,10 @@
 <div class="room" class:seated={table && isWide.current}>
   <section class="talk" aria-labelledby="talk-title">
     <RoomHead {talk} {company}>
-      {#if !(talk instanceof RoomTalk)}
-        <ChatTools {talk} name={company.name} {acquaintance} />
-      {:else if !isWide.current}
+      {#if table && !isWide.current}
         <button type="button" class="button small" aria-label="Seats and invitation" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats</button>
       {/if}
+      <TalkTools {talk} {company} {acquaintance} />
     </RoomHead>
     <Lines bind:this={lines} {talk} {company} onsay={say} />
     {#if talk.state === 'ended'}
@@ -68,6 +71,7 @@
       <Composer {talk} {label} {isHeld} onsay={say}>
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
+        {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before.</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
         {#if acquaintance && !me.isGuest}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
       </Composer>
@@ -100,6 +104,9 @@
     padding: var(--s3) var(--gutter);
     border-top: 1px solid var(--line);
     background: var(--wall-high);
+  }
+  .widened {
+    font-size: var(--text-s);
   }
   aside {
     position: relative;

@@ -1,11 +1,19 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
+  import type { World } from '../../../lib/api/client';
   import { plainly } from '../../../lib/api/plain';
-  import { rooms, type Room } from '../../../lib/talks/rooms';
-  import { worlds } from '../../../lib/worlds.svelte';
+  import type { Likeness } from '../../../lib/talks/rooms';
+  import type { Talk } from '../../../lib/talks/talk.svelte';
   import CharacterPicker from './CharacterPicker.svelte';
 
-  let { room }: { room: Room } = $props();
+  interface Props {
+    talk: Talk;
+    world: World | null | undefined;
+    seated: readonly Likeness[];
+    /** Only one can be chosen. */
+    isSingle?: boolean;
+  }
+  let { talk, world, seated, isSingle = false }: Props = $props();
 
   let opener: HTMLElement | undefined = $state();
   let isOpen = $state(false);
@@ -13,15 +21,13 @@
   let busy = $state(false);
   let failure = $state<string | null>(null);
 
-  const world = $derived(worlds.all?.find(({ name }) => name === room.world));
-
   async function bring(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     busy = true;
     failure = null;
     try {
       for (const key of chosen) {
-        await rooms.addCharacter(room.id, key);
+        await talk.bring(key);
         chosen = chosen.filter((other) => other !== key);
       }
       isOpen = false;
@@ -40,7 +46,7 @@
   </button>
   {#if isOpen}
     <form onsubmit={bring}>
-      <CharacterPicker {world} legend="Whoever comes now knows nothing of what was said." seated={room.members} bind:chosen />
+      <CharacterPicker {world} legend="Whoever comes now knows nothing of what was said." {seated} {isSingle} bind:chosen />
       {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
       <button type="submit" class="button small primary" disabled={busy || chosen.length === 0}>Bring them</button>
     </form>

@@ -3,7 +3,7 @@
   import { plainly } from '../../../lib/api/plain';
   import { plural } from '../../../lib/format';
   import { hasCompanions } from '../../../lib/front';
-  import type { Member } from '../../../lib/talks/rooms';
+  import type { Likeness } from '../../../lib/talks/rooms';
   import { askCandidates, isSame, type Candidate } from '../../../lib/talks/candidates';
   import { to } from '../../../lib/route';
   import MemberFace from '../MemberFace.svelte';
@@ -12,11 +12,13 @@
     world: World;
     legend: string;
     /** Those who have a seat already. */
-    seated?: readonly Member[];
+    seated?: readonly Likeness[];
+    /** Only one can be chosen. */
+    isSingle?: boolean;
     /** Keys of those who are chosen. */
     chosen: readonly string[];
   }
-  let { world, legend, seated = [], chosen = $bindable() }: Props = $props();
+  let { world, legend, seated = [], isSingle = false, chosen = $bindable() }: Props = $props();
 
   /** In a larger cast, the rest are found by name. */
   const SHOWN_MAX = 12;
@@ -45,7 +47,8 @@
   }
 
   function toggle(key: string): void {
-    chosen = chosen.includes(key) ? chosen.filter((other) => other !== key) : [...chosen, key];
+    if (isSingle) chosen = [key];
+    else chosen = chosen.includes(key) ? chosen.filter((other) => other !== key) : [...chosen, key];
   }
 </script>
 
@@ -68,7 +71,7 @@
       {#each shown as who (who.key)}
         {@const { key, name } = who}
         <label class="pick" title={name}>
-          <input type="checkbox" checked={chosen.includes(key)} onchange={() => toggle(key)} />
+          <input type={isSingle ? 'radio' : 'checkbox'} name={id} checked={chosen.includes(key)} onchange={() => toggle(key)} />
           <MemberFace world={world.name} {who} size="3rem" />
           <span class="name two-lines">{name}</span>
         </label>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { World } from '../../../lib/api/client';
   import { plainly } from '../../../lib/api/plain';
+  import { TITLE_CHARS_MAX } from '../../../lib/talks/details';
   import { rooms } from '../../../lib/talks/rooms';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
@@ -10,11 +11,10 @@
   /** The worlds that have rooms. */
   let { worlds, onclose }: { worlds: readonly World[]; onclose: () => void } = $props();
 
-  const TITLE_CHARS_MAX = 80;
-
   let wanted = $state<string | null>(null);
   let characters = $state.raw<readonly string[]>([]);
   let title = $state('');
+  let blank = $state(false);
   let busy = $state(false);
   let failure = $state<string | null>(null);
 
@@ -31,7 +31,7 @@
     if (failure || !world) return;
     busy = true;
     try {
-      const room = await rooms.create({ world: world.name, characters: [...characters], ...(title.trim() ? { title: title.trim() } : {}) });
+      const room = await rooms.create({ world: world.name, characters: [...characters], blank, ...(title.trim() ? { title: title.trim() } : {}) });
       onclose();
       router.go(to.room(room.id));
     } catch (error) {
@@ -59,6 +59,7 @@
       <label class="label" for="room-title">Title, if you like</label>
       <input id="room-title" class="field" dir="auto" maxlength={TITLE_CHARS_MAX} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
     </div>
+    <label class="blank"><input type="checkbox" bind:checked={blank} /> Begin blank: they recall nothing from other talks</label>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : 'Sit down together'}</button>
   </form>
@@ -69,6 +70,14 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s4);
+  }
+  .blank {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    min-height: 2rem;
+    accent-color: var(--action);
+    cursor: pointer;
   }
   .failure {
     color: var(--velvet);

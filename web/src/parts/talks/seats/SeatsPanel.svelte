@@ -5,6 +5,7 @@
   import type { RoomTalk } from '../../../lib/talks/room.svelte';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
+  import { worlds } from '../../../lib/worlds.svelte';
   import Confirm from '../../Confirm.svelte';
   import AcquaintanceSheet from '../AcquaintanceSheet.svelte';
   import BringCharacters from './BringCharacters.svelte';
@@ -67,7 +68,7 @@
       {@render title('Away')}
       <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
     {/if}
-    {#if room.is_owner}<BringCharacters {room} />{/if}
+    {#if room.is_owner}<BringCharacters {talk} world={worlds.all?.find(({ name }) => name === room.world)} seated={room.members} />{/if}
   </section>
   {#if room.joined_in}
     <section>
@@ -86,7 +87,7 @@
   </section>
 </div>
 
-{#if notebook}<AcquaintanceSheet {...notebook} hasCheckIns={false} onclose={() => (notebook = null)} />{/if}
+{#if notebook}<AcquaintanceSheet {...notebook} onclose={() => (notebook = null)} />{/if}
 {#if question}<Confirm {...question} onclose={() => (question = null)} />{/if}
 
 <style>

@@ -1,1 +1,0 @@
-import{Un as e,en as t,nn as n}from"./index-CkJmO5tg.js";var r=n(`<p>The manual comes with Parlor’s source, in the folder <code>docs</code>; begin with <code>README.md</code>.</p> <p>For programs, the <a href="/docs/">API reference</a> lists all that this server answers.</p>`,1);function i(n){var i=r();e(2),t(n,i)}export{i as t};

@@ -1,0 +1,101 @@
+<script lang="ts">
+  import UserPlus from '@lucide/svelte/icons/user-plus';
+  import { plainly } from '../../lib/api/plain';
+  import { to } from '../../lib/route';
+  import { router } from '../../lib/router.svelte';
+  import type { ChatTalk } from '../../lib/talks/chat.svelte';
+  import type { Company } from '../../lib/talks/company';
+  import { talkList } from '../../lib/talks/list.svelte';
+  import { sessions } from '../../lib/talks/sessions';
+  import Confirm from '../Confirm.svelte';
+  import BringCharacters from './seats/BringCharacters.svelte';
+
+  /** What can become of a talk for two: a table for several, a new talk, or nothing. */
+  let { talk, company }: { talk: ChatTalk; company: Company } = $props();
+
+  let isBusy = $state(false);
+  let failure = $state<string | null>(null);
+  let asksFirst = $state(false);
+
+  const { name, world } = $derived(company);
+  /** Null where they are gone. */
+  const character = $derived(talk.state === 'ended' ? null : company.character);
+
+  async function attempt(act: () => Promise<void>): Promise<void> {
+    isBusy = true;
+    failure = null;
+    try {
+      await act();
+    } catch (error) {
+      failure = plainly(error);
+    } finally {
+      isBusy = false;
+    }
+  }
+
+  async function beginBlank(): Promise<void> {
+    const { id, character_id } = await sessions.begin({ character: talk.character, blank: true });
+    router.go(to.chatWith(character_id, id));
+  }
+
+  async function drop(id: string): Promise<void> {
+    await sessions.delete(id);
+    talkList().forget(id);
+    router.go(to.talks(), { replace: true });
+  }
+</script>
+
+{#if character && world?.rooms}
+  <section>
+    <h3>More at the table</h3>
+    <p class="soft">The talk goes on as a table for several. Whoever joins knows nothing of what was said before.</p>
+    <button type="button" class="button small" disabled={isBusy} onclick={() => attempt(() => talk.invite())}><UserPlus size={16} aria-hidden="true" /> Invite a person</button>
+    <!-- The first newcomer makes it a room, and this sheet goes. -->
+    <BringCharacters {talk} {world} seated={[{ name, role: 'ai', character: character.slug }]} isSingle />
+  </section>
+{/if}
+<section>
+  {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
+  {#if character}
+    <div class="row">
+      {#if talk.session !== null}<a class="button" href={to.chatWith(character.id)}>Begin a new talk</a>{/if}
+      <button type="button" class="button" disabled={isBusy} onclick={() => attempt(beginBlank)}>Begin a blank talk</button>
+    </div>
+    <p class="soft">In a blank talk, {name} recalls nothing from your other talks. Nothing is erased.</p>
+  {/if}
+  {#if talk.session !== null}<button type="button" class="button danger" onclick={() => (asksFirst = true)}>Delete this talk</button>{/if}
+</section>
+
+{#if asksFirst && talk.session !== null}
+  {@const { session } = talk}
+  <Confirm title="Delete the talk with {name}?" text="Everything said in it goes, for good. Branches keep their copies." drop={() => drop(session)} onclose={() => (asksFirst = false)} />
+{/if}
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s2);
+    margin-top: var(--s5);
+    padding-top: var(--s4);
+    border-top: 1px solid var(--line);
+  }
+  h3 {
+    font-size: var(--text-m);
+  }
+  p {
+    font-size: var(--text-s);
+  }
+  .button {
+    justify-self: start;
+  }
+  .row {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+  }
+  .danger {
+    color: var(--velvet);
+    border-color: currentColor;
+  }
+</style>

@@ -1,0 +1,51 @@
+<script lang="ts">
+  import { plainly } from '../../lib/api/plain';
+  import { type AnyTalk, type Company, greetingsOf } from '../../lib/talks/company';
+  import Line from './Line.svelte';
+  import TalkFace from './TalkFace.svelte';
+  import Versions from './Versions.svelte';
+
+  /** The words that open a talk. Until something is said, its owner may choose among those of the card. */
+  let { talk, company }: { talk: AnyTalk; company: Company } = $props();
+
+  let isBusy = $state(false);
+
+  const { faces } = $derived(company);
+  const greeter = $derived('others' in faces ? faces.others.find(({ role }) => role === 'ai') : undefined);
+  const text = $derived(talk.details ? talk.details.greeting : company.character?.greeting);
+  const mayChoose = $derived(talk.isOwner && talk.isFresh && talk.state !== 'ended');
+  /** A card without a first message opens with silence, which can be chosen too. */
+  const numbers = $derived(mayChoose ? [...new Set([0, ...greetingsOf(talk, company).map(({ number }) => number)])] : []);
+  const chosen = $derived(Math.max(0, numbers.indexOf(talk.details?.greeting_number ?? 0)));
+
+  async function choose(at: number): Promise<void> {
+    const open = talk;
+    isBusy = true;
+    open.failure = null;
+    try {
+      await open.change({ greeting: numbers[at] ?? 0 });
+    } catch (error) {
+      open.failure = plainly(error);
+    } finally {
+      isBusy = false;
+    }
+  }
+</script>
+
+{#if text}
+  <Line by="ai" name={greeter?.name ?? company.name} isMixed={'others' in faces && faces.others.length > 1} {text}>
+    {#snippet face()}<TalkFace of={greeter ? { ...faces, others: [greeter] } : faces} size="2.25rem" />{/snippet}
+  </Line>
+{/if}
+{#if numbers.length > 1}
+  <li class="soft">Greeting <Versions of="greeting" count={numbers.length} {chosen} isHeld={isBusy} onchoose={choose} /></li>
+{/if}
+
+<style>
+  li {
+    display: flex;
+    align-items: center;
+    margin: calc(-1 * var(--s2)) 0 0 calc(2.25rem + var(--s3));
+    font-size: var(--text-xs);
+  }
+</style>

@@ -1,0 +1,39 @@
+<script lang="ts">
+  import type { Component } from 'svelte';
+
+  interface Props {
+    Icon: Component<{ size: number; 'aria-hidden': 'true' }>;
+    label: string;
+    onclick: () => unknown;
+    isOff?: boolean;
+    /** Only its icon is shown. */
+    isPlain?: boolean;
+  }
+  let { Icon, label, onclick, isOff = false, isPlain = false }: Props = $props();
+</script>
+
+<!-- A button that is disabled would lose the focus while its answer is written. -->
+<button type="button" title={isPlain ? label : undefined} aria-disabled={isOff} onclick={() => isOff || onclick()}>
+  <Icon size={15} aria-hidden="true" /><span class:hidden-text={isPlain}>{label}</span>
+</button>
+
+<style>
+  button {
+    position: relative;
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s1);
+    min-height: 2rem;
+    padding-inline: var(--s2);
+    border-radius: var(--round-s);
+    color: var(--ink);
+  }
+  button:hover {
+    background: color-mix(in srgb, var(--ink) 8%, transparent);
+  }
+  button[aria-disabled='true'] {
+    cursor: not-allowed;
+    opacity: 0.45;
+  }
+</style>

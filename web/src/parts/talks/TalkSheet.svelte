@@ -1,0 +1,72 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { plainly } from '../../lib/api/plain';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { NOTE_CHARS_MAX, TITLE_CHARS_MAX } from '../../lib/talks/details';
+  import { talkList } from '../../lib/talks/list.svelte';
+  import Sheet from '../Sheet.svelte';
+  import ChatChoices from './ChatChoices.svelte';
+
+  /** What the owner chooses for a talk. */
+  let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
+
+  const id = $derived(talk instanceof ChatTalk ? talk.session : talk.id);
+  // The list knows the title that a chat got from its first line.
+  const before = untrack(() => ({ title: talkList().all.find((one) => one.id === id)?.title ?? talk.details?.title ?? '', note: talk.details?.note ?? '' }));
+
+  let title = $state(before.title);
+  let note = $state(before.note);
+  let failure = $state<string | null>(null);
+
+  async function save(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    const wish = { ...(title === before.title ? {} : { title }), ...(note === before.note ? {} : { note }) };
+    try {
+      if (Object.keys(wish).length > 0) await talk.change(wish);
+      if (id !== null && 'title' in wish) talkList().retitle(id, talk.details?.title ?? title);
+      onclose();
+    } catch (error) {
+      failure = plainly(error);
+    }
+  }
+</script>
+
+<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note.'} {onclose}>
+  <form onsubmit={save}>
+    <div>
+      <label class="label" for="talk-about">What is it about?</label>
+      <input id="talk-about" class="field" dir="auto" required={before.title !== ''} maxlength={TITLE_CHARS_MAX} autocomplete="off" bind:value={title} />
+    </div>
+    <div>
+      <label class="label" for="talk-note">Author’s note</label>
+      <textarea id="talk-note" class="field" dir="auto" rows="3" maxlength={NOTE_CHARS_MAX} placeholder="It is raining. Keep the answers short." aria-describedby="talk-note-about" bind:value={note}></textarea>
+      <p id="talk-note-about" class="soft">
+        {company.world?.model === null ? 'It takes a language model to heed it, and there is none here.' : 'They keep it in mind with every line, in this talk alone.'}
+      </p>
+    </div>
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    <button type="submit" class="button">Save</button>
+  </form>
+  {#if talk instanceof ChatTalk}<ChatChoices {talk} {company} />{/if}
+</Sheet>
+
+<style>
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s3);
+  }
+  textarea {
+    padding-block: var(--s2);
+  }
+  p {
+    font-size: var(--text-s);
+  }
+  .button {
+    justify-self: start;
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>

@@ -1,0 +1,33 @@
+<script lang="ts">
+  import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import NotebookPen from '@lucide/svelte/icons/notebook-pen';
+  import { me } from '../../lib/me.svelte';
+  import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import AcquaintanceSheet from './AcquaintanceSheet.svelte';
+  import TalkSheet from './TalkSheet.svelte';
+
+  /** `acquaintance` is null at a table, where each seat has its own notebook. */
+  let { talk, company, acquaintance }: { talk: AnyTalk; company: Company; acquaintance: Acquaintance | null } = $props();
+
+  let opened = $state<'acquaintance' | 'talk' | null>(null);
+  const onclose = (): null => (opened = null);
+  const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
+</script>
+
+{#if acquaintance}
+  <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={() => (opened = 'acquaintance')}>
+    <NotebookPen size={20} aria-hidden="true" />
+  </button>
+{/if}
+{#if talk.isOwner}
+  <button type="button" class="icon-button" aria-label="This talk: title, note and more" title="Title, note and more" onclick={() => (opened = 'talk')}>
+    <Ellipsis size={20} aria-hidden="true" />
+  </button>
+{/if}
+
+{#if opened === 'acquaintance' && acquaintance}
+  <AcquaintanceSheet {acquaintance} name={company.name} {onclose} />
+{:else if opened === 'talk'}
+  <TalkSheet {talk} {company} {onclose} />
+{/if}

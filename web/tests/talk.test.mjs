@@ -1,0 +1,189 @@
+// The same deeds in a chat and at a table, and how the one becomes the other.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { after, before, test } from 'node:test';
+import { answered, box, doWithLast, lines, newcomer, press, say, sitDown, yourTalks } from './guest.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until } from './support.mjs';
+
+const DESK = { reducedMotion: 'reduce' };
+const PHONE = { ...DESK, viewport: { width: 390, height: 844 } };
+
+/** What the model was asked for its answers. Each has its own number. */
+const prompts = [];
+const model = createServer(async (request, response) => {
+  if (request.method !== 'POST') return response.writeHead(404).end();
+  prompts.push(await text(request));
+  const choice = { delta: { content: `Reply ${prompts.length}.` }, finish_reason: 'stop' };
+  response.writeHead(200, { 'content-type': 'text/event-stream' });
+  response.end(`data: ${JSON.stringify({ choices: [choice] })}\n\ndata: [DONE]\n\n`);
+});
+let server;
+let browser;
+before(async () => {
+  await once(model.listen(0, '127.0.0.1'), 'listening');
+  const llm = ['--llm', `openai:test@http://127.0.0.1:${model.address().port}/v1`];
+  [server, browser] = await Promise.all([Server.start(['companions', 'friends'], llm, QUIET), openBrowser()]);
+});
+after(async () => {
+  await browser?.close();
+  await server?.end();
+  model.closeAllConnections();
+  model.close();
+});
+
+const log = (page) => page.getByRole('log');
+const openSheet = (page) => page.getByRole('button', { name: /^This talk/ }).click();
+const idOf = (page) => page.url().split('/').at(-1);
+const NEWCOMER_KNOWS_NOTHING = /table for several now.*knows nothing of what was said before/;
+
+/** A page of somebody who has made Orla, whose card has two greetings. */
+async function withOrla(options) {
+  const page = await newcomer(browser, server, options);
+  const data = { name: 'Orla', system_prompt: 'An innkeeper.', greeting: 'You are late.', card: { alternate_greetings: ['We are closed.'] } };
+  const made = await page.request.post(`${server.url}/api/characters`, { data, headers: { origin: server.url } });
+  assert.equal(made.status(), 201, await made.text());
+  await page.reload();
+  return page;
+}
+
+const BLANK_TALKS = {
+  async chat(page) {
+    await sitDown(page, 'Orla');
+    await openSheet(page);
+    await press(page, 'Begin a blank talk');
+  },
+  async room(page) {
+    await press(page, 'A table for several');
+    await page.getByRole('checkbox', { name: /Orla/ }).check();
+    await page.getByRole('checkbox', { name: /^Begin blank/ }).check();
+    assert.deepEqual(await faultsOf(page, 'talk-new-table'), []);
+    await press(page, 'Sit down together');
+  },
+};
+
+for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
+  test(`a ${kind} begins blank with a chosen greeting, takes a title and a note, goes on and is continued`, async () => {
+    const page = await withOrla(options);
+    await BLANK_TALKS[kind](page);
+    await log(page).getByText('This talk began blank').waitFor();
+    await log(page).getByText('You are late.').waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Say it' }).isDisabled(), true);
+    await press(page, 'The next greeting');
+    await log(page).getByText('We are closed.').waitFor();
+    assert.deepEqual(await faultsOf(page, `talk-greeting-${kind}`), []);
+
+    await openSheet(page);
+    await page.getByLabel('What is it about?').fill('At the inn');
+    await page.getByLabel('Author’s note').fill('It is snowing.');
+    assert.deepEqual(await faultsOf(page, `talk-sheet-${kind}`), []);
+    await press(page, 'Save');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await say(page, 'Good evening.');
+    await answered(page, 1);
+    assert.match(prompts.findLast((prompt) => prompt.includes('Good evening.')), /^(?=.*We are closed)(?=.*It is snowing)/s);
+    assert.equal(await page.getByRole('button', { name: 'The next greeting' }).count(), 0);
+
+    await press(page, 'Go on');
+    await answered(page, 2);
+    await page.getByRole('button', { name: 'Go on' }).waitFor();
+    await say(page, '');
+    await answered(page, 3);
+    await doWithLast(page, 'Continue');
+    await until('a longer line', async () => /^Reply \d+\. Reply \d+\.$/.test((await lines(page)).at(-1)?.[1]));
+    assert.deepEqual((await lines(page)).map(([role]) => role), ['user', 'ai', 'ai', 'ai']);
+    assert.deepEqual(await faultsOf(page, `talk-going-on-${kind}`), []);
+
+    await page.reload();
+    await log(page).getByText('We are closed.').waitFor();
+    await openSheet(page);
+    assert.equal(await page.getByLabel('What is it about?').inputValue(), 'At the inn');
+    assert.equal(await page.getByLabel('Author’s note').inputValue(), 'It is snowing.');
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  });
+}
+
+test('a greeting that is chosen before there is a talk opens it', async () => {
+  const page = await withOrla(PHONE);
+  await sitDown(page, 'Orla');
+  await press(page, 'The next greeting');
+  await log(page).getByText('We are closed.').waitFor();
+  await say(page, 'Only a glass of water.');
+  await answered(page, 1);
+  await page.reload();
+  await answered(page, 1);
+  await log(page).getByText('We are closed.').waitFor();
+  await page.context().close();
+});
+
+test('a chat with Rachel becomes a room by an invitation, and the newcomer reads nothing of it', async () => {
+  const ann = await newcomer(browser, server, PHONE);
+  await ann.goto(`${server.url}/worlds/friends/people/rachel`);
+  await press(ann, 'Talk with them');
+  await say(ann, 'I keep a newt.');
+  await answered(ann, 1);
+  assert.match(ann.url(), /\/chat\//);
+  const [chat, id] = [ann.url(), idOf(ann)];
+  await box(ann).fill('Not yet said');
+  await openSheet(ann);
+  assert.deepEqual(await faultsOf(ann, 'talk-invite'), []);
+  await press(ann, 'Invite a person');
+  const link = await ann.getByLabel('Invitation link').inputValue();
+  assert.equal(ann.url(), `${server.url}/rooms/${id}`);
+  await press(ann, 'Close');
+  await ann.getByText(NEWCOMER_KNOWS_NOTHING).waitFor();
+  assert.equal(await box(ann).inputValue(), 'Not yet said');
+  assert.deepEqual(await faultsOf(ann, 'talk-widened-phone'), []);
+
+  const bob = await newcomer(browser, server, DESK);
+  await bob.goto(link);
+  await bob.getByText('At the table with').waitFor();
+  await say(ann, 'Welcome, you.');
+  await log(bob).getByText('Welcome, you.').waitFor();
+  assert.equal(await bob.getByText('newt').count(), 0);
+  assert.equal(await bob.getByRole('button', { name: /^This talk/ }).count(), 0);
+
+  await ann.goto(chat);
+  await ann.waitForURL(`**/rooms/${id}`);
+  await log(ann).getByText('I keep a newt.').waitFor();
+  assert.deepEqual([...ann.faults, ...bob.faults], []);
+  await Promise.all([ann, bob].map((page) => page.context().close()));
+});
+
+test('a chat becomes a room by a second character, in every tab, and a seat’s notebook has check-ins', async () => {
+  const page = await newcomer(browser, server, DESK);
+  await page.goto(`${server.url}/talks?world=friends&with=rachel`);
+  await press(page, 'Talk with Rachel');
+  await say(page, 'Where is Ross?');
+  await answered(page, 1);
+  await yourTalks(page).getByText('Where is Ross?').waitFor();
+  const id = idOf(page);
+  const other = await page.context().newPage();
+  await other.goto(page.url());
+  await other.getByText('Rachel is at the table').waitFor();
+  await openSheet(page);
+  await press(page, 'Bring a character');
+  await page.getByRole('radio', { name: /Ross/ }).check();
+  assert.deepEqual(await faultsOf(page, 'talk-bring'), []);
+  await press(page, 'Bring them');
+  await page.getByText(NEWCOMER_KNOWS_NOTHING).waitFor();
+  await page.getByRole('list', { name: 'At the table' }).getByText('Ross', { exact: true }).waitFor();
+  await other.waitForURL(`**/rooms/${id}`);
+  await until('one talk in the list', async () => (await yourTalks(page).locator(`a[href$="${id}"]`).evaluateAll((all) => all.map((a) => a.pathname))).join() === `/rooms/${id}`);
+  assert.deepEqual(await faultsOf(page, 'talk-widened-desk'), []);
+
+  await press(page, 'What Ross remembers');
+  await page.getByLabel('About what').fill('Ask about fossils');
+  await press(page, 'Allow it');
+  await page.getByText('Their line will come').waitFor();
+  await page.reload();
+  await press(page, 'What Ross remembers');
+  assert.equal(await page.getByLabel('About what').inputValue(), 'Ask about fossils');
+  assert.deepEqual(await faultsOf(page, 'talk-check-in'), []);
+  await press(page, 'End it');
+  await page.getByText('Ross waits for you').waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
