@@ -25,6 +25,7 @@ mod commands;
 mod companions;
 mod connecting;
 mod copies;
+mod deeds;
 mod deploy;
 mod docs;
 mod doctor;
