@@ -11,6 +11,7 @@
 pub mod account;
 pub mod branch;
 pub mod card;
+mod chat_task;
 pub mod check_in;
 pub mod client;
 pub mod clock;
@@ -41,6 +42,7 @@ pub mod session;
 pub mod shown_help;
 pub mod spelling;
 pub mod talk;
+mod talk_options;
 pub mod text;
 mod token_count;
 mod token_price;
@@ -51,6 +53,7 @@ pub mod words;
 pub mod world;
 
 pub use account::{Account, AccountRole, Username};
+pub use chat_task::ChatTask;
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use companion::{
     Activity, Companion, Difficulty, Household, Mood, NewCompanion, PastTalk, Tie,
@@ -65,7 +68,7 @@ pub use envelope::{Envelope, EnvelopeError, EventBody, Opening, Redelivery};
 pub use id::{AccountId, ConversationId, EventId, MessageId, RunId};
 pub use latency::LatencyBreakdown;
 pub use name::{InvalidSlug, Name, Slug};
-pub use prompt::{ChatPrompt, ChatTask, Prompt, PromptLine, Purpose, Quote, Recollection};
+pub use prompt::{ChatPrompt, Prompt, PromptLine, Purpose, Quote, Recollection};
 pub use sampling::Sampling;
 pub use session::{
     AnswerState, AnswerTask, LineChanges, LineEdit, Session, SessionEvent, SessionLine,

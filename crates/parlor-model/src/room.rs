@@ -8,15 +8,15 @@ mod former;
 mod merge;
 mod options;
 
+pub use crate::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
 pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
 pub use merge::SeatMerge;
-pub use options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
 
 use crate::branch::TalkLineage;
+use crate::chat_task::ChatTask;
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
-use crate::prompt::ChatTask;
 use crate::session::{LineChanges, LineEdit};
 use crate::world::World;
 use chrono::{DateTime, Utc};

@@ -30,6 +30,7 @@ pub mod talk;
 pub mod time_lapse;
 pub mod traffic;
 pub mod travel;
+mod turn;
 pub mod worker;
 
 pub use bots::api::{BotApiRole, BotService};

@@ -57,7 +57,7 @@ impl CloseReason {
     );
     const IDLE: Self = Self(4408, "the connection was idle for too long");
     pub(crate) const SLOW: Self = Self(4409, "frames were read too slowly: reconnect with 'after'");
-    pub(crate) const GONE: Self = Self(4410, "the session was deleted");
+    pub(crate) const GONE: Self = Self(4410, "the session was deleted, or has become a room");
     pub(crate) const FULL: Self = Self(4429, "too many connections");
 
     /// The close reason for a port error that kept somebody from connecting.

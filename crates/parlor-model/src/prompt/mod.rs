@@ -5,6 +5,7 @@ mod card;
 pub use card::lore_for;
 
 use crate::card::lore::Lore;
+use crate::chat_task::ChatTask;
 use crate::client::{ClientParts, ReplyForm};
 use crate::conversation::MessageKind;
 use crate::crisis::{Crisis, CrisisHelp, Tact};
@@ -70,25 +71,6 @@ pub struct PromptLine {
 pub struct Recollection {
     pub line: PromptLine,
     pub at: DateTime<Utc>,
-}
-
-/// What a character should write to a person.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ChatTask {
-    /// The next line.
-    #[default]
-    Answer,
-    /// A continuation of its latest line.
-    Continue,
-    /// An unprompted line, for the reason that the person gave.
-    CheckIn(String),
-}
-
-impl ChatTask {
-    pub fn is_answer(&self) -> bool {
-        *self == Self::Answer
-    }
 }
 
 /// The extra parts of a prompt for a line addressed to a person.

@@ -9,7 +9,7 @@ use crate::branch::TalkLineage;
 use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::name::Slug;
-use crate::room::TalkOptions;
+use crate::talk_options::TalkOptions;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;

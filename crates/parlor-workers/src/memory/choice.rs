@@ -1,7 +1,7 @@
 //! Which of the lines that a character may recall come to its mind.
 
-use super::past_line::PastLine;
-use crate::talk::answer::TurnContext;
+use super::remembered_line::RememberedLine;
+use crate::turn::TurnContext;
 use parlor_model::past_talks::{KnownWords, PastTalks};
 use parlor_model::room::RoomLine;
 use parlor_model::{ChatTask, Name, Recollection, SpeakerRole};
@@ -12,7 +12,7 @@ const GOSSIP_MAX: usize = 2;
 
 /// What brings lines to mind.
 #[derive(Default)]
-pub(super) struct Cue {
+pub(super) struct RecallCue {
     said: String,
     /// The person addressed.
     person: Option<Uuid>,
@@ -23,12 +23,12 @@ pub(super) struct Cue {
 /// Each list is best first.
 pub(super) struct RecalledLines {
     /// Those relevant to what was said, and gossip.
-    pub(super) relevant: Vec<PastLine>,
+    pub(super) relevant: Vec<RememberedLine>,
     /// What the person addressed has said about themselves.
     pub(super) disclosures: Vec<Recollection>,
 }
 
-impl Cue {
+impl RecallCue {
     /// The reason for writing first, or else the last lines that somebody else has said in a row.
     pub(super) fn of(context: &TurnContext<'_>, lines: &[RoomLine]) -> Self {
         let runs = lines.chunk_by(|one, next| one.seat == next.seat);
@@ -53,7 +53,11 @@ impl Cue {
     }
 }
 
-pub(super) fn choose(known: &KnownWords, mut lines: Vec<PastLine>, cue: &Cue) -> RecalledLines {
+pub(super) fn choose(
+    known: &KnownWords,
+    mut lines: Vec<RememberedLine>,
+    cue: &RecallCue,
+) -> RecalledLines {
     lines.sort_by_key(|past| past.line.at);
     let names: Vec<_> = cue.names.iter().map(Name::as_str).collect();
     let talks = PastTalks::with(known, lines.iter().map(|past| &past.line));
@@ -73,6 +77,6 @@ pub(super) fn choose(known: &KnownWords, mut lines: Vec<PastLine>, cue: &Cue) ->
     let disclosures = disclosures.filter_map(with_speaker);
     RecalledLines {
         relevant: chosen.into_iter().cloned().collect(),
-        disclosures: disclosures.map(PastLine::recollection).collect(),
+        disclosures: disclosures.map(RememberedLine::recollection).collect(),
     }
 }

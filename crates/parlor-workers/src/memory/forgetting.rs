@@ -1,7 +1,7 @@
 //! What people have had a character forget: their own lines, the answers to them, and gossip about them. It goes by
 //! the person and the time of a line, so it holds for copies in branches too.
 
-use crate::talk::answer::TurnContext;
+use crate::turn::TurnContext;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;

@@ -6,17 +6,17 @@
 
 mod choice;
 mod forgetting;
-mod past_line;
+mod remembered_line;
 mod search;
 mod summary;
 
 pub(crate) use self::forgetting::Forgetting;
 pub(crate) use self::summary::DueSummary;
 
-use self::choice::{Cue, choose};
-use self::past_line::PastLine;
-use self::search::TalkSearch;
-use crate::talk::answer::{TalkHistory, TurnContext};
+use self::choice::{RecallCue, choose};
+use self::remembered_line::RememberedLine;
+use self::search::MemorySearch;
+use crate::turn::{TalkHistory, TurnContext};
 use parking_lot::Mutex;
 use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::past_talks::KnownWords;
@@ -57,15 +57,15 @@ impl TalkMemory {
         let in_sight = &history.lines[unseen.min(history.lines.len())..];
         let first_in_sight = in_sight.iter().map(|line| line.order).min().unwrap_or(0);
         let in_sight: HashSet<_> = in_sight.iter().map(|line| line.id).collect();
-        let cue = Cue::of(context, &history.lines);
-        let mut lines = PastLine::of_history(context, history);
+        let cue = RecallCue::of(context, &history.lines);
+        let mut lines = RememberedLine::of_history(context, history);
         let is_lasting = world.memory.people == PeopleMemory::Always;
         let asker = context.account_at(context.turn.asker);
         let mut due = None;
         if let Some(asker) = asker.filter(|_| is_lasting && !context.room.state.options.is_blank) {
             let of = context.acquaintance(asker);
             let mut memory = self.store.memory(&of).await?;
-            let search = TalkSearch::for_turn(&of, context, memory.since);
+            let search = MemorySearch::for_turn(&of, context, memory.since);
             if search.has_chats() {
                 self.pin(world, context, &of, first_in_sight, &mut memory)
                     .await?;
@@ -99,12 +99,12 @@ impl TalkMemory {
         of: &Acquaintance,
     ) -> PortResult<Vec<String>> {
         let since = self.store.memory(of).await?.since;
-        let search = TalkSearch::for_notebook(of, &world, since);
+        let search = MemorySearch::for_notebook(of, &world, since);
         let mut lines = search.beside(&*self.store, Vec::new()).await?.lines;
-        let cue = Cue::of_notebook(of.owner);
+        let cue = RecallCue::of_notebook(of.owner);
         let known = self.known_words.clone();
         off_thread(move || {
-            retain_recallable(&world.crisis_phrases, &mut lines, PastLine::in_talk);
+            retain_recallable(&world.crisis_phrases, &mut lines, RememberedLine::in_talk);
             let told = choose(&known, lines, &cue).disclosures.into_iter();
             told.map(|told| told.line.text).collect()
         })
@@ -115,9 +115,9 @@ impl TalkMemory {
         &self,
         world: &World,
         context: &TurnContext<'_>,
-        mut lines: Vec<PastLine>,
+        mut lines: Vec<RememberedLine>,
         in_sight: HashSet<MessageId>,
-        cue: Cue,
+        cue: RecallCue,
         prompt: &mut Prompt,
     ) -> PortResult<()> {
         let people = lines.iter().filter_map(|past| past.line.account).collect();
@@ -126,7 +126,7 @@ impl TalkMemory {
         let phrases = world.crisis_phrases.clone();
         let known = self.known_words.clone();
         let recalled = off_thread(move || {
-            retain_recallable(&phrases, &mut lines, PastLine::in_talk);
+            retain_recallable(&phrases, &mut lines, RememberedLine::in_talk);
             lines.retain(|past| !in_sight.contains(&past.line.id));
             choose(&known, lines, &cue)
         });
@@ -147,7 +147,7 @@ impl TalkMemory {
         &self,
         world: &World,
         forgetting: &Forgetting,
-        past: &PastLine,
+        past: &RememberedLine,
     ) -> PortResult<bool> {
         let mut next = past.line.passes_on;
         for _ in 0..GOSSIP_LINES_MAX {

@@ -1,12 +1,12 @@
 //! A line that a character heard, in any talk.
 
-use crate::talk::answer::{TalkHistory, TurnContext};
+use crate::turn::{TalkHistory, TurnContext};
 use parlor_model::recallable::LineInTalk;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, MessageKind, Name, PromptLine, Recollection};
 
 #[derive(Clone)]
-pub(super) struct PastLine {
+pub(super) struct RememberedLine {
     pub(super) talk: ConversationId,
     pub(super) from: Name,
     /// True if the character said it.
@@ -16,7 +16,7 @@ pub(super) struct PastLine {
     pub(super) line: RoomLine,
 }
 
-impl PastLine {
+impl RememberedLine {
     pub(super) fn of(room: &Room, line: RoomLine, listener: SeatNumber) -> Self {
         Self {
             talk: room.id,

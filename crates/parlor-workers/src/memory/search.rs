@@ -4,8 +4,8 @@
 //! - Another line is found if every person who listens has heard it, and gossip if its subject listens and no other.
 //! - A branch, the talk that it comes from and the other branches of that talk know nothing of each other.
 
-use super::past_line::PastLine;
-use crate::talk::answer::TurnContext;
+use super::remembered_line::RememberedLine;
+use crate::turn::TurnContext;
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::nameless::NAMELESS;
@@ -27,7 +27,7 @@ const ROOM_LINES_MAX: u32 = 500;
 /// Bytes of text read from all rooms. They share it evenly, so that a flood in one crowds out no other.
 const ROOM_BYTES_MAX: u32 = 2 << 20;
 
-pub(super) struct TalkSearch<'a> {
+pub(super) struct MemorySearch<'a> {
     of: &'a Acquaintance,
     /// The turn that it is for; `None` for the person's notebook.
     turn: Option<&'a TurnContext<'a>>,
@@ -43,7 +43,7 @@ pub(super) struct TalkSearch<'a> {
 
 pub(super) struct FoundLines {
     /// Oldest first for each talk.
-    pub(super) lines: Vec<PastLine>,
+    pub(super) lines: Vec<RememberedLine>,
     /// When the first line was said that a related talk has, and this one has not.
     pub(super) branched_off_at: Option<DateTime<Utc>>,
 }
@@ -51,11 +51,11 @@ pub(super) struct FoundLines {
 /// The lines of other talks, and the talks that each of those descends from.
 #[derive(Default)]
 struct OtherTalks {
-    lines: Vec<PastLine>,
+    lines: Vec<RememberedLine>,
     ancestors: HashMap<ConversationId, Vec<ConversationId>>,
 }
 
-impl<'a> TalkSearch<'a> {
+impl<'a> MemorySearch<'a> {
     pub(super) fn for_turn(
         of: &'a Acquaintance,
         context: &'a TurnContext<'a>,
@@ -96,7 +96,7 @@ impl<'a> TalkSearch<'a> {
     pub(super) async fn beside(
         &self,
         store: &dyn Store,
-        mut own: Vec<PastLine>,
+        mut own: Vec<RememberedLine>,
     ) -> PortResult<FoundLines> {
         let mut others = OtherTalks::default();
         if self.has_chats() {
@@ -127,8 +127,8 @@ impl<'a> TalkSearch<'a> {
         store: &dyn Store,
         first: u32,
         others: &mut OtherTalks,
-    ) -> PortResult<Vec<PastLine>> {
-        let past = store.past_lines(self.of, self.forgotten_until, LINES_MAX, PAST_BYTES_MAX);
+    ) -> PortResult<Vec<RememberedLine>> {
+        let past = store.remembered_lines(self.of, self.forgotten_until, LINES_MAX, PAST_BYTES_MAX);
         let past = past.await?;
         let here = self.turn.map(|context| context.room);
         let is_here = |talk| here.is_some_and(|room| room.id == talk);
@@ -151,7 +151,7 @@ impl<'a> TalkSearch<'a> {
             let Some(ancestors) = ancestors.filter(|_| self.is_known(&line)) else {
                 continue;
             };
-            let past = PastLine {
+            let past = RememberedLine {
                 talk,
                 from: self.name_in_chat(line.role),
                 is_own: line.role == SpeakerRole::Ai,
@@ -196,7 +196,7 @@ impl<'a> TalkSearch<'a> {
             let lines = store.heard_lines(&filter).await?.into_iter();
             let known = lines
                 .filter(|line| self.is_known(line) && (self.is_alone || !is_confided(&room, line)));
-            let past = known.map(|line| PastLine::of(&room, line, filter.character));
+            let past = known.map(|line| RememberedLine::of(&room, line, filter.character));
             others.lines.extend(past);
             others.ancestors.insert(id, room.state.branched_from);
         }
@@ -236,7 +236,7 @@ fn is_confided(room: &Room, line: &RoomLine) -> bool {
 
 impl OtherTalks {
     /// Drops the talks that are related to `room`. Returns when the first of their lines was said that it lacks.
-    fn drop_related(&mut self, room: &Room, own: &[PastLine]) -> Option<DateTime<Utc>> {
+    fn drop_related(&mut self, room: &Room, own: &[RememberedLine]) -> Option<DateTime<Utc>> {
         let is_family = |talk| talk == room.id || room.state.branched_from.contains(&talk);
         let lineages = self.ancestors.iter();
         let related = lineages.filter(|(talk, ancestors)| {
@@ -244,7 +244,7 @@ impl OtherTalks {
         });
         let mut related: HashSet<_> = related.map(|(talk, _)| *talk).collect();
         // Earlier releases stored branches without their ancestors. A copy has the id and the time of its line.
-        let key = |past: &PastLine| (past.line.id, past.line.at);
+        let key = |past: &RememberedLine| (past.line.id, past.line.at);
         let own: HashSet<_> = own.iter().map(key).collect();
         let copies = self.lines.iter().filter(|past| own.contains(&key(past)));
         let copies = copies.filter(|past| past.line.role == SpeakerRole::User);

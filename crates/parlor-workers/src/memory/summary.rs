@@ -1,10 +1,10 @@
 //! A model's summary of what a person and a character have said to each other, in chats and rooms. It is used and
 //! renewed only while the two are alone, and leaves out branches.
 
-use super::past_line::PastLine;
+use super::remembered_line::RememberedLine;
 use super::{TalkMemory, off_thread};
 use crate::step::WorldRuntime;
-use crate::talk::answer::{TurnContext, chat_model};
+use crate::turn::{TurnContext, chat_model};
 use chrono::{DateTime, Utc};
 use parlor_model::recallable::{is_recallable, retain_recallable};
 use parlor_model::{Prompt, SpeakerRole, World};
@@ -74,7 +74,7 @@ pub(crate) struct DueSummary {
     of: Acquaintance,
     memory: PersonMemory,
     /// The lines that it lacks, among those before them, which decide whether they may be recalled.
-    lines: Vec<PastLine>,
+    lines: Vec<RememberedLine>,
     /// When the latest of them was said.
     through: DateTime<Utc>,
 }
@@ -86,7 +86,7 @@ impl DueSummary {
         context: &TurnContext<'_>,
         of: &Acquaintance,
         memory: &PersonMemory,
-        lines: &[PastLine],
+        lines: &[RememberedLine],
     ) -> Option<Self> {
         // A branch doesn't see all that the summary is made of.
         if !context.room.state.branched_from.is_empty() {
@@ -151,7 +151,7 @@ impl DueSummary {
 }
 
 /// Only the person's lines and the character's answers to them count: no other can be taken back by the person.
-fn is_lacking(past: &PastLine, of: &Acquaintance, memory: &PersonMemory) -> bool {
+fn is_lacking(past: &RememberedLine, of: &Acquaintance, memory: &PersonMemory) -> bool {
     let line = &past.line;
     let is_between_them = line.account == Some(of.owner)
         && line.passes_on.is_none()

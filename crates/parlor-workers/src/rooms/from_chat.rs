@@ -1,8 +1,8 @@
 //! A chat becomes a room with the same id, lines and orders. Those who come later are in no audience of its lines.
 
 use super::{RoomHost, full, rules};
-use crate::talk::guests;
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::guests;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, RoomCharacter, RoomLine};

@@ -3,7 +3,7 @@
 use crate::chat::limits::HISTORY_BYTES_MAX;
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
-use crate::talk::answer::{TalkHistory, TurnContext, chat_model};
+use crate::turn::{TalkHistory, TurnContext, chat_model};
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;

@@ -8,7 +8,8 @@ use crate::chat::parts::ChatParts;
 use crate::step::spans::StepSpans;
 use crate::step::speak::SPEECHLESS;
 use crate::step::{PreparedStep, unknown_character};
-use crate::talk::answer::{Answerer, chat_model};
+use crate::talk::answer::Answerer;
+use crate::turn::chat_model;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, Envelope, EventBody, EventId, MessageId, OutboxRow, SessionEvent, Slug, World,

@@ -2,7 +2,7 @@
 
 use crate::chat::limits::HISTORY_BYTES_MAX;
 use crate::chat::parts::ChatParts;
-use crate::talk::answer::TalkHistory;
+use crate::turn::TalkHistory;
 use parlor_model::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, MessageId, Session, SessionEvent, SessionLine, SpeakerRole, World,

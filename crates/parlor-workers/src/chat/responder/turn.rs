@@ -1,7 +1,7 @@
 //! An event on the bus as a turn in a talk with two seats.
 
 use super::history::SessionHistory;
-use crate::talk::answer::TurnContext;
+use crate::turn::TurnContext;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions};

@@ -13,13 +13,13 @@ mod prepared;
 mod treatments;
 mod turn;
 
-pub(crate) use self::heard::{HeardLine, HeardTalk};
-pub(crate) use self::prepared::{PreparedAnswer, chat_model};
-pub(crate) use self::turn::{TalkHistory, TurnContext};
+pub(crate) use self::heard::{HeardTalk, WitnessedLine};
+pub(crate) use self::prepared::PreparedAnswer;
 
 use self::treatments::Treatments;
 use crate::memory::TalkMemory;
 use crate::step::{StepRunner, WorldRuntime};
+use crate::turn::{TalkHistory, TurnContext, chat_model};
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;

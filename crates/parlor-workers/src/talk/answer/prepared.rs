@@ -4,9 +4,9 @@ use super::pieces::show_gathered;
 use crate::memory::DueSummary;
 use crate::step::WorldRuntime;
 use crate::step::speak::unknown_dialect;
-use parlor_model::{Character, Prompt};
+use parlor_model::Prompt;
 use parlor_ports::completion::CompletionError;
-use parlor_ports::dialect::{ChatModel, Utterance};
+use parlor_ports::dialect::Utterance;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
@@ -66,12 +66,4 @@ impl PreparedAnswer {
         }
         Ok(said)
     }
-}
-
-/// The language model that speaks for a character, if one does.
-pub(crate) fn chat_model<'a>(
-    runtime: &'a WorldRuntime,
-    me: &Character,
-) -> Option<&'a dyn ChatModel> {
-    runtime.dialects.get(&me.dialect)?.chat_model(me)
 }

@@ -1,0 +1,80 @@
+//! A turn that is about to be taken in a stored talk: who speaks, who listens, and from which lines.
+
+use crate::step::WorldRuntime;
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::{Character, Name, World};
+use parlor_ports::dialect::ChatModel;
+use parlor_ports::memories::Acquaintance;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of a world's characters have their names guarded in a talk that they are not in.
+const GUARDED_CAST_MAX: usize = 200;
+
+pub(crate) struct TurnContext<'a> {
+    pub(crate) room: &'a Room,
+    pub(crate) turn: &'a RoomTurn,
+    pub(crate) speaker: &'a RoomMember,
+    pub(crate) me: Arc<Character>,
+    /// Who will hear it, and the speaker.
+    pub(crate) audience: Vec<SeatNumber>,
+}
+
+/// The lines of its own talk that a character answers from. None is deleted.
+pub(crate) struct TalkHistory {
+    /// The latest lines, oldest first, and then the one to answer or continue.
+    pub(crate) lines: Vec<RoomLine>,
+    /// What else was read, oldest first: older lines, and gossip about those who listen.
+    pub(crate) others: Vec<RoomLine>,
+    /// True if `lines` begin where the talk does, after its greeting.
+    pub(crate) is_whole: bool,
+}
+
+impl TurnContext<'_> {
+    /// The account of the person in a seat.
+    pub(crate) fn account_at(&self, seat: SeatNumber) -> Option<Uuid> {
+        self.room.member(seat)?.account
+    }
+
+    /// The accounts of the people who will hear it.
+    pub(crate) fn listeners(&self) -> Vec<Uuid> {
+        let seats = self.audience.iter();
+        seats.filter_map(|seat| self.account_at(*seat)).collect()
+    }
+
+    /// The person addressed, if nobody else will hear it: no other person, and no other character.
+    pub(crate) fn confidant(&self) -> Option<Uuid> {
+        let two = [self.turn.speaker, self.turn.to];
+        let is_alone = self.audience.iter().all(|seat| two.contains(seat));
+        self.account_at(self.turn.to).filter(|_| is_alone)
+    }
+
+    /// The speaker's acquaintance with a person.
+    pub(crate) fn acquaintance(&self, person: Uuid) -> Acquaintance {
+        Acquaintance {
+            owner: person,
+            world: self.room.world.clone(),
+            character: self.me.slug.clone(),
+        }
+    }
+
+    /// False for deleted lines, and for lines heard by an earlier character with the same slug.
+    pub(crate) fn is_own_memory(&self, line: &RoomLine) -> bool {
+        !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
+    }
+
+    /// Those whom a line in this talk could pretend to come from, whether or not they are there.
+    pub(crate) fn guarded_names(&self, world: &World) -> Vec<Name> {
+        let members = self.room.members.iter().map(|member| &member.name);
+        let cast = world.public_cast().take(GUARDED_CAST_MAX);
+        members.chain(cast.map(|me| &me.name)).cloned().collect()
+    }
+}
+
+/// The language model that speaks for a character, if one does.
+pub(crate) fn chat_model<'a>(
+    runtime: &'a WorldRuntime,
+    me: &Character,
+) -> Option<&'a dyn ChatModel> {
+    runtime.dialects.get(&me.dialect)?.chat_model(me)
+}
