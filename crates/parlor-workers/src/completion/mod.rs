@@ -8,7 +8,7 @@
 mod client_answer;
 
 use crate::step::StepRunner;
-use crate::talk::answer::{Answerer, HeardTalk, PreparedAnswer, WitnessedLine};
+use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
 use async_trait::async_trait;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
@@ -108,7 +108,7 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
     let speakers = speakers(request, me, person);
     let heard = |line: &'a HistoryLine| {
         let is_own = line.by == HistorySpeaker::Character;
-        WitnessedLine {
+        AudibleLine {
             from: match &line.by {
                 HistorySpeaker::Character => me.name.clone(),
                 HistorySpeaker::Person(Some(name)) => speakers[name.as_str()].clone(),

@@ -1,6 +1,6 @@
 //! The care that a character takes, going by the lines that it heard.
 
-use super::heard::{HeardTalk, WitnessedLine};
+use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::room::SeatNumber;
 use parlor_model::{Crisis, Tact, World};
@@ -44,7 +44,7 @@ impl HeardTalk<'_> {
 /// What a person said and what was said to them, newest first, each line flagged if it is theirs.
 fn talk_with<'a>(
     seat: SeatNumber,
-    heard: &'a [WitnessedLine<'a>],
+    heard: &'a [AudibleLine<'a>],
 ) -> impl Iterator<Item = (bool, &'a str)> {
     heard.iter().rev().filter_map(move |line| {
         let is_theirs = line.person == Some(seat);

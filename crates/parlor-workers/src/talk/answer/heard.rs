@@ -12,7 +12,7 @@ use parlor_model::{
 };
 use std::sync::Arc;
 
-pub(crate) struct WitnessedLine<'a> {
+pub(crate) struct AudibleLine<'a> {
     pub(crate) from: Name,
     pub(crate) text: &'a str,
     /// True if the character who is about to speak said it.
@@ -32,7 +32,7 @@ pub(crate) struct HeardTalk<'a> {
     /// Who will hear it, and the character.
     pub(crate) present: Vec<Name>,
     /// Oldest first. The last is the one that is answered or continued.
-    pub(crate) lines: Vec<WitnessedLine<'a>>,
+    pub(crate) lines: Vec<AudibleLine<'a>>,
 }
 
 impl HeardTalk<'_> {

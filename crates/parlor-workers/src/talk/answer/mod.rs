@@ -13,7 +13,7 @@ mod prepared;
 mod treatments;
 mod turn;
 
-pub(crate) use self::heard::{HeardTalk, WitnessedLine};
+pub(crate) use self::heard::{AudibleLine, HeardTalk};
 pub(crate) use self::prepared::PreparedAnswer;
 
 use self::treatments::Treatments;

@@ -6,7 +6,7 @@ use crate::step::WorldRuntime;
 use crate::step::speak::unknown_dialect;
 use parlor_model::Prompt;
 use parlor_ports::completion::CompletionError;
-use parlor_ports::dialect::Utterance;
+use parlor_ports::dialect::{ChatModel, Utterance};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 

@@ -1,6 +1,6 @@
 //! What a stored talk adds to the prompt of a turn.
 
-use super::heard::{HeardTalk, WitnessedLine};
+use super::heard::{AudibleLine, HeardTalk};
 use crate::turn::TurnContext;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::{ChatTask, Prompt, Purpose, SpeakerRole};
@@ -12,14 +12,14 @@ impl TurnContext<'_> {
         greeting: Option<&'a (SeatNumber, String)>,
         lines: &'a [RoomLine],
     ) -> HeardTalk<'a> {
-        let greeting = greeting.map(|(seat, text)| WitnessedLine {
+        let greeting = greeting.map(|(seat, text)| AudibleLine {
             from: self.room.name_of(*seat),
             text,
             is_own: *seat == self.turn.speaker,
             person: None,
             to: std::slice::from_ref(&self.turn.to),
         });
-        let lines = lines.iter().map(|line| WitnessedLine {
+        let lines = lines.iter().map(|line| AudibleLine {
             from: self.room.name_of(line.seat),
             text: &line.text,
             is_own: line.seat == self.turn.speaker,
