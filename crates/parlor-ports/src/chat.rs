@@ -5,6 +5,7 @@ use crate::cache::SessionHolder;
 use crate::error::{PortError, PortResult};
 use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
+use crate::talk::turn::TurnNews;
 use async_trait::async_trait;
 use parlor_model::room::TalkSetup;
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
@@ -184,6 +185,8 @@ pub enum SessionPush {
     Notice(ConversationId, SessionNotice),
     /// It was deleted, or has become a room.
     Gone(ConversationId),
+    /// News of a room's turn, for the process that waits for it at this address.
+    Turn(ConversationId, TurnNews),
 }
 
 /// Delivers session updates to processes.

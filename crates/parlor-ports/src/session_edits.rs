@@ -31,7 +31,9 @@ impl SessionState {
                 | AnswerTask::Regenerate { stops, .. }
                 | AnswerTask::Continue { stops, .. },
             ) => self.stops > stops,
-            Some(AnswerTask::CheckIn { .. }) => false,
+            Some(
+                AnswerTask::CheckIn { .. } | AnswerTask::RoomTurn | AnswerTask::RoomWords { .. },
+            ) => false,
         }
     }
 }

@@ -8,6 +8,8 @@ use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
 use uuid::Uuid;
 
+/// Bytes of a talk's own lines that are read for one answer: about 250,000 tokens.
+pub(crate) const HISTORY_BYTES_MAX: u32 = 1 << 20;
 /// How many of a world's characters have their names guarded in a talk that they are not in.
 const GUARDED_CAST_MAX: usize = 200;
 

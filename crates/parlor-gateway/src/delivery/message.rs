@@ -19,7 +19,7 @@ pub(super) struct DeliverReply {}
 pub(super) struct WirePush {
     #[prost(string, tag = "1")]
     session_id: String,
-    #[prost(oneof = "PushKind", tags = "2, 3, 4, 5")]
+    #[prost(oneof = "PushKind", tags = "2, 3, 4, 5, 6")]
     what: Option<PushKind>,
 }
 
@@ -33,6 +33,8 @@ enum PushKind {
     Gone(WireGone),
     #[prost(string, tag = "5")]
     Notice(String),
+    #[prost(string, tag = "6")]
+    Turn(String),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -84,6 +86,10 @@ impl From<SessionPush> for WirePush {
                 let json = serde_json::to_string(&notice).expect("it has only texts and numbers");
                 (session, PushKind::Notice(json))
             }
+            SessionPush::Turn(address, news) => {
+                let json = serde_json::to_string(&news).expect("it has only texts and numbers");
+                (address, PushKind::Turn(json))
+            }
             SessionPush::Gone(session) => (session, PushKind::Gone(WireGone {})),
         };
         Self {
@@ -120,6 +126,7 @@ impl WirePush {
             PushKind::Notice(json) => {
                 SessionPush::Notice(session, serde_json::from_str(&json).ok()?)
             }
+            PushKind::Turn(json) => SessionPush::Turn(session, serde_json::from_str(&json).ok()?),
             PushKind::Gone(_) => SessionPush::Gone(session),
         })
     }
@@ -152,6 +159,7 @@ mod tests {
             SessionPush::Line(session, line),
             SessionPush::Piece(session, MessageId(Uuid::from_u128(4)), "a piece".to_owned()),
             SessionPush::Gone(session),
+            SessionPush::Turn(session, parlor_ports::talk::turn::TurnNews::Begun),
         ] {
             let bytes = WirePush::from(push.clone()).encode_to_vec();
             let read = WirePush::decode(bytes.as_slice()).unwrap();

@@ -16,7 +16,6 @@ use crate::recallable::is_recallable;
 use crate::sampling::Sampling;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;

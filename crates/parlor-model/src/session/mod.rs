@@ -147,6 +147,17 @@ pub enum AnswerTask {
         /// Why, in the person's words.
         reason: String,
     },
+    /// Write a turn in a room. The event's session is the room, and its line is the one that the turn will become.
+    RoomTurn,
+    /// The event carries the words of such a turn.
+    RoomWords {
+        /// Where the room's process waits for them.
+        address: ConversationId,
+        /// True if no model was asked.
+        is_scripted: bool,
+        /// What went wrong with the model, if anything.
+        trouble: Option<AnswerState>,
+    },
 }
 
 impl AnswerTask {
@@ -154,7 +165,11 @@ impl AnswerTask {
     pub fn rewrites(&self) -> Option<u32> {
         match self {
             Self::Regenerate { revision, .. } | Self::Continue { revision, .. } => Some(*revision),
-            Self::Retry { .. } | Self::GoOn { .. } | Self::CheckIn { .. } => None,
+            Self::Retry { .. }
+            | Self::GoOn { .. }
+            | Self::CheckIn { .. }
+            | Self::RoomTurn
+            | Self::RoomWords { .. } => None,
         }
     }
 }

@@ -87,6 +87,7 @@ impl Place {
         let courier = LocalCourier {
             here: here.clone(),
             hub: hub.clone(),
+            turns: Arc::default(),
             others: None,
         };
         let parts = ChatParts {
@@ -94,6 +95,7 @@ impl Place {
             relay,
             cache,
             hub,
+            turns: Arc::default(),
             here,
             courier: Arc::new(courier),
         };

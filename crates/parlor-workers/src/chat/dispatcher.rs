@@ -13,6 +13,7 @@ use futures::FutureExt;
 use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
 use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
 use parlor_ports::sessions::{AppendResult, NewLine};
+use parlor_ports::talk::turn::{TurnEnd, TurnWords};
 use parlor_ports::{PortError, PortResult, trace};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -135,6 +136,26 @@ impl DispatcherRole {
         Ok(())
     }
 
+    /// The room stores its words itself. One that can't be reached holds up nobody else.
+    fn hand_to_room(
+        &self,
+        lane: &Lane,
+        delivery: Delivery,
+        address: ConversationId,
+        words: TurnWords,
+    ) {
+        let (parts, lane) = (self.parts.clone(), lane.clone());
+        tokio::spawn(async move {
+            parts.end_turn(address, TurnEnd::Said(words)).await;
+            if parts.runner.outbox_is_the_durability() {
+                parts
+                    .runner
+                    .sent(delivery.content.as_ref().ok().map(|event| event.id));
+            }
+            lane.end([], vec![(delivery, Verdict::Ack)]).await;
+        });
+    }
+
     /// Stores a batch, settles its deliveries, then queues the lines for the session holders.
     async fn dispatch(
         &self,
@@ -149,6 +170,10 @@ impl DispatcherRole {
         let mut rows = Vec::with_capacity(deliveries.len());
         let mut rewritten = Vec::new();
         for delivery in deliveries {
+            if let Some((address, words)) = room_words(&delivery) {
+                self.hand_to_room(lane, delivery, address, words);
+                continue;
+            }
             match line_of(&delivery, &self.options.world) {
                 Ok((line, Some(task))) => {
                     runner
@@ -198,6 +223,29 @@ impl DispatcherRole {
             let _ = stored.try_send(by_session);
         }
     }
+}
+
+/// The words of a room's turn and their address, if that is what a delivery carries.
+fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
+    let event = delivery.content.as_ref().ok()?.event();
+    let EventBody::Answered(answer) = &event.body else {
+        return None;
+    };
+    let Some(AnswerTask::RoomWords {
+        address,
+        is_scripted,
+        trouble,
+    }) = answer.task
+    else {
+        return None;
+    };
+    let words = TurnWords {
+        text: answer.content.clone(),
+        fallback: answer.fallback,
+        is_scripted,
+        trouble,
+    };
+    Some((address, words))
 }
 
 /// The character who gave the answer, if the delivery is being stored.

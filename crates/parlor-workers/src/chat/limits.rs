@@ -2,9 +2,6 @@
 
 use crate::talk::hub::ConnectionLimits;
 
-/// Bytes of a talk's own lines that are read for one answer: about 250,000 tokens.
-pub(crate) const HISTORY_BYTES_MAX: u32 = 1 << 20;
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChatOptions {
     /// Maximum number of connections to this process.

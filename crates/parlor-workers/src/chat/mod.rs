@@ -16,7 +16,7 @@
 //! In a world that names no inboxes for chats, both inboxes are in the process that took the line (`route`).
 //!
 //! Regenerating or continuing a line, and check-ins, take the same route as an event with a task
-//! ([`parlor_model::AnswerTask`]).
+//! ([`parlor_model::AnswerTask`]). So do the turns of rooms, if the operator wants it (`room_turns`).
 //!
 //! Every arrow may deliver twice; an answer's id is derived from the line that it answers, so it is stored once. The
 //! store is the source of truth: the cache, the courier and the registry of holders only speed things up.
@@ -28,6 +28,7 @@ pub(crate) mod limits;
 mod pace;
 mod parts;
 pub mod responder;
+mod room_turns;
 mod route;
 pub mod service;
 pub(crate) mod source;
@@ -37,5 +38,6 @@ pub use dispatcher::{DispatcherOptions, DispatcherRole};
 pub use limits::ChatOptions;
 pub use parts::ChatParts;
 pub use responder::ResponderWorker;
+pub use room_turns::AwaitedTurns;
 pub use service::ChatService;
 pub use source::{ChatHub, ChatSource, LocalCourier};

@@ -1,5 +1,6 @@
 //! What the parts of a chat share.
 
+use super::room_turns::AwaitedTurns;
 use super::source::ChatHub;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
@@ -17,6 +18,8 @@ pub struct ChatParts {
     pub cache: Arc<dyn Cache>,
     /// This process's clients.
     pub hub: Arc<ChatHub>,
+    /// The turns of rooms whose words this process waits for.
+    pub turns: Arc<AwaitedTurns>,
     /// This process, as others address it.
     pub here: SessionHolder,
     /// Carries updates to other processes.

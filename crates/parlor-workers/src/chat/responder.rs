@@ -11,6 +11,7 @@
 
 mod answer;
 mod history;
+mod room_turn;
 mod turn;
 mod writing;
 

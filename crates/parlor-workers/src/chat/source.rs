@@ -1,6 +1,7 @@
 //! A chat as a source for the hub. Its lines are pushed at most once and in any order, so it keeps those that come
 //! early, and knows which to look for in the store.
 
+use super::room_turns::AwaitedTurns;
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
 use async_trait::async_trait;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
@@ -122,6 +123,8 @@ impl ChatHub {
                 self.with(*id, |open| open.take_notice(notice.clone()));
             }
             SessionPush::Gone(id) => self.close(*id),
+            // It is for no chat.
+            SessionPush::Turn(..) => {}
         }
     }
 
@@ -304,6 +307,7 @@ pub struct LocalCourier {
     /// This process.
     pub here: SessionHolder,
     pub hub: Arc<ChatHub>,
+    pub turns: Arc<AwaitedTurns>,
     /// The courier for other processes; `None` if there are none.
     pub others: Option<Arc<dyn Courier>>,
 }
@@ -312,8 +316,11 @@ pub struct LocalCourier {
 impl Courier for LocalCourier {
     async fn hand(&self, to: &SessionHolder, push: Vec<SessionPush>) -> PortResult<()> {
         if to.instance == self.here.instance {
-            for one in &push {
-                self.hub.publish(one);
+            for one in push {
+                match one {
+                    SessionPush::Turn(address, news) => self.turns.tell(address, news),
+                    other => self.hub.publish(&other),
+                }
             }
             return Ok(());
         }

@@ -128,7 +128,7 @@ impl<'a> MemorySearch<'a> {
         first: u32,
         others: &mut OtherTalks,
     ) -> PortResult<Vec<RememberedLine>> {
-        let past = store.remembered_lines(self.of, self.forgotten_until, LINES_MAX, PAST_BYTES_MAX);
+        let past = store.past_lines(self.of, self.forgotten_until, LINES_MAX, PAST_BYTES_MAX);
         let past = past.await?;
         let here = self.turn.map(|context| context.room);
         let is_here = |talk| here.is_some_and(|room| room.id == talk);

@@ -15,17 +15,15 @@ mod branch;
 mod check_ins;
 mod confirm;
 mod from_chat;
-mod gossip;
-mod history;
 mod lines;
 mod local;
-mod prompt;
 mod service;
 mod source;
 mod speaker;
 mod take_back;
 mod watch;
 
+use crate::chat::ChatParts;
 use crate::chat::limits::ChatOptions;
 use crate::lease::{HeldLease, LeaseTerm};
 use crate::step::{StepRunner, WorldRuntime};
@@ -56,6 +54,8 @@ struct RoomHost {
     id: Uuid,
     runner: Arc<StepRunner>,
     answerer: Answerer,
+    /// The way to `mind`, if it is to write the turns in the worlds that have one.
+    mind: Option<ChatParts>,
     quota: LineQuota,
     options: ChatOptions,
     /// Generates random ids, which must be unguessable because invitations are made from them.
@@ -74,6 +74,7 @@ impl RoomService {
     pub fn new(
         runner: Arc<StepRunner>,
         cache: Arc<dyn Cache>,
+        mind: Option<ChatParts>,
         options: ChatOptions,
         connections: ConnectionCounter,
         ids: fn() -> Uuid,
@@ -84,6 +85,7 @@ impl RoomService {
             answerer: Answerer::new(runner.clone()),
             quota: LineQuota::new(cache, options.lines_per_minute_max),
             runner,
+            mind,
             options,
             ids,
             shutdown,

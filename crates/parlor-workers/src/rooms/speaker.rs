@@ -5,23 +5,16 @@
 
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
-use crate::talk::answer::PreparedAnswer;
+use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Rewording, RoomRules};
 use parlor_model::room::{Room, RoomTurn};
-use parlor_model::{AnswerState, ChatTask};
-use parlor_ports::completion::CompletionError;
-use parlor_ports::dialect::Utterance;
+use parlor_model::{AnswerState, ChatTask, EventId};
 use parlor_ports::rooms::RoomError;
 use parlor_ports::talk::connection::{AnswerPiece, TalkUpdate};
+use parlor_ports::talk::turn::{TurnEnd, TurnNews, TurnWords};
 use std::future::ready;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::time::{sleep, timeout};
-
-/// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
-/// own.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
-const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 impl RoomHost {
     /// Makes sure that a task is taking the turns assigned to this process.
@@ -70,50 +63,78 @@ impl RoomHost {
             sleep(AGAIN_AFTER).await;
             return Ok(());
         }
-        let Some(prepared) = self.prepare(&room, turn).await? else {
-            return drop_turn(local, turn).await;
-        };
         let audience = RoomRules::audience(&room, turn);
         let send = |state, is_over| local.send(&audience, &TalkUpdate::Status { state, is_over });
+        match self.write(local, &room, turn).await? {
+            TurnEnd::Said(said) => self.settle(local, turn, said, send).await,
+            TurnEnd::Void => drop_turn(local, turn).await,
+            TurnEnd::Failed => {
+                send(AnswerState::Unavailable, true);
+                drop_turn(local, turn).await
+            }
+            TurnEnd::Unwanted => {
+                send(AnswerState::Stopped, true);
+                Ok(())
+            }
+            TurnEnd::Again => Ok(()),
+        }
+    }
+
+    /// Has the turn's words written, here or by `mind`, and shows their progress to the audience.
+    async fn write(
+        &self,
+        local: &LocalRoom,
+        room: &Room,
+        turn: &RoomTurn,
+    ) -> Result<TurnEnd, RoomError> {
         let mut changes = local.changes();
         let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
         let unwanted = async {
             let changed = changes.wait_for(|room| !room.as_ref().is_some_and(is_wanted));
             drop(changed.await);
         };
-        let said = tokio::select! {
-            biased;
-            said = speak(local, &room, turn, &prepared) => said,
-            () = unwanted => {
-                send(AnswerState::Stopped, true);
-                return Ok(());
-            }
+        let tell = |news| show(local, room, turn, news);
+        let runtime = self.runner.runtime(&room.world);
+        let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat());
+        let (Some(mind), Some(runtime)) = (&self.mind, runtime) else {
+            let writer = TurnWriter {
+                runner: &self.runner,
+                answerer: &self.answerer,
+            };
+            let tell = |news| {
+                tell(news);
+                ready(())
+            };
+            return Ok(writer.write(room, turn, tell, unwanted).await?);
         };
-        let said = match said {
-            Ok(said) => said,
-            Err(CompletionError::NoWords { cause, .. }) if cause.is_retryable() => {
-                send(cause.state(), false);
-                let wait = cause.retry_after().unwrap_or(MODEL_AGAIN_AFTER);
-                sleep(wait.clamp(AGAIN_AFTER, MODEL_AGAIN_AFTER)).await;
-                return Ok(());
-            }
-            Err(error) => {
-                tracing::warn!(%error, room = %room.id, "no words found");
-                send(AnswerState::Unavailable, true);
-                return drop_turn(local, turn).await;
-            }
+        let rules = rules(&runtime)?;
+        let speaker = room.member(turn.speaker);
+        let Some(me) = speaker.and_then(|speaker| rules.character(room, speaker)) else {
+            return Ok(TurnEnd::Void);
         };
-        // A model takes its time, and the person may have refused gossip meanwhile.
-        if prepared.model().is_some() && self.is_withheld(&room, turn).await? {
-            return drop_turn(local, turn).await;
+        let event = EventId((self.ids)());
+        let asking = mind.ask_mind((runtime.engine.world(), me), (room, turn), event, tell);
+        tokio::select! {
+            end = asking => Ok(end?),
+            () = unwanted => Ok(TurnEnd::Unwanted),
         }
+    }
+
+    /// Commits the words in place of their turn. `send` tells the audience a status, and whether it is final.
+    async fn settle(
+        &self,
+        local: &LocalRoom,
+        turn: &RoomTurn,
+        said: TurnWords,
+        send: impl Fn(AnswerState, bool),
+    ) -> Result<(), RoomError> {
         if let Some(state) = said.trouble {
             send(state, false);
         }
         if let Some(line) = turn.rewrites {
             let words = Rewording {
                 text: &said.text,
-                is_scripted: prepared.model().is_none(),
+                is_scripted: said.is_scripted,
                 fallback: said.fallback,
             };
             let locked = local.lock().await;
@@ -129,7 +150,8 @@ impl RoomHost {
             }
             return Ok(());
         }
-        let (rules, clock) = (rules(&prepared.runtime)?, self.runner.clock());
+        let runtime = self.runtime(&local.room()?.world)?;
+        let (rules, clock) = (rules(&runtime)?, self.runner.clock());
         let (locked, mut is_said) = (local.lock().await, false);
         let settled = locked.change(|room| {
             let words = (said.text.clone(), said.fallback);
@@ -150,38 +172,30 @@ impl RoomHost {
     }
 }
 
-/// Generates the line and shows its progress to the audience.
-async fn speak(
-    local: &LocalRoom,
-    room: &Room,
-    turn: &RoomTurn,
-    prepared: &PreparedAnswer,
-) -> Result<Utterance, CompletionError> {
-    let name = room.name_of(turn.speaker);
-    let send = |update| {
-        let audience = local.room().map(|room| RoomRules::audience(&room, turn));
-        local.send(&audience.unwrap_or_default(), &update);
-    };
-    send(match turn.rewrites {
-        Some(line) => TalkUpdate::Rewriting {
+/// Shows the progress of a turn to those who may hear it.
+fn show(local: &LocalRoom, room: &Room, turn: &RoomTurn, news: TurnNews) {
+    let name = || room.name_of(turn.speaker);
+    let update = match (news, turn.rewrites) {
+        (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, name()),
+        (TurnNews::Begun, Some(line)) => TalkUpdate::Rewriting {
             line,
             continues: turn.task == ChatTask::Continue,
         },
-        None => TalkUpdate::Typing(turn.speaker, name.clone()),
-    });
-    let show = |text| {
-        send(match turn.rewrites {
-            Some(line) => TalkUpdate::RewritePiece(line, text),
-            None => TalkUpdate::Piece(Arc::new(AnswerPiece {
-                seat: turn.speaker,
-                from: name.clone(),
-                answers: turn.cause,
-                text,
-            })),
-        });
-        ready(())
+        (TurnNews::Piece(text), None) => TalkUpdate::Piece(Arc::new(AnswerPiece {
+            seat: turn.speaker,
+            from: name(),
+            answers: turn.cause,
+            text,
+        })),
+        (TurnNews::Piece(text), Some(line)) => TalkUpdate::RewritePiece(line, text),
+        (TurnNews::Delayed(state), _) => TalkUpdate::Status {
+            state,
+            is_over: false,
+        },
+        (TurnNews::Ended(_), _) => return,
     };
-    prepared.write(show).await
+    let audience = local.room().map(|room| RoomRules::audience(&room, turn));
+    local.send(&audience.unwrap_or_default(), &update);
 }
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {

@@ -6,4 +6,5 @@ pub(crate) mod guests;
 pub(crate) mod help;
 pub mod hub;
 pub mod quota;
+pub(crate) mod room_turn;
 pub(crate) mod typed;

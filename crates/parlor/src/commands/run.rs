@@ -75,6 +75,9 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     let mut server = Server { parts, lifecycle };
     let deliveries = match role {
         RoleName::ChatWs => Some(deliveries(&server.parts.settings).await?),
+        RoleName::Gateway if server.parts.settings.rooms_by_mind => {
+            Some(deliveries(&server.parts.settings).await?)
+        }
         _ => None,
     };
     let address = deliveries.as_ref().map(|(_, address)| address.clone());
@@ -113,7 +116,13 @@ fn start_role(
     let chat_worlds = worlds.iter().filter(|world| world.has_chat());
     let (mut trigger, mut sign_in, mut chat_endpoint) = (None, None, None);
     match role {
-        RoleName::Gateway => return server.start_gateway(listener, outside(server)),
+        RoleName::Gateway => {
+            let chat = match deliveries {
+                Some((listener, address)) => receiving(server, listener, address),
+                None => outside(server),
+            };
+            return server.start_gateway(listener, chat);
+        }
         RoleName::Characters => return server.start_characters_api(listener),
         RoleName::Character => {
             for world in worlds {
@@ -189,7 +198,7 @@ fn start_role(
     Ok(())
 }
 
-/// The listener at which other processes push updates to a `chat-ws`, and the address that they use for it.
+/// The listener at which other processes push updates to this one, and the address that they use for it.
 async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)> {
     let listener = wiring::bind(settings.deliveries).await?;
     let port = listener.local_addr()?.port();
@@ -200,16 +209,13 @@ async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)
     Ok((listener, address))
 }
 
-/// Starts the service of a `chat-ws`. Other processes push updates to it on `deliveries`, which they reach at `address`.
+/// Starts the service of a `chat-ws`.
 fn start_chat_ws(
     server: &Server,
     deliveries: TcpListener,
     address: String,
 ) -> anyhow::Result<ChatEndpoint> {
-    let chat = server.chat_parts(address, Some(Arc::new(GrpcCourier::default())));
-    let (here, courier) = (chat.here.clone(), chat.courier.clone());
-    let serving = serve_deliveries(deliveries, here, courier, server.shutdown());
-    server.lifecycle.vital("deliveries", serving);
+    let chat = receiving(server, deliveries, address);
     server.start_local_answers(&chat);
     Ok(ChatEndpoint {
         worlds: server.parts.runner.worlds().clone(),
@@ -221,6 +227,15 @@ fn start_chat_ws(
         text_bytes_max: server.parts.settings.limits.message_bytes,
         shutdown: server.shutdown(),
     })
+}
+
+/// The shared chat parts of a process to which others push updates on `deliveries`, which they reach at `address`.
+fn receiving(server: &Server, deliveries: TcpListener, address: String) -> ChatParts {
+    let chat = server.chat_parts(address, Some(Arc::new(GrpcCourier::default())));
+    let (here, courier) = (chat.here.clone(), chat.courier.clone());
+    let serving = serve_deliveries(deliveries, here, courier, server.shutdown());
+    server.lifecycle.vital("deliveries", serving);
+    chat
 }
 
 /// The shared chat parts of a process to which nothing is pushed, and which so needs no address.

@@ -126,7 +126,9 @@ pub(crate) struct Settings {
     pub(crate) characters_addr: Option<String>,
     /// `host:port` of the chat-ws to which a gateway forwards people. If unset, they connect to it directly.
     pub(crate) chat_addr: Option<String>,
-    /// The address at which a chat-ws receives updates from other processes.
+    /// Whether `mind` writes the characters' lines in rooms too, in the worlds that have one. If not, gateways do.
+    pub(crate) rooms_by_mind: bool,
+    /// The address at which a chat-ws, or a gateway with `rooms_by_mind`, receives updates from other processes.
     pub(crate) deliveries: SocketAddr,
     /// The host at which other processes reach `deliveries`. Defaults to that address itself.
     pub(crate) deliveries_at: Option<String>,
@@ -472,6 +474,7 @@ impl Settings {
             chat_addr: None,
             deliveries: SocketAddr::from(([127, 0, 0, 1], 0)),
             deliveries_at: None,
+            rooms_by_mind: false,
             allowed_hosts: Vec::new(),
             allowed_origins: Vec::new(),
             trusted_proxies: Vec::new(),
@@ -583,7 +586,9 @@ impl Layer {
             | "llm_top_p"
             | "llm_frequency_penalty"
             | "llm_presence_penalty" => value.parse::<f64>().ok().map(Value::from),
-            "web" | "guests" | "spare_disk" => value.parse::<bool>().ok().map(Value::from),
+            "web" | "guests" | "spare_disk" | "rooms_by_mind" => {
+                value.parse::<bool>().ok().map(Value::from)
+            }
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints" => {
                 let items = value.split(',').map(str::trim);
                 let items: Vec<_> = items.filter(|item| !item.is_empty()).collect();

@@ -9,8 +9,8 @@ use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
 use parlor_ports::rooms::RoomApi;
 use parlor_workers::chat::{
-    ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
-    ResponderWorker,
+    AwaitedTurns, ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole,
+    LocalCourier, ResponderWorker,
 };
 use parlor_workers::check_ins::CheckInWatch;
 use parlor_workers::rooms::RoomService;
@@ -37,9 +37,11 @@ impl Server {
             instance: random_id(),
             address,
         };
+        let turns = Arc::new(AwaitedTurns::default());
         let courier = LocalCourier {
             here: here.clone(),
             hub: hub.clone(),
+            turns: turns.clone(),
             others,
         };
         ChatParts {
@@ -47,6 +49,7 @@ impl Server {
             relay: self.parts.relay_handle.clone(),
             cache: self.parts.cache.clone(),
             hub,
+            turns,
             here,
             courier: Arc::new(courier),
         }
@@ -69,6 +72,7 @@ impl Server {
         let rooms = RoomService::new(
             runner,
             cache,
+            self.parts.settings.rooms_by_mind.then(|| chats.clone()),
             options,
             connections,
             random_id,

@@ -168,6 +168,12 @@ pub(crate) async fn assemble(
         // A fault can only strike a line that takes the bus.
         settings.tuning.chain.get_or_insert(1);
     }
+    if purpose.apart && settings.rooms_by_mind && settings.cache == "memory" {
+        bail!(
+            "with 'rooms_by_mind', roles that run apart find each other through Redis: give them all \
+             --cache redis://host:6379"
+        );
+    }
     if purpose.apart && !(bus.capabilities().shared && store.is_shared()) {
         bail!(
             "roles can only run apart on a bus and a store that processes share: set --bus amqp://.. \

@@ -12,7 +12,7 @@ use crate::talk::answer::Answerer;
 use crate::turn::chat_model;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AnswerState, Envelope, EventBody, EventId, MessageId, OutboxRow, SessionEvent, Slug, World,
+    AnswerState, AnswerTask, Envelope, EventBody, EventId, OutboxRow, SessionEvent, Slug, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::bus::{Delivery, Verdict};
@@ -48,6 +48,13 @@ impl Responder {
         let inbox = || delivery.inbox.clone();
         let mut spans = StepSpans::begin(delivered, inbox, runner.clock().now());
         let world = match self.world_with(&event).await {
+            // A room looks after pauses and deletions itself.
+            Ok(world) if said.task == Some(AnswerTask::RoomTurn) => {
+                return match self.write_room_turn(said).await {
+                    Some(words) => ResponseOutcome::Publish(self.answer_row(&world, &event, words)),
+                    None => commit_step(runner.done_with(delivered)),
+                };
+            }
             Ok(world) if !self.is_paused(&world).await => world,
             _ if self.is_deleted(said).await => return commit_step(runner.done_with(delivered)),
             Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
@@ -93,7 +100,14 @@ impl Responder {
         }
         let (activity, took) = (&runner.activity, asked.elapsed());
         activity.answer_found(session, &event.recipient, answer.fallback, took);
-        let row = self.answer_row(&world, &event, said, (history.answer, answer));
+        let words = SessionEvent {
+            content: answer.text,
+            message_id: history.answer,
+            task: said.task.clone().filter(|task| task.rewrites().is_some()),
+            fallback: answer.fallback,
+            ..SessionEvent::clone(said)
+        };
+        let row = self.answer_row(&world, &event, words);
         if let Some(spans) = spans {
             spans.answered(&row);
         }
@@ -203,13 +217,7 @@ impl Responder {
     }
 
     /// The event that carries an answer.
-    fn answer_row(
-        &self,
-        world: &World,
-        event: &Envelope,
-        said: &SessionEvent,
-        (line, answer): (MessageId, Utterance),
-    ) -> OutboxRow {
+    fn answer_row(&self, world: &World, event: &Envelope, words: SessionEvent) -> OutboxRow {
         let runner = &self.parts.runner;
         let id = EventId::derive(event.id.0, "answered");
         let now = runner.clock().now();
@@ -220,13 +228,7 @@ impl Responder {
             recipient: event.recipient.clone(),
             time: now,
             traceparent: SpanContext::made(event.trace_id(), id),
-            body: EventBody::Answered(Box::new(SessionEvent {
-                content: answer.text,
-                message_id: line,
-                task: said.task.clone().filter(|task| task.rewrites().is_some()),
-                fallback: answer.fallback,
-                ..said.clone()
-            })),
+            body: EventBody::Answered(Box::new(words)),
         };
         OutboxRow {
             inbox: world.routing.answers.clone().unwrap_or_default(),

@@ -1,8 +1,7 @@
 //! The lines of a session that a character answers from, and whether an answer is still needed.
 
-use crate::chat::limits::HISTORY_BYTES_MAX;
 use crate::chat::parts::ChatParts;
-use crate::turn::TalkHistory;
+use crate::turn::{HISTORY_BYTES_MAX, TalkHistory};
 use parlor_model::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, MessageId, Session, SessionEvent, SessionLine, SpeakerRole, World,

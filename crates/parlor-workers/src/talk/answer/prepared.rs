@@ -4,6 +4,7 @@ use super::pieces::show_gathered;
 use crate::memory::DueSummary;
 use crate::step::WorldRuntime;
 use crate::step::speak::unknown_dialect;
+use crate::turn::chat_model;
 use parlor_model::Prompt;
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::{ChatModel, Utterance};
@@ -12,7 +13,7 @@ use tokio::sync::mpsc;
 
 /// A character's prompt, and the runtime whose dialect answers it.
 pub(crate) struct PreparedAnswer {
-    pub(crate) runtime: Arc<WorldRuntime>,
+    runtime: Arc<WorldRuntime>,
     pub(crate) prompt: Prompt,
     pub(super) due_summary: Option<Arc<DueSummary>>,
 }

@@ -1,9 +1,8 @@
 //! The lines of its own room that a character answers from.
 
-use crate::chat::limits::HISTORY_BYTES_MAX;
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
-use crate::turn::{TalkHistory, TurnContext, chat_model};
+use crate::turn::{HISTORY_BYTES_MAX, TalkHistory, TurnContext, chat_model};
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;

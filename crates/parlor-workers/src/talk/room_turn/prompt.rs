@@ -1,6 +1,6 @@
 //! Prepares a character's turn in a room, only from lines whose audience includes its seat.
 
-use super::RoomHost;
+use super::TurnWriter;
 use super::history::load_history;
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
@@ -13,7 +13,7 @@ use parlor_model::{ChatTask, Dice, Prompt, Purpose, Quote, Tact};
 use parlor_ports::PortResult;
 use std::sync::Arc;
 
-impl RoomHost {
+impl TurnWriter<'_> {
     /// The prompt for a turn, or `None` if the turn can never be taken because a member or a line it needs is gone.
     pub(super) async fn prepare(
         &self,

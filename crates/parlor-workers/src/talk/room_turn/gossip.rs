@@ -1,12 +1,12 @@
 //! Whether gossip that was planned may still be told.
 
-use super::RoomHost;
+use super::TurnWriter;
 use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::AccountId;
 use parlor_model::room::{Room, RoomTurn, RoomTurnKind};
 use parlor_ports::PortResult;
 
-impl RoomHost {
+impl TurnWriter<'_> {
     /// True for a turn of gossip whose person wants nothing passed on, or that comes from a painful line, at first or
     /// second hand. It asks the store, because either can change in any process while the turn waits.
     pub(super) async fn is_withheld(&self, room: &Room, turn: &RoomTurn) -> PortResult<bool> {

@@ -1,0 +1,41 @@
+//! What the writer of a room's turn tells the process that holds the room, whether or not they are the same.
+
+use parlor_model::AnswerState;
+use serde::{Deserialize, Serialize};
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TurnNews {
+    /// The character begins to write, or begins again.
+    Begun,
+    Piece(String),
+    /// The model can't answer yet.
+    Delayed(AnswerState),
+    Ended(TurnEnd),
+}
+
+/// What became of an attempt to write a turn.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TurnEnd {
+    Said(TurnWords),
+    /// The turn can never be taken, because a member or a line that it needs is gone, or it is gossip that is refused.
+    Void,
+    /// No words were found, and none will be.
+    Failed,
+    /// It was stopped, or the turn has changed.
+    Unwanted,
+    /// It is to be tried again.
+    Again,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TurnWords {
+    pub text: String,
+    /// True if a dialect other than the character's own spoke.
+    pub fallback: bool,
+    /// True if no model was asked.
+    pub is_scripted: bool,
+    /// What went wrong with the model, if this is a fallback line or an incomplete one.
+    pub trouble: Option<AnswerState>,
+}

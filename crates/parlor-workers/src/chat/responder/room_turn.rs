@@ -1,0 +1,72 @@
+//! Writes a turn that a room has asked for over the bus.
+
+use super::answer::Responder;
+use crate::chat::room_turns::address_of;
+use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
+use parlor_model::room::{Room, RoomTurn};
+use parlor_model::{AnswerTask, SessionEvent};
+use parlor_ports::talk::turn::{TurnEnd, TurnNews};
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// How often the store is asked whether a turn is still wanted.
+const POLL_EVERY: Duration = Duration::from_millis(250);
+
+impl Responder {
+    /// The data of the event that carries the words. `None` if there are none, which the room is told directly.
+    pub(super) async fn write_room_turn(&self, asked: &SessionEvent) -> Option<SessionEvent> {
+        let _permit = self.speaking.acquire().await;
+        let (room, turn) = self.find_turn(asked).await?;
+        let address = address_of(&turn);
+        let tell = |news: TurnNews| async move {
+            self.parts.tell_turn(address, news).await;
+        };
+        let unwanted = async {
+            loop {
+                sleep(POLL_EVERY).await;
+                let now = self.find_turn(asked).await;
+                if now.is_none_or(|(_, now)| now != turn) {
+                    return;
+                }
+            }
+        };
+        let writer = TurnWriter {
+            runner: &self.parts.runner,
+            answerer: &self.answerer,
+        };
+        let end = match writer.write(&room, &turn, tell, unwanted).await {
+            Ok(TurnEnd::Said(words)) => {
+                return Some(SessionEvent {
+                    content: words.text,
+                    fallback: words.fallback,
+                    task: Some(AnswerTask::RoomWords {
+                        address,
+                        is_scripted: words.is_scripted,
+                        trouble: words.trouble,
+                    }),
+                    ..asked.clone()
+                });
+            }
+            Ok(TurnEnd::Unwanted) => return None,
+            Ok(end) => end,
+            Err(error) => {
+                tracing::warn!(%error, room = %room.id, "a character's turn can't be taken yet");
+                sleep(AGAIN_AFTER).await;
+                TurnEnd::Again
+            }
+        };
+        // The room's next turn doesn't wait for this.
+        let parts = self.parts.clone();
+        tokio::spawn(async move { parts.end_turn(address, end).await });
+        None
+    }
+
+    async fn find_turn(&self, asked: &SessionEvent) -> Option<(Room, RoomTurn)> {
+        let (runner, store) = (&self.parts.runner, self.parts.runner.store());
+        let room = runner.retry_forever("room", || store.room(asked.session_id));
+        let room = room.await?;
+        let mut turns = room.state.turns.iter();
+        let turn = turns.find(|turn| turn.id == asked.message_id)?.clone();
+        Some((room, turn))
+    }
+}

@@ -1,0 +1,123 @@
+//! A room's turn on the route of chats: `mind` writes it, and the dispatcher hands the words to the process that holds
+//! the room. That process commits them, so a turn stays in its room until it is said, whatever is killed.
+//!
+//! News of a turn goes to an address that follows from all that the turn says. So words that were written for another
+//! audience reach nobody, and asking twice does no harm.
+
+use super::events::AnswerRequest;
+use super::parts::ChatParts;
+use parking_lot::Mutex;
+use parlor_model::room::{Room, RoomTurn};
+use parlor_model::{AnswerTask, Character, ConversationId, EventId, World};
+use parlor_ports::PortResult;
+use parlor_ports::chat::SessionPush;
+use parlor_ports::talk::turn::{TurnEnd, TurnNews};
+use std::collections::HashMap;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+
+/// How long the registry lists the process that waits for a turn, and how often that is renewed.
+const HOLD_FOR: Duration = Duration::from_secs(10);
+const RENEW_EVERY: Duration = Duration::from_secs(2);
+/// After this long without news, a turn is asked for again.
+const SILENCE_MAX: Duration = Duration::from_secs(120);
+/// How often, and for how long, the end of a turn is offered to a process that can't be found or reached.
+const OFFER_EVERY: Duration = Duration::from_millis(250);
+const OFFER_FOR: Duration = Duration::from_secs(60);
+/// Most news of one turn that waits to be read.
+const UNREAD_MAX: usize = 1_024;
+
+/// The turns whose words this process waits for.
+#[derive(Default)]
+pub struct AwaitedTurns(Mutex<HashMap<ConversationId, mpsc::Sender<TurnNews>>>);
+
+impl AwaitedTurns {
+    pub(super) fn tell(&self, address: ConversationId, news: TurnNews) {
+        if let Some(reader) = self.0.lock().get(&address) {
+            // The whole line makes up for a lost piece, and a lost end is asked for again.
+            let _ = reader.try_send(news);
+        }
+    }
+}
+
+/// Ends the wait for a turn when dropped.
+struct TurnWait<'a>(&'a AwaitedTurns, ConversationId);
+
+impl Drop for TurnWait<'_> {
+    fn drop(&mut self) {
+        self.0.0.lock().remove(&self.1);
+    }
+}
+
+pub(super) fn address_of(turn: &RoomTurn) -> ConversationId {
+    let content = serde_json::to_string(turn).expect("it has only texts and numbers");
+    ConversationId::derive(turn.id.0, &content)
+}
+
+impl ChatParts {
+    /// Asks `mind` for the words of a turn, and tells of their progress. `event` is a new id.
+    pub(crate) async fn ask_mind(
+        &self,
+        (world, me): (&World, &Character),
+        (room, turn): (&Room, &RoomTurn),
+        event: EventId,
+        tell: impl Fn(TurnNews),
+    ) -> PortResult<TurnEnd> {
+        let addresses = [address_of(turn)];
+        let (writer, mut reader) = mpsc::channel(UNREAD_MAX);
+        self.turns.0.lock().insert(addresses[0], writer);
+        let _wait = TurnWait(&self.turns, addresses[0]);
+        let hold = || self.cache.hold(&self.here, &addresses, HOLD_FOR);
+        hold().await?;
+        let request = AnswerRequest {
+            world,
+            me,
+            session: room.id,
+            name: None,
+        };
+        self.ask(&request, event, turn.id, AnswerTask::RoomTurn)
+            .await?;
+        let renewing = async {
+            loop {
+                sleep(RENEW_EVERY).await;
+                // An unavailable cache logs its own error.
+                let _ = hold().await;
+            }
+        };
+        let reading = async {
+            loop {
+                match timeout(SILENCE_MAX, reader.recv()).await {
+                    Ok(Some(TurnNews::Ended(end))) => return end,
+                    Ok(Some(news)) => tell(news),
+                    Ok(None) | Err(_) => return TurnEnd::Again,
+                }
+            }
+        };
+        tokio::select! {
+            end = reading => Ok(end),
+            never = renewing => never,
+        }
+    }
+
+    /// Hands news to the process that waits for it. Returns false if there is none, or it can't be reached.
+    pub(super) async fn tell_turn(&self, address: ConversationId, news: TurnNews) -> bool {
+        let holders = self.cache.holders(&[address]).await.unwrap_or_default();
+        let Some(holder) = holders.iter().flatten().next() else {
+            return false;
+        };
+        let push = vec![SessionPush::Turn(address, news)];
+        self.courier.hand(holder, push).await.is_ok()
+    }
+
+    /// Hands over the end of a turn, also across a short outage of the registry.
+    pub(super) async fn end_turn(&self, address: ConversationId, end: TurnEnd) {
+        let offering = async {
+            while !self.tell_turn(address, TurnNews::Ended(end.clone())).await {
+                sleep(OFFER_EVERY).await;
+            }
+        };
+        // Its process was killed, or will ask again.
+        let _ = timeout(OFFER_FOR, offering).await;
+    }
+}
