@@ -3,8 +3,10 @@
 use crate::doors::Shape;
 use crate::rooms::{Guest, ask, send};
 use crate::with_model::{ModelChat, text};
-use parlor_blackbox::{Setting, Socket};
+use parlor_blackbox::{Setting, Socket, until};
+use parlor_dialect::testkit::Fault;
 use serde_json::{Value, json};
+use std::time::Duration;
 use uuid::Uuid;
 
 /// Ann, connected to a new talk with Tony Stark.
@@ -155,6 +157,41 @@ async fn each_deed_has_one_outcome_with_a_model() {
 async fn each_deed_has_one_outcome_with_a_script() {
     let scripted = |world: String| world.replace("dialect = \"model\"", "dialect = \"talk\"");
     do_all_deeds(&ModelChat::start(Setting::Embedded, MANY_LINES, scripted).await).await;
+}
+
+#[tokio::test]
+async fn each_deed_has_one_outcome_where_mind_writes_for_rooms() {
+    let settings = format!("rooms_by_mind = true\n{MANY_LINES}");
+    do_all_deeds(&ModelChat::start(Setting::Embedded, &settings, |world| world).await).await;
+}
+
+#[tokio::test]
+async fn a_room_has_each_answer_once_from_a_mind_that_is_killed() {
+    let chat = ModelChat::start(Setting::Split, "rooms_by_mind = true", |world| world).await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let mut seat = Seat::take(&chat, &ann, Shape::Room).await;
+    let mut expected = Vec::new();
+    for role in ["mind", "dispatcher"] {
+        let asked = chat.provider.count();
+        chat.provider.set_latency(Duration::from_secs(1));
+        send(&mut seat.socket, json!({ "content": role })).await;
+        until("the model is asked", || async {
+            chat.provider.count() > asked
+        })
+        .await;
+        chat.server.roles()[role].kill();
+        let answer = seat.socket.until("ai_response").await;
+        expected.extend([role.to_owned(), text(&answer["content"])]);
+        // Only the one who asks the model has to ask it again.
+        let calls = if role == "mind" { 2 } else { 1 };
+        assert_eq!(chat.provider.count(), asked + calls, "{role}");
+    }
+    assert_eq!(seat.stored(&seat.talk).await, expected);
+
+    chat.provider.fail_next([Some(Fault::Stall)]);
+    seat.act(json!({ "content": "And now?" }), "ai_delta").await;
+    send(&mut seat.socket, json!({ "type": "stop" })).await;
+    until("the call ends", || async { chat.provider.running() == 0 }).await;
 }
 
 #[tokio::test]

@@ -21,6 +21,7 @@
 //! Every arrow may deliver twice; an answer's id is derived from the line that it answers, so it is stored once. The
 //! store is the source of truth: the cache, the courier and the registry of holders only speed things up.
 
+mod awaited_turns;
 mod check_ins;
 pub mod dispatcher;
 mod events;
@@ -34,10 +35,10 @@ pub mod service;
 pub(crate) mod source;
 mod writer;
 
+pub use awaited_turns::AwaitedTurns;
 pub use dispatcher::{DispatcherOptions, DispatcherRole};
 pub use limits::ChatOptions;
 pub use parts::ChatParts;
 pub use responder::ResponderWorker;
-pub use room_turns::AwaitedTurns;
 pub use service::ChatService;
 pub use source::{ChatHub, ChatSource, LocalCourier};

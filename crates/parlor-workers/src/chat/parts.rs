@@ -1,6 +1,6 @@
 //! What the parts of a chat share.
 
-use super::room_turns::AwaitedTurns;
+use super::awaited_turns::AwaitedTurns;
 use super::source::ChatHub;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;

@@ -6,15 +6,12 @@
 
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
-use parking_lot::Mutex;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_model::{AnswerTask, Character, ConversationId, EventId, World};
 use parlor_ports::PortResult;
 use parlor_ports::chat::SessionPush;
 use parlor_ports::talk::turn::{TurnEnd, TurnNews};
-use std::collections::HashMap;
 use std::time::Duration;
-use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 /// How long the registry lists the process that waits for a turn, and how often that is renewed.
@@ -25,30 +22,6 @@ const SILENCE_MAX: Duration = Duration::from_secs(120);
 /// How often, and for how long, the end of a turn is offered to a process that can't be found or reached.
 const OFFER_EVERY: Duration = Duration::from_millis(250);
 const OFFER_FOR: Duration = Duration::from_secs(60);
-/// Most news of one turn that waits to be read.
-const UNREAD_MAX: usize = 1_024;
-
-/// The turns whose words this process waits for.
-#[derive(Default)]
-pub struct AwaitedTurns(Mutex<HashMap<ConversationId, mpsc::Sender<TurnNews>>>);
-
-impl AwaitedTurns {
-    pub(super) fn tell(&self, address: ConversationId, news: TurnNews) {
-        if let Some(reader) = self.0.lock().get(&address) {
-            // The whole line makes up for a lost piece, and a lost end is asked for again.
-            let _ = reader.try_send(news);
-        }
-    }
-}
-
-/// Ends the wait for a turn when dropped.
-struct TurnWait<'a>(&'a AwaitedTurns, ConversationId);
-
-impl Drop for TurnWait<'_> {
-    fn drop(&mut self) {
-        self.0.0.lock().remove(&self.1);
-    }
-}
 
 pub(super) fn address_of(turn: &RoomTurn) -> ConversationId {
     let content = serde_json::to_string(turn).expect("it has only texts and numbers");
@@ -65,9 +38,7 @@ impl ChatParts {
         tell: impl Fn(TurnNews),
     ) -> PortResult<TurnEnd> {
         let addresses = [address_of(turn)];
-        let (writer, mut reader) = mpsc::channel(UNREAD_MAX);
-        self.turns.0.lock().insert(addresses[0], writer);
-        let _wait = TurnWait(&self.turns, addresses[0]);
+        let mut wait = self.turns.wait_at(addresses[0]);
         let hold = || self.cache.hold(&self.here, &addresses, HOLD_FOR);
         hold().await?;
         let request = AnswerRequest {
@@ -87,7 +58,7 @@ impl ChatParts {
         };
         let reading = async {
             loop {
-                match timeout(SILENCE_MAX, reader.recv()).await {
+                match timeout(SILENCE_MAX, wait.news.recv()).await {
                     Ok(Some(TurnNews::Ended(end))) => return end,
                     Ok(Some(news)) => tell(news),
                     Ok(None) | Err(_) => return TurnEnd::Again,

@@ -1,7 +1,7 @@
 //! A chat as a source for the hub. Its lines are pushed at most once and in any order, so it keeps those that come
 //! early, and knows which to look for in the store.
 
-use super::room_turns::AwaitedTurns;
+use super::awaited_turns::AwaitedTurns;
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
 use async_trait::async_trait;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};

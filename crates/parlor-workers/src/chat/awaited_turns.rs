@@ -1,0 +1,45 @@
+//! The turns of rooms whose words this process waits for.
+
+use parking_lot::Mutex;
+use parlor_model::ConversationId;
+use parlor_ports::talk::turn::TurnNews;
+use std::collections::HashMap;
+use tokio::sync::mpsc;
+
+/// Most news of one turn that waits to be read.
+const UNREAD_MAX: usize = 1_024;
+
+#[derive(Default)]
+pub struct AwaitedTurns(Mutex<HashMap<ConversationId, mpsc::Sender<TurnNews>>>);
+
+/// The wait for one turn, which ends when this is dropped.
+pub(super) struct TurnWait<'a> {
+    turns: &'a AwaitedTurns,
+    address: ConversationId,
+    pub(super) news: mpsc::Receiver<TurnNews>,
+}
+
+impl AwaitedTurns {
+    pub(super) fn wait_at(&self, address: ConversationId) -> TurnWait<'_> {
+        let (sender, news) = mpsc::channel(UNREAD_MAX);
+        self.0.lock().insert(address, sender);
+        TurnWait {
+            turns: self,
+            address,
+            news,
+        }
+    }
+
+    pub(super) fn tell(&self, address: ConversationId, news: TurnNews) {
+        if let Some(sender) = self.0.lock().get(&address) {
+            // The whole line makes up for a lost piece, and a lost end is asked for again.
+            let _ = sender.try_send(news);
+        }
+    }
+}
+
+impl Drop for TurnWait<'_> {
+    fn drop(&mut self) {
+        self.turns.0.lock().remove(&self.address);
+    }
+}
