@@ -21,7 +21,7 @@ struct Seat<'a> {
 impl<'a> Seat<'a> {
     async fn take(chat: &'a ModelChat, ann: &'a Guest, shape: Shape) -> Self {
         let talk = shape.begin(&chat.api, &ann.0).await;
-        let path = format!("{}&frames=2", shape.socket_path(&talk, &ann.0));
+        let path = format!("{}&frames=2&stream=1", shape.socket_path(&talk, &ann.0));
         let mut socket = Socket::connect(&chat.api.base, &path).await;
         socket.until("connection").await;
         Self {
@@ -189,7 +189,7 @@ async fn a_room_has_each_answer_once_from_a_mind_that_is_killed() {
     assert_eq!(seat.stored(&seat.talk).await, expected);
 
     chat.provider.fail_next([Some(Fault::Stall)]);
-    seat.act(json!({ "content": "And now?" }), "ai_delta").await;
+    seat.act(json!({ "content": "And now?" }), "delta").await;
     send(&mut seat.socket, json!({ "type": "stop" })).await;
     until("the call ends", || async { chat.provider.running() == 0 }).await;
 }

@@ -7,6 +7,7 @@
 //! From format 5 on a guest has said a line. All began before there were guests, and no upgrade lets them in.
 //! From format 6 on she has a branch of her room, and refuses gossip.
 //! From format 7 on a model has answered her over `/v1`, partly from its cache, and has failed once.
+//! From format 8 on her chat and her latest room have an author's note.
 
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended, until};
@@ -52,7 +53,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    for number in 1..=7 {
+    for number in 1..=8 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -114,6 +115,9 @@ pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
     );
     let rooms = rooms["items"].as_array().unwrap();
     assert_eq!(rooms.len() == 2, format >= "format-6");
+    for talk in [&get("/me/sessions").await["items"][0], &rooms[0]] {
+        assert_eq!(talk["note"] == "Fog is coming in.", format >= "format-8");
+    }
     assert_eq!(get("/me").await["gossip"], format < "format-6");
     let usage = &get("/me/export").await["usage"];
     assert_eq!(usage[0]["tokensCached"] == 800, format >= "format-7");
