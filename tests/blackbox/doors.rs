@@ -246,7 +246,11 @@ async fn run_script(door: &mut Door<'_>) -> Vec<Value> {
     let passing = ["typing", "delta", "rewriting", "presence", "status"];
     frames.retain(|frame| !passing.contains(&frame["type"].as_str().unwrap()));
     frames.extend(door.lines_of(&door.talk).await);
-    frames.extend(door.lines_of(&branch).await);
+    // A chat's branch is numbered anew, without gaps; a room's keeps the orders.
+    for mut line in door.lines_of(&branch).await {
+        line["order"].take();
+        frames.push(line);
+    }
     frames.iter().map(gist).collect()
 }
 

@@ -115,7 +115,8 @@ pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
     );
     let rooms = rooms["items"].as_array().unwrap();
     assert_eq!(rooms.len() == 2, format >= "format-6");
-    for talk in [&get("/me/sessions").await["items"][0], &rooms[0]] {
+    let chats = get("/me/sessions").await;
+    for talk in rooms.iter().take(1).chain([&chats["items"][0]]) {
         assert_eq!(talk["note"] == "Fog is coming in.", format >= "format-8");
     }
     assert_eq!(get("/me").await["gossip"], format < "format-6");

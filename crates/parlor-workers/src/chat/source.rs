@@ -32,6 +32,8 @@ pub struct ChatSource {
     unanswered_since: Option<Instant>,
     /// The line being regenerated or continued, and its revision until that finishes.
     rewriting: Option<(MessageId, u32)>,
+    /// The line and revision of the latest change that clients were told of. It may be both pushed and found in the store.
+    changed: Option<(MessageId, u32)>,
     /// Lines that arrived out of order for some client.
     early: Vec<Arc<NamedRoomLine>>,
 }
@@ -187,6 +189,7 @@ impl ChatSource {
             room,
             unanswered_since: None,
             rewriting: None,
+            changed: None,
             early: Vec::new(),
         }
     }
@@ -255,6 +258,12 @@ impl OpenTalk<ChatSource> {
     }
 
     fn take_notice(&mut self, notice: SessionNotice) {
+        if let SessionNotice::Changed(line) = &notice {
+            let change = (line.id, line.changes.revision);
+            if self.source.changed.replace(change) == Some(change) {
+                return;
+            }
+        }
         let update = self.source.follow(notice);
         self.note_pending();
         self.listeners.tell_all(&update);
