@@ -303,6 +303,7 @@ async fn every_route_of_the_api_is_documented() {
             "PATCH /api/characters/id/{id}",
             "PATCH /api/worlds/{world}",
             "PATCH /me",
+            "PATCH /me/rooms/{id}",
             "PATCH /me/rooms/{id}/members/{seat}",
             "PATCH /me/rooms/{id}/messages/{line}",
             "PATCH /me/sessions/{id}",
@@ -346,6 +347,8 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/rooms/{id}/messages/{line}/regenerate",
             "POST /me/rooms/{id}/stop",
             "POST /me/sessions",
+            "POST /me/sessions/{id}/characters",
+            "POST /me/sessions/{id}/invite",
             "POST /me/sessions/{id}/messages",
             "POST /me/sessions/{id}/messages/{line}/branch",
             "POST /me/sessions/{id}/messages/{line}/continue",
@@ -407,6 +410,7 @@ async fn every_operation_answers_as_documented() {
             || (operation.path.starts_with("/api/faults") && operation.method != "GET")
             // This house has no rooms, and its worlds are fixed.
             || operation.path.starts_with("/me/rooms")
+            || ["/me/sessions/{id}/characters", "/me/sessions/{id}/invite"].contains(&operation.path.as_str())
             || ["/api/invitations/preview", "/api/bundled-worlds/{world}"].contains(&operation.path.as_str())
             || (operation.path == "/api/characters" && operation.method == "POST")
             || good.status.is_success();

@@ -1851,7 +1851,8 @@ export interface paths {
         put?: never;
         /**
          * Make a room, or join in
-         * @description You talk in it over the WebSocket `/ws/rooms/{id}`, which `/asyncapi.json` describes.
+         * @description You talk in it with `POST /me/rooms/{id}/messages`, or over the WebSocket `/ws/rooms/{id}`, which `/asyncapi.json`
+         *     describes.
          */
         post: operations["make_room"];
         delete?: never;
@@ -1898,7 +1899,8 @@ export interface paths {
         delete: operations["delete_room"];
         options?: never;
         head?: never;
-        patch?: never;
+        /** Rename a room that you made, or change its greeting or its note */
+        patch: operations["change_room"];
         trace?: never;
     };
     "/me/rooms/{id}/characters": {
@@ -1915,6 +1917,26 @@ export interface paths {
          * @description They know nothing of what was said without them.
          */
         post: operations["bring_character"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/rooms/{id}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What happens in a room of yours, live
+         * @description Server-sent events; the data of each is a frame of the WebSocket. You are at the table while you read them.
+         */
+        get: operations["room_events"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1993,7 +2015,13 @@ export interface paths {
         /** What you said and heard in a room */
         get: operations["room_lines"];
         put?: never;
-        post?: never;
+        /**
+         * Say a line in a room, and get the answers
+         * @description Waits 25 seconds until the characters have said all that follows from it; after a 202 send the line again with its
+         *     `id` to keep waiting. With server-sent events, each event's data is a frame of the WebSocket, and the stream ends
+         *     with the last answer.
+         */
+        post: operations["say_in_room"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2047,6 +2075,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/messages/{line}/continue": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Have a character continue a line in a room
+         * @description As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+         */
+        post: operations["continue_room_line"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/rooms/{id}/messages/{line}/regenerate": {
         parameters: {
             query?: never;
@@ -2058,7 +2106,7 @@ export interface paths {
         put?: never;
         /**
          * Regenerate an answer in a room
-         * @description As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+         * @description As in a chat. It comes as `changed` to those who heard it.
          */
         post: operations["regenerate_room_line"];
         delete?: never;
@@ -2139,8 +2187,29 @@ export interface paths {
         delete: operations["delete_session"];
         options?: never;
         head?: never;
-        /** Rename a talk of yours */
+        /** Rename a talk of yours, or change its greeting or its note */
         patch: operations["rename_session"];
+        trace?: never;
+    };
+    "/me/sessions/{id}/characters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Bring a character to a chat
+         * @description From now on the talk is the room with the same id, and the chat's connections are closed. The newcomer knows nothing
+         *     of what was said before.
+         */
+        post: operations["bring_to_session"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/me/sessions/{id}/events": {
@@ -2157,6 +2226,27 @@ export interface paths {
         get: operations["session_events"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/sessions/{id}/invite": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Invite a person to a chat
+         * @description From now on the talk is the room with the same id, and the chat's connections are closed. Whoever takes the
+         *     invitation knows nothing of what was said before.
+         */
+        post: operations["invite_to_session"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2615,6 +2705,21 @@ export interface components {
             answer?: components["schemas"]["LineShape"] | null;
             /** @description The line that was answered; for a regenerated or continued line, its previous state. */
             line: components["schemas"]["LineShape"];
+            /** @description The same in a sentence for the person. */
+            message?: string | null;
+            /**
+             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
+             *     `out_of_budget`.
+             */
+            state?: string | null;
+        };
+        /** @description A line of a room, and what the characters said to it. */
+        AnsweredRoomLine: {
+            answer?: components["schemas"]["RoomLineShape"] | null;
+            /** @description The answers, and what characters said to those; oldest first. Empty if no character felt addressed. */
+            answers: components["schemas"]["RoomLineShape"][];
+            /** @description The line that was answered. */
+            line: components["schemas"]["RoomLineShape"];
             /** @description The same in a sentence for the person. */
             message?: string | null;
             /**
@@ -3608,6 +3713,8 @@ export interface components {
         };
         /** @description A talk with a character. */
         ExportedSession: {
+            /** @description It began without what the character knew from other talks. */
+            blank: boolean;
             /** @description Slug of the character. */
             character: string;
             /**
@@ -3620,6 +3727,8 @@ export interface components {
              * @description When it was closed.
              */
             endedAt?: string | null;
+            /** @description Which of the character's greetings opens it. */
+            greetingNumber: number;
             /**
              * Format: uuid
              * @description Its id.
@@ -3627,6 +3736,8 @@ export interface components {
             id: string;
             /** @description All that was said. */
             lines: components["schemas"]["ExportedLine"][];
+            /** @description The author's note; empty if there is none. */
+            note: string;
             /** @description What it is about. */
             title?: string | null;
             /**
@@ -3751,6 +3862,8 @@ export interface components {
             catchphrases: string[];
             /** @description What they say first, to the caller; null if they wait to be spoken to. */
             greeting: string | null;
+            /** @description All that a talk with them can open with. */
+            greetings: components["schemas"]["NumberedGreeting"][];
             /**
              * Format: uuid
              * @description The id to use with `/ws/{character_id}`.
@@ -5144,8 +5257,16 @@ export interface components {
          *     }
          */
         NewSession: {
+            /** @description True: begin without what the character knows from other talks. Nothing is erased. */
+            blank?: boolean | null;
             /** @description Id or slug of the character. */
             character: string;
+            /** @description The `number` of one of the `greetings` of the character. Defaults to 0. */
+            greeting?: number | null;
+            /** @description An author's note, which a language model is given with every line. */
+            note?: string | null;
+            /** @description The title shown in lists. Defaults to the beginning of your first line. */
+            title?: string | null;
             /** @description Slug of the world, if several have a character with this slug. */
             world?: string | null;
         };
@@ -5179,6 +5300,13 @@ export interface components {
              */
             readAt: string | null;
             /** @description The sentence. */
+            text: string;
+        };
+        /** @description One of the greetings of a character's card. */
+        NumberedGreeting: {
+            /** @description Pass it as a talk's `greeting`; 0 is the card's first message. */
+            number: number;
+            /** @description The words, to the caller. */
             text: string;
         };
         /**
@@ -5572,15 +5700,6 @@ export interface components {
             username?: string;
         };
         /**
-         * @example {
-         *       "title": "The one about the boots"
-         *     }
-         */
-        Renaming: {
-            /** @description The new title, at most 80 characters. */
-            title: string;
-        };
-        /**
          * @description A process of a role.
          * @example {
          *       "id": "3e0b6a52-5f0e-4a0f-9a55-0d9d5b6f2a11",
@@ -5674,6 +5793,8 @@ export interface components {
             from: string;
             /** @description Everybody who said or heard it. */
             heard_by: string[];
+            /** @description Where to get help; shown with a line of yours that speaks of suicide or self-harm. Frames have it apart. */
+            help?: string | null;
             /**
              * Format: uuid
              * @description Its id.
@@ -5775,6 +5896,8 @@ export interface components {
          *     }
          */
         RoomRequest: {
+            /** @description True: begin without what the characters know from other talks. Nothing is erased. */
+            blank?: boolean | null;
             /** @description Slugs, ids or names; in a world of companions your own come first. */
             characters?: string[] | null;
             /**
@@ -5782,6 +5905,10 @@ export interface components {
              * @description Join those who talk in this conversation.
              */
             conversation?: string | null;
+            /** @description The `number` of one of the `greetings` of the first character. Defaults to 0. */
+            greeting?: number | null;
+            /** @description An author's note, which a language model is given with every line. */
+            note?: string | null;
             /** @description Join those who are at the place of this slug. */
             place?: string | null;
             /** @description The title shown in lists. Defaults to the names of the characters. */
@@ -5790,7 +5917,7 @@ export interface components {
             world?: string | null;
         };
         /** @description A room. */
-        RoomShape: {
+        RoomShape: components["schemas"]["TalkOptionsShape"] & {
             /**
              * Format: date-time
              * @description When it was made.
@@ -5902,7 +6029,7 @@ export interface components {
          *     }
          */
         SaidLine: {
-            /** @description The words. */
+            /** @description The words. If they are blank, the character goes on. */
             content: string;
             /**
              * Format: uuid
@@ -5912,6 +6039,27 @@ export interface components {
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
         };
+        /**
+         * @description What somebody says in a room.
+         * @example {
+         *       "content": "Is the sky clear tonight?"
+         *     }
+         */
+        SaidRoomLine: {
+            /** @description The words. If they are blank, a character goes on. */
+            content: string;
+            /**
+             * Format: uuid
+             * @description An id of your own. A line that is sent again with the same id is stored only once.
+             */
+            id?: string | null;
+            /** @description True: server-sent events, as with `Accept: text/event-stream`. */
+            stream?: boolean | null;
+            /** @description Who is addressed: a name, slug or seat, or a list of them. Without it, the words decide. */
+            to?: unknown;
+            /** @description Who alone hears it, in the form of `to`; or true for those in `to`. */
+            whisper?: unknown;
+        };
         /** @description One page of a person's sessions. */
         SessionList: {
             /** @description Newest first. */
@@ -5920,7 +6068,7 @@ export interface components {
             nextCursor: string | null;
         };
         /** @description A talk with a character. */
-        SessionShape: {
+        SessionShape: components["schemas"]["TalkOptionsShape"] & {
             /** @description Name of the character; null if they were deleted, or the person may no longer see them. */
             character: string | null;
             /**
@@ -5937,8 +6085,6 @@ export interface components {
              * @description When it was closed; null while it is active.
              */
             ended_at: string | null;
-            /** @description The character's first words, which come before line 1; only in the response that begins the talk. */
-            greeting?: string | null;
             /**
              * Format: uuid
              * @description Its id; pass it as `?session=` to resume it.
@@ -6245,6 +6391,17 @@ export interface components {
             /** @description To whom. */
             to: string[];
         };
+        /** @description How a talk opens, and what its owner has chosen for it. */
+        TalkOptionsShape: {
+            /** @description It began without what the characters know from other talks. */
+            blank: boolean;
+            /** @description The words of the (first) character that come before line 1; null if there are none. */
+            greeting: string | null;
+            /** @description Which of the character's `greetings` that is. */
+            greeting_number: number;
+            /** @description The author's note; empty if there is none, and for everybody but the owner. */
+            note: string;
+        };
         /** @description Somebody in a conversation. */
         TalkPerson: {
             /** @description The character that it is a copy of. */
@@ -6272,6 +6429,20 @@ export interface components {
             complete: boolean;
             /** @description Newest first. */
             lines: components["schemas"]["FoundTalkLine"][];
+        };
+        /**
+         * @description What to change about a talk. What is left out stays as it is.
+         * @example {
+         *       "title": "The one about the boots"
+         *     }
+         */
+        TalkWish: {
+            /** @description The `number` of one of the `greetings` of the (first) character. */
+            greeting?: number | null;
+            /** @description An author's note, which a language model is given with every line. An empty one removes it. */
+            note?: string | null;
+            /** @description The title shown in lists. */
+            title?: string | null;
         };
         /**
          * @description A team.
@@ -16358,7 +16529,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_room`, `invalid_title` */
+            /** @description `invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -16680,6 +16851,132 @@ export interface operations {
             };
         };
     };
+    change_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["TalkWish"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RoomShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_owner`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_title`, `invalid_greeting`, `invalid_note` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     bring_character: {
         parameters: {
             query?: never;
@@ -16778,6 +17075,95 @@ export interface operations {
                 };
             };
             /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    room_events: {
+        parameters: {
+            query?: {
+                /** @description Id or order of the last line that you have: those after it come first. The `Last-Event-ID` header works too. */
+                after?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The stream. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": string;
+                };
+            };
+            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `full` */
             429: {
                 headers: {
                     [name: string]: unknown;
@@ -17394,6 +17780,142 @@ export interface operations {
             };
         };
     };
+    say_in_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["SaidRoomLine"];
+            };
+        };
+        responses: {
+            /** @description The answers are there, or none will come. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AnsweredRoomLine"];
+                    "text/event-stream": string;
+                };
+            };
+            /** @description An answer is still being written. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AnsweredRoomLine"];
+                };
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `guest_lines_spent`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_member`, `unknown_character`, `no_rooms_here`, `unknown_room` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_content`, `too_long`, `impossible` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `full`, `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     delete_room_line: {
         parameters: {
             query?: never;
@@ -17695,6 +18217,110 @@ export interface operations {
                 };
             };
             /** @description `impossible` (more than 4 MB to copy) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    continue_room_line: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the line. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The character is asked. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_owner`, `guest_lines_spent`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -18168,6 +18794,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `invalid_title`, `invalid_greeting`, `invalid_note` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `too_fast`, `full` */
             429: {
                 headers: {
@@ -18293,7 +18928,7 @@ export interface operations {
         };
         requestBody?: {
             content: {
-                "application/json": components["schemas"]["Renaming"];
+                "application/json": components["schemas"]["TalkWish"];
             };
         };
         responses: {
@@ -18369,8 +19004,134 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_title` */
+            /** @description `invalid_title`, `invalid_greeting`, `invalid_note` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    bring_to_session: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["RoomNewcomer"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RoomShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_session`, `unknown_character`, `unknown_world`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `room_full`, `too_many_rooms` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -18468,6 +19229,110 @@ export interface operations {
                 };
             };
             /** @description `full` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    invite_to_session: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The room, with `invite` and `link`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RoomShape"];
+                };
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_session`, `unknown_character`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_many_rooms` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;
@@ -18678,7 +19543,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_content`, `too_long` */
+            /** @description `invalid_content`, `too_long`, `impossible` */
             422: {
                 headers: {
                     [name: string]: unknown;
