@@ -42,7 +42,8 @@ const NEWCOMER_KNOWS_NOTHING = /table for several now.*knows nothing of what was
 async function withOrla(options) {
   const page = await newcomer(browser, server, options);
   const data = { name: 'Orla', system_prompt: 'An innkeeper.', greeting: 'You are late.', card: { alternate_greetings: ['We are closed.'] } };
-  const made = await page.request.post(`${server.url}/api/characters`, { data, headers: { origin: server.url } });
+  const { csrf } = await (await page.request.get(`${server.url}/session`)).json();
+  const made = await page.request.post(`${server.url}/api/characters`, { data, headers: { origin: server.url, 'x-parlor-csrf': csrf } });
   assert.equal(made.status(), 201, await made.text());
   await page.reload();
   return page;
