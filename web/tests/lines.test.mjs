@@ -94,6 +94,9 @@ const MILLER =
 const SMITH =
   'Long ago a smith lived on a hill. She kept seven geese and an old grey horse. Each winter her forge was the only warm place for miles around. Travellers paid for their soup with riddles. Then came a knight without any, ';
 
+/** A line that follows sooner than this is the rest of the first, and the two get one answer. */
+const SAME_BREATH_MS = 1100;
+
 test('a line that is sent during an answer gets its help at once, stands below that answer, and is said even if its speaker leaves', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);
@@ -101,6 +104,7 @@ test('a line that is sent during an answer gets its help at once, stands below t
     replies.push(story, answer);
     await say(page, first);
     await page.locator('.line.typing .words').waitFor();
+    await page.waitForTimeout(SAME_BREATH_MS);
     await say(page, second);
     await page.locator('.line.typing ~ .line.said', { hasText: second }).waitFor();
   };
