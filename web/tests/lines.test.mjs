@@ -10,8 +10,12 @@ import { faultsOf, openBrowser, Server, until } from './support.mjs';
 const replies = [];
 /** Ends the latest reply that stopped after a comma. */
 let finish;
+/** The body of the latest request. */
+let asked = '';
 const model = createServer((request, response) => {
   if (request.method !== 'POST') return response.writeHead(404).end();
+  asked = '';
+  request.on('data', (chunk) => (asked += chunk));
   const content = replies.shift();
   if (content === null) return response.writeHead(402).end('{}');
   const event = (choice) => response.write(`data: ${JSON.stringify({ choices: [choice] })}\n\n`);
@@ -114,6 +118,7 @@ test('a line that is sent during an answer gets its help at once, stands below t
   assert.deepEqual(await faultsOf(page, 'line-during-answer'), []);
   finish();
   await answered(page, 2);
+  await until('the second answer knows the first', () => asked.includes('built one from barrels'));
   assert.deepEqual((await lines(page)).map(([role]) => role), ['user', 'ai', 'user', 'ai']);
   await page.reload();
   await answered(page, 2);

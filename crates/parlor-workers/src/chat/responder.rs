@@ -13,9 +13,11 @@ mod answer;
 mod history;
 mod room_turn;
 mod turn;
+mod under_way;
 mod writing;
 
 use self::answer::Responder;
+use self::under_way::AnswersUnderWay;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
 use super::route::TurnRoute;
@@ -94,6 +96,7 @@ impl ResponderWorker {
         let responder = Arc::new(Responder {
             world: self.world,
             answerer: Answerer::new(self.parts.runner.clone()),
+            under_way: AnswersUnderWay::default(),
             speaking: Semaphore::new(at_once),
             paused: Mutex::default(),
             parts: self.parts,

@@ -59,6 +59,8 @@ export abstract class Talk {
   moved = $state<string | null>(null);
 
   #connection: Connection | null = null;
+  /** The line whose answer was stopped half-way. The news of the stop may come before what is kept of that answer. */
+  #stoppedAnswers: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #earlier: Promise<void> | null = null;
   #isClosed = false;
@@ -252,7 +254,10 @@ export abstract class Talk {
       case 'status':
         this.#isSlow = frame.state === 'slow';
         this.trouble = frame.state === 'writing' || (frame.state === 'stopped' && !this.tellsStop(frame.over)) ? null : frame.message;
-        if (frame.over) this.#stopsWriting();
+        if (frame.over) {
+          this.#stoppedAnswers = this.typing?.text ? this.typing.answers : null;
+          this.#stopsWriting();
+        }
         break;
       case 'help':
         this.lines = this.lines.map((line) => (line.id === frame.answers ? { ...line, help: frame.content } : line));
@@ -315,9 +320,11 @@ export abstract class Talk {
   }
 
   #answered(line: TalkLine): void {
-    if ((line.seating?.seat ?? null) === this.typing?.seat) {
-      const later = saidSince(this.lines, this.typing.answers);
-      if (later.length > 0) this.overtakers = { ...this.overtakers, ...Object.fromEntries(later.map(({ id }) => [id, line.order])) };
+    const typing = (line.seating?.seat ?? null) === this.typing?.seat ? this.typing : null;
+    const later = saidSince(this.lines, typing ? typing.answers : this.#stoppedAnswers);
+    if (later.length > 0) this.overtakers = { ...this.overtakers, ...Object.fromEntries(later.map(({ id }) => [id, line.order])) };
+    this.#stoppedAnswers = null;
+    if (typing) {
       this.typing = this.#isAnotherDue ? { seat: null, text: '', answers: null } : null;
       this.#isAnotherDue = false;
     }

@@ -2,6 +2,7 @@
 
 use super::history::SessionHistory;
 use super::turn::ChatTurn;
+use super::under_way::AnswersUnderWay;
 use super::writing::{Interruption, stream_answer};
 use super::{ResponseOutcome, commit_step};
 use crate::chat::parts::ChatParts;
@@ -29,6 +30,7 @@ pub(super) struct Responder {
     pub(super) world: Slug,
     pub(super) parts: ChatParts,
     pub(super) answerer: Answerer,
+    pub(super) under_way: AnswersUnderWay,
     pub(super) speaking: Semaphore,
     /// The pause state last read from the store, and when it was read.
     pub(super) paused: Mutex<Option<(bool, Instant)>>,
@@ -60,7 +62,13 @@ impl Responder {
             Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
-        let history = SessionHistory::load(&self.parts, &world, said, self.has_model(&event));
+        let has_model = self.has_model(&event);
+        if has_model {
+            self.under_way
+                .until_stored(&**runner.store(), session)
+                .await;
+        }
+        let history = SessionHistory::load(&self.parts, &world, said, has_model);
         let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
         else {
             return commit_step(runner.done_with(delivered));
@@ -107,6 +115,9 @@ impl Responder {
             fallback: answer.fallback,
             ..SessionEvent::clone(said)
         };
+        if has_model {
+            self.under_way.add(session, history.answer);
+        }
         let row = self.answer_row(&world, &event, words);
         if let Some(spans) = spans {
             spans.answered(&row);
