@@ -4,6 +4,7 @@
 //! letters that look the same (the skeleton of UTS 39), or only in the part that a prompt cuts off. Accents count.
 
 use crate::name::{Name, is_hidden, is_joiner};
+use std::sync::LazyLock;
 use unicode_normalization::UnicodeNormalization;
 use unicode_properties::{GeneralCategory, GeneralCategoryGroup, UnicodeGeneralCategory};
 use unicode_security::{MixedScript, skeleton};
@@ -105,8 +106,29 @@ struct NameReading {
     small: Vec<char>,
 }
 
+/// Looking a letter up in Unicode's tables is slow, and names are read for every line that addresses somebody.
+static ASCII_READINGS: LazyLock<[NameReading; 128]> = LazyLock::new(|| {
+    std::array::from_fn(|code| NameReading::looked_up(&char::from(code as u8).to_string()))
+});
+
 impl NameReading {
     fn of(text: &str) -> Self {
+        if !text.is_ascii() {
+            return Self::looked_up(text);
+        }
+        let mut reading = Self {
+            shapes: Vec::with_capacity(text.len()),
+            small: Vec::with_capacity(text.len()),
+        };
+        for byte in text.bytes() {
+            let letter = &ASCII_READINGS[usize::from(byte)];
+            reading.shapes.extend_from_slice(&letter.shapes);
+            reading.small.extend_from_slice(&letter.small);
+        }
+        reading
+    }
+
+    fn looked_up(text: &str) -> Self {
         let mut reading = Self {
             shapes: Vec::new(),
             small: Vec::new(),
