@@ -12,6 +12,9 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 
+/// How the prompt for a character's summary of a person begins. It is searched like any other of that character.
+const SUMMARY: &str = "You keep a summary of what ";
+
 /// What is recorded about a prompt.
 #[derive(Clone)]
 pub(super) struct SeenPrompt {
@@ -63,12 +66,17 @@ async fn complete(State(log): State<PromptLog>, Json(request): Json<Value>) -> R
     let turns: Vec<_> = turns.filter_map(|turn| turn["content"].as_str()).collect();
     let (system, last) = (turns.first().unwrap_or(&""), turns.last().unwrap_or(&""));
     // A prompt that belongs to no character is treated as if its character had witnessed nothing.
-    let speaker = (0..CAST)
-        .find(|n| system.starts_with(&format!("You are {}", cast_name(*n))))
-        .unwrap_or(CAST);
-    let is_at = |table: &usize| {
-        (0..PEOPLE).any(|n| system.contains(&format!("You talk to {}.", person_name(*table, n))))
+    let is_for = |n: &usize| {
+        let name = cast_name(*n);
+        system.starts_with(&format!("You are {name}"))
+            || system.starts_with(SUMMARY) && system.contains(&format!(" has told {name}:"))
     };
+    let speaker = (0..CAST).find(is_for).unwrap_or(CAST);
+    let is_with = |name: String| {
+        system.contains(&format!("You talk to {name}."))
+            || system.starts_with(&format!("{SUMMARY}{name} has told "))
+    };
+    let is_at = |table: &usize| (0..PEOPLE).any(|n| is_with(person_name(*table, n)));
     let line = last
         .split("\n[Note:")
         .next()
