@@ -1,6 +1,7 @@
 //! Very many bots in one process: how many fit, and how many messages they exchange. The world is the
 //! bundled Chatter with other rates.
 
+use crate::metrics::ServerMetrics;
 use crate::raw::amqp::RawBroker;
 use crate::report::{Figure, Report, Target};
 use crate::setting::{Setting, Stageplay};
@@ -308,19 +309,7 @@ impl Running {
 
     /// The sum of a counter of the server, whatever its labels; 0 where it has not counted yet.
     async fn figure(&self, name: &str) -> anyhow::Result<f64> {
-        let metrics = reqwest::get(format!("{}/metrics", self.address)).await?;
-        let text = metrics.error_for_status()?.text().await?;
-        let of_it = |line: &&str| {
-            let rest = line.strip_prefix(name);
-            rest.is_some_and(|rest| rest.starts_with([' ', '{']))
-        };
-        let values = text.lines().filter(of_it).map(|line| {
-            let value = line.rsplit(' ').next().unwrap_or_default();
-            value
-                .parse::<f64>()
-                .with_context(|| format!("'{line}' has no value"))
-        });
-        values.sum()
+        Ok(ServerMetrics::read(&self.address).await?.sum(name)?.unwrap_or(0.0))
     }
 }
 

@@ -12,6 +12,9 @@ mod generation;
 mod hop;
 mod journeys;
 mod llm;
+mod logging_model;
+mod memory;
+mod metrics;
 mod part;
 mod peers;
 mod people;
@@ -69,6 +72,8 @@ enum Item {
     Rooms,
     /// Facts that reach the prompt of a character who never witnessed them, and of one who did
     Witness,
+    /// How often the line that answers a question is recalled, and how fast; needs --locomo
+    Memory,
     /// Very many bots, in one process and on RabbitMQ
     Bots,
     /// A simulated day of ten thousand characters
@@ -110,6 +115,8 @@ struct Options {
     /// Moves of one run of journeys
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(100..=100_000))]
     moves: u32,
+    #[command(flatten)]
+    memory: memory::MemoryOptions,
     /// The program to measure
     #[arg(long, default_value = "target/release/parlor", value_name = "FILE")]
     parlor: PathBuf,
@@ -196,6 +203,9 @@ async fn main() -> anyhow::Result<()> {
     }
     if wanted(Item::Witness) {
         witness::measure(&setting, &mut report).await?;
+    }
+    if options.only.contains(&Item::Memory) || wanted(Item::Memory) && options.memory.has_talks() {
+        memory::measure(&setting, &mut report, &options.memory).await?;
     }
     if wanted(Item::Crowd) {
         crowd::measure(&setting, &mut report, options.crowd).await?;

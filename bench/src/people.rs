@@ -32,29 +32,21 @@ impl Person {
         username: &str,
         name: &str,
     ) -> anyhow::Result<Self> {
-        let client = Client::builder().no_proxy().build()?;
-        let mut person = Self {
-            gateway,
-            client,
-            token: String::new(),
-        };
-        person
-            .post(
-                "/register",
-                json!({ "username": username, "name": name, "password": PASSWORD }),
-            )
-            .await?;
-        let tokens = person
-            .post(
-                "/login",
-                json!({ "username": username, "password": PASSWORD }),
-            )
-            .await?;
-        tokens["access_token"]
-            .as_str()
-            .context("there is a token")?
-            .clone_into(&mut person.token);
+        let wish = json!({ "username": username, "name": name, "password": PASSWORD });
+        Self::stranger(gateway)?.post("/register", wish).await?;
+        Self::sign_in(gateway, username).await
+    }
+
+    pub(crate) async fn sign_in(gateway: SocketAddr, username: &str) -> anyhow::Result<Self> {
+        let mut person = Self::stranger(gateway)?;
+        let tokens = person.post("/login", json!({ "username": username, "password": PASSWORD })).await?;
+        tokens["access_token"].as_str().context("there is a token")?.clone_into(&mut person.token);
         Ok(person)
+    }
+
+    fn stranger(gateway: SocketAddr) -> anyhow::Result<Self> {
+        let client = Client::builder().no_proxy().build()?;
+        Ok(Self { gateway, client, token: String::new() })
     }
 
     pub(crate) async fn post(&self, path: &str, body: Value) -> anyhow::Result<Value> {
@@ -69,6 +61,12 @@ impl Person {
         let (status, answer) = (answer.status(), answer.json().await?);
         ensure!(status.is_success(), "POST {path}: {answer}");
         Ok(answer)
+    }
+
+    pub(crate) async fn delete(&self, path: &str) -> anyhow::Result<()> {
+        let request = self.client.delete(format!("http://{}{path}", self.gateway));
+        request.bearer_auth(&self.token).send().await?.error_for_status()?;
+        Ok(())
     }
 
     /// Joins the table of a room returned by `POST /me/rooms`.

@@ -1,5 +1,6 @@
 //! The servers between the stub and the people, other than the bare relay.
 
+use crate::peers;
 use crate::setting::{Setting, Stageplay, up_args};
 use crate::stub::Stub;
 use anyhow::{Context, bail};
@@ -7,7 +8,6 @@ use parlor_sandbox::process::{RunningServer, address_in};
 use parlor_sandbox::{Scenario, ServerProcess};
 use serde_json::json;
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
@@ -80,13 +80,7 @@ impl LiteLlm {
     pub(super) const KEY: &str = "sk-four-kettles-under-the-stairs";
 
     pub(super) async fn start(stub: &Stub) -> anyhow::Result<Self> {
-        let peers = std::env::var_os("PARLOR_BENCH_PEERS").map(PathBuf::from);
-        let installed = peers
-            .context("PARLOR_BENCH_PEERS is not set: use bench/run")?
-            .join("litellm");
-        if !installed.join("ready").exists() {
-            bail!("it is not installed: bench/peers/install litellm");
-        }
+        let installed = peers::installed("litellm")?;
         let dir = tempfile::tempdir()?;
         let model = json!({ "model": "openai/stub", "api_base": format!("{}/v1", stub.url), "api_key": "none" });
         let config = json!({

@@ -1,7 +1,8 @@
 //! The script of a day: people tell characters where things are hidden, at the table or in a whisper, while characters
 //! come and go; characters tell each other; in the evening they are asked.
 
-use super::model::{SeenPrompt, reply};
+use super::prompt::SeenPrompt;
+use crate::logging_model::reply;
 use crate::people::{Person, Socket};
 use anyhow::Context;
 use parlor_model::{Dice, Roll};

@@ -4,16 +4,19 @@
 //! those of a program that shares one history among all characters of a table.
 
 mod day;
-mod model;
+mod prompt;
 
 use self::day::{Day, FACTS, cast_name};
-use self::model::{LoggingModel, SeenPrompt};
+use self::prompt::SeenPrompt;
+use crate::logging_model::{LoggingModel, reply};
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
 use anyhow::Context;
 use parlor_sandbox::ServerProcess;
 use parlor_sandbox::process::address_in;
+use parking_lot::Mutex;
 use std::collections::HashSet;
+use std::sync::Arc;
 
 /// Characters talk through the model, gossip about each other, and recall two older lines.
 const WORLD: &str = r#"
@@ -40,7 +43,15 @@ tokens_per_day_max = 1000000000
 "#;
 
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let (model, dir) = (LoggingModel::start().await?, tempfile::tempdir()?);
+    let prompts = Arc::new(Mutex::new(Vec::new()));
+    let log = prompts.clone();
+    let model = LoggingModel::start(move |turns| {
+        let mut log = log.lock();
+        log.push(prompt::seen(turns));
+        reply(log.len())
+    })
+    .await?;
+    let dir = tempfile::tempdir()?;
     let cast: String = (0..day::CAST)
         .map(|n| {
             format!(
@@ -70,7 +81,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     let day = Day::play(gateway).await;
     server.stop().await?;
     let day = day?;
-    tell(report, "Parlor", &day, &model.prompts(), true);
+    tell(report, "Parlor", &day, &prompts.lock(), true);
     tell(
         report,
         "one shared history",

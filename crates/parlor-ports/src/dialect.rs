@@ -3,8 +3,11 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 pub use parlor_model::Utterance;
-use parlor_model::{Character, Mood, Prompt, PromptLine, Roll, SpeechAct};
+use parlor_model::past_talks::Embedding;
+use parlor_model::{Character, LineKey, Mood, Prompt, PromptLine, Roll, SpeechAct};
+use std::sync::Arc;
 use tokio::sync::mpsc;
+use uuid::Uuid;
 
 /// A text generator.
 #[async_trait]
@@ -65,12 +68,40 @@ pub struct PersonaOverflow {
     pub tokens_max: usize,
 }
 
+/// What a prompt has room for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct MemoryRoom {
+    /// How many of the oldest lines of [`Prompt::memory`] don't fit. It changes rarely as a talk grows.
+    pub lines_out_of_sight: usize,
+    /// The tokens that are left for memories, and how many of them for those that change from line to line.
+    pub tokens: usize,
+    pub relevant_tokens: usize,
+}
+
+/// A model that turns texts into directions, which are close if the texts mean the same.
+#[async_trait]
+pub trait Embedder: Send + Sync {
+    /// Provider and model.
+    fn name(&self) -> &str;
+
+    /// One for each text, all with the same dimensions. The call counts for its world, and for `payer`.
+    ///
+    /// # Errors
+    /// Terminal if the provider refuses these texts, and may take others.
+    async fn embed(&self, texts: &[String], payer: Option<Uuid>) -> PortResult<Vec<Embedding>>;
+}
+
 /// What a language model does for chats with people, besides speaking.
 #[async_trait]
 pub trait ChatModel: Send + Sync {
-    /// How many of the oldest lines of [`Prompt::memory`] do not fit in its context. Other memories do not affect
-    /// the number, and it changes rarely as a conversation grows.
-    async fn lines_out_of_sight(&self, prompt: &Prompt) -> usize;
+    /// How its context is shared between the talk and memories. The memories in the prompt don't affect that.
+    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom;
+
+    /// Which of [`parlor_model::prompt::PromptMemories::relevant`] it gets to read, best first.
+    async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey>;
+
+    /// The model that embeds lines for recall, if the operator names one.
+    fn embedder(&self) -> Option<Arc<dyn Embedder>>;
 
     /// By how much the speaker's persona is too long, if it is.
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow>;

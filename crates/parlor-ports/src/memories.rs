@@ -4,7 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{RoomCharacter, RoomLine, SeatNumber};
-use parlor_model::{ConversationId, Session, SessionLine, Slug};
+use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
 
 /// A person and a character.
@@ -114,18 +114,19 @@ pub trait Memories: Send + Sync {
         people: &[Uuid],
     ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>>;
 
-    /// The latest `lines_max` lines said after `since` in all their sessions, oldest first, without deleted lines and
-    /// edit history. No older line is read once the texts have `bytes_max` bytes.
-    async fn past_lines(
+    /// The rooms in which the person has a seat and the character is or was a member, most recently active first,
+    /// each with its revision.
+    async fn shared_rooms(
         &self,
         of: &Acquaintance,
-        since: DateTime<Utc>,
-        lines_max: u32,
-        bytes_max: u32,
-    ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
+        limit: u32,
+    ) -> PortResult<Vec<(ConversationId, u32)>>;
 
-    /// The rooms in which the person has a seat and the character is or was a member, most recently active first.
-    async fn shared_rooms(&self, of: &Acquaintance, limit: u32) -> PortResult<Vec<ConversationId>>;
+    /// The name of a person's time zone: the one that they set, or else that of one of their check-ins.
+    async fn zone(&self, person: Uuid) -> PortResult<Option<String>>;
+
+    /// `None` takes it back. Does nothing if the account is gone.
+    async fn set_zone(&self, person: Uuid, zone: Option<&str>) -> PortResult<()>;
 
     /// The characters of all rooms of which a person is or was a member, each once and with its world. In any order.
     async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>>;

@@ -57,6 +57,12 @@ declare_metrics! {
     WORDS_INDEXED = "parlor_words_indexed_total", describe_counter;
     /// Age of the oldest message that is not in the full-text index, in seconds.
     WORDS_BEHIND = "parlor_words_behind_seconds", describe_gauge, Seconds;
+    /// Time to find what a character remembers for one answer, without the embedding model's, in seconds.
+    RECALL_SECONDS = "parlor_recall_seconds", describe_histogram, Seconds;
+    /// Bytes of lines and embeddings that recall has read from the store.
+    RECALL_BYTES = "parlor_recall_read_bytes_total", describe_counter;
+    /// Old lines that this process has still to embed (`world`).
+    LINES_TO_EMBED = "parlor_lines_to_embed", describe_gauge;
     /// Calls to language models (`provider`, `model`, `outcome`: ok or the kind of failure).
     MODEL_CALLS = "parlor_model_calls_total", describe_counter;
     /// Tokens that language models read and wrote (`provider`, `model`, `direction`: in, out).

@@ -3,6 +3,7 @@
 use crate::chat::{ChatError, Visitor};
 use crate::error::PortError;
 use crate::memories::Acquaintance;
+use crate::notebook::{NotebookEntry, NotebookQuery};
 use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
@@ -123,8 +124,12 @@ pub trait RoomApi: Send + Sync {
     async fn create(&self, owner: &Visitor, new: NewRoom)
     -> Result<(Arc<Room>, String), RoomError>;
 
-    /// The lines in which a person told a character of themselves, in any talk, and which it recalls, best first.
-    async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError>;
+    /// What a character remembers of a person when the two are alone, from all their talks.
+    async fn notebook(
+        &self,
+        of: &Acquaintance,
+        query: NotebookQuery,
+    ) -> Result<Vec<NotebookEntry>, RoomError>;
 
     /// Turns one of the owner's chats into a room with the same id, in which `newcomer` has a seat too, or does neither.
     /// An answer that the chat still owes is said in the room. The chat's connections are left to the caller.

@@ -27,8 +27,10 @@ use crate::inspect::Inspection;
 use crate::invitations::Invitations;
 use crate::keys::ApiKeys;
 use crate::memories::Memories;
+use crate::notebook::Notebooks;
 use crate::pacing::Pacing;
 use crate::page::{Cursor, Page};
+use crate::past_lines::PastLines;
 use crate::presence::Presence;
 use crate::recall::Recall;
 use crate::room_store::RoomStore;
@@ -338,6 +340,8 @@ pub trait Store:
     + Sessions
     + SessionEdits
     + Memories
+    + PastLines
+    + Notebooks
     + CheckIns
     + Invitations
     + Guests

@@ -9,8 +9,8 @@ use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Conversation, ConversationId, ConversationKind, ConversationStatus, Difficulty,
-    LatencyBreakdown, LineChanges, Message, MessageId, MessageKind, Mood, MoveState, MovedBy, Name,
-    RunId, Slug, SpeakerRole,
+    LatencyBreakdown, LineChanges, LineKey, Message, MessageId, MessageKind, Mood, MoveState,
+    MovedBy, Name, RunId, Slug, SpeakerRole,
 };
 use parlor_ports::accounts::{GrantKind, KeyDigest, PasswordHash, PublicKey};
 use parlor_ports::companions::RecoveryRecord;
@@ -64,7 +64,7 @@ decode_column! {
         |row, at| row.try_get(at);
     u32 => |row, at| count(row.try_get(at)?);
     u64 => |row, at| row.try_get(at).map(i64::unsigned_abs);
-    AccountId, ConversationId, MessageId, RunId => |row, at| row.try_get(at).map(Self);
+    AccountId, ConversationId, LineKey, MessageId, RunId => |row, at| row.try_get(at).map(Self);
     KeyDigest, PasswordHash, PublicKey => |row, at| row.try_get(at).map(Self);
     Slug => |row, at| slug(row.try_get(at)?);
     Name => |row, at| row.try_get::<&str, _>(at).map(Self::from);

@@ -9,8 +9,8 @@ use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Activity, Conversation, ConversationId, ConversationKind, ConversationStatus,
-    Difficulty, LatencyBreakdown, LineChanges, MessageId, Mood, MoveState, MovedBy, Name, RunId,
-    Slug, SpeakerRole,
+    Difficulty, LatencyBreakdown, LineChanges, LineKey, MessageId, Mood, MoveState, MovedBy, Name,
+    RunId, Slug, SpeakerRole,
 };
 use parlor_ports::accounts::{GrantKind, KeyDigest, PasswordHash, PublicKey};
 use parlor_ports::companions::RecoveryRecord;
@@ -62,7 +62,7 @@ decode_column! {
     bool, u8, u32, i64, f64, String, Vec<u8> => |row, at| row.get(at);
     u64 => |row, at| row.get(at).map(i64::unsigned_abs);
     Uuid => |row, at| codec::uuid(row, at);
-    AccountId, ConversationId, MessageId, RunId => |row, at| codec::uuid(row, at).map(Self);
+    AccountId, ConversationId, LineKey, MessageId, RunId => |row, at| codec::uuid(row, at).map(Self);
     DateTime<Utc> => |row, at| codec::time(row, at);
     Slug => |row, at| codec::slug(row, at);
     Vec<Name> => |row, at| codec::names(row, at);

@@ -45,6 +45,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0042_reservations"),
     migration!("0043_accounting"),
     migration!("0044_talks"),
+    migration!("0047_memory"),
 ];
 
 /// In a new database nobody has deleted anything yet.

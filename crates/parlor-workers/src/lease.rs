@@ -48,6 +48,8 @@ impl LeaseTerm {
         Self::of_seconds(LATE_AFTER.num_seconds().unsigned_abs()).renewed_every(BEAT_EVERY);
     /// Of the process that begins a world's scheduled runs.
     pub(crate) const RUN_LEADER: Self = Self::of_seconds(15).renewed_every(Duration::from_secs(1));
+    /// Of the process that embeds a world's old lines.
+    pub(crate) const EMBEDDING: Self = Self::of_seconds(15);
     /// Of a worker, for the part of a run that it has claimed.
     pub(crate) const RUN_PART: Self = Self::of_seconds(30);
     /// The same where models write the part, which takes much longer.

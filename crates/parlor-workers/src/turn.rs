@@ -2,7 +2,7 @@
 
 use crate::step::WorldRuntime;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
-use parlor_model::{Character, Name, World};
+use parlor_model::{Character, MessageId, Name, World};
 use parlor_ports::dialect::ChatModel;
 use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
@@ -26,8 +26,10 @@ pub(crate) struct TurnContext<'a> {
 pub(crate) struct TalkHistory {
     /// The latest lines, oldest first, and then the one to answer or continue.
     pub(crate) lines: Vec<RoomLine>,
-    /// What else was read, oldest first: older lines, and gossip about those who listen.
-    pub(crate) others: Vec<RoomLine>,
+    /// The id of the line that is being written.
+    pub(crate) answer: MessageId,
+    /// Lines from this order on are not known to it.
+    pub(crate) before: u32,
     /// True if `lines` begin where the talk does, after its greeting.
     pub(crate) is_whole: bool,
 }

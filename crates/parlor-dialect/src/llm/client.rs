@@ -161,7 +161,7 @@ impl Model for Client {
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         let number = self.calls.fetch_add(1, Ordering::Relaxed);
-        let span = CallSpan::begin(number);
+        let span = CallSpan::begin(number, request);
         let mut call = ModelCall {
             client: self,
             request,
@@ -191,16 +191,22 @@ struct CallSpan {
     place: SpanContext,
     began: DateTime<Utc>,
     number: u64,
+    operation: &'static str,
 }
 
 impl CallSpan {
-    fn begin(number: u64) -> Option<Self> {
+    fn begin(number: u64, request: &ModelRequest) -> Option<Self> {
         let tracer = trace::tracer()?;
         let place = ActiveSpan::now()?.place();
         tracer.wants(place.trace).then(|| Self {
             tracer,
             place,
             began: tracer.now(),
+            operation: if request.wants_embeddings {
+                "embeddings"
+            } else {
+                "chat"
+            },
             number,
         })
     }
@@ -208,11 +214,16 @@ impl CallSpan {
     fn end(self, named: &NamedModel, result: &Result<Completion, ModelError>, took: Duration) {
         let model = named.model();
         let id = trace::within_id(self.place.span, self.number);
-        let span = Span::new(self.place, id, SpanKind::Client, format!("chat {model}"))
-            .at(self.began, took)
-            .with("gen_ai.operation.name", "chat")
-            .with("gen_ai.provider.name", named.provider().convention())
-            .with("gen_ai.request.model", model);
+        let span = Span::new(
+            self.place,
+            id,
+            SpanKind::Client,
+            format!("{} {model}", self.operation),
+        )
+        .at(self.began, took)
+        .with("gen_ai.operation.name", self.operation)
+        .with("gen_ai.provider.name", named.provider().convention())
+        .with("gen_ai.request.model", model);
         let span = match result {
             Ok(reply) => span
                 .with("gen_ai.usage.input_tokens", reply.spent.read)
@@ -366,6 +377,7 @@ impl ModelCall<'_> {
             spent,
             text: reply.text,
             calls: reply.calls,
+            embeddings: reply.embeddings,
             is_cut: reply.is_cut,
             attempts: self.requests,
             elapsed: self.started.elapsed(),

@@ -16,8 +16,8 @@ use parking_lot::Mutex;
 use parlor_model::client::ReplyForm;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
-use parlor_model::{ChatTask, Name};
-use parlor_ports::dialect::{ChatModel, Dialect, PersonaOverflow, Utterance};
+use parlor_model::{ChatTask, LineKey, Name};
+use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -50,6 +50,7 @@ pub struct LlmDialect {
     /// The world's settings, and the server's for what it leaves out.
     sampling: Sampling,
     on_failure: OnFailure,
+    embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
 }
@@ -87,6 +88,7 @@ impl LlmDialect {
             context_by_provider: world.llm.context_tokens_max.is_none(),
             sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
             on_failure: world.llm.on_failure,
+            embedder: models.and_then(|models| models.embedder(world)),
             warned: Mutex::default(),
         })
     }
@@ -267,9 +269,18 @@ impl LlmDialect {
 
 #[async_trait]
 impl ChatModel for LlmDialect {
-    async fn lines_out_of_sight(&self, prompt: &Prompt) -> usize {
+    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
         let limits = self.limits(prompt).await;
-        ChatLayout::new(prompt, &limits).lines_out_of_sight()
+        ChatLayout::new(prompt, &limits).memory_room()
+    }
+
+    async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey> {
+        let limits = self.limits(prompt).await;
+        ChatLayout::new(prompt, &limits).memories().relevant_keys
+    }
+
+    fn embedder(&self) -> Option<Arc<dyn Embedder>> {
+        self.embedder.clone()
     }
 
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow> {

@@ -26,6 +26,7 @@ mod context;
 pub mod decide;
 pub mod dialect;
 mod draft;
+mod embedder;
 mod fault;
 mod gate;
 mod http;

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
+use parlor_model::past_talks::Embedding;
 use parlor_model::{Sampling, TokenCount};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -136,6 +137,9 @@ pub struct ModelRequest {
     /// The reply may be long: while it keeps streaming, neither the attempt's timeout nor the call's deadline ends it.
     #[serde(skip)]
     pub is_long: bool,
+    /// What is wanted is no reply, but an embedding of each turn.
+    #[serde(skip)]
+    pub wants_embeddings: bool,
 }
 
 /// The end of the part of a request that is worth caching: the system text, the turns before `turn`, and the first
@@ -235,6 +239,8 @@ pub struct Completion {
     /// The raw reply. Never empty, unless it has calls or a firm limit has ended it.
     pub text: String,
     pub calls: Vec<ToolCall>,
+    /// One for each turn, in place of a reply, if the request wants them.
+    pub embeddings: Vec<Embedding>,
     /// The reply was truncated by the token limit.
     pub is_cut: bool,
     /// The tokens of the request that gave this reply, as the provider counts them; estimated where it doesn't say.

@@ -5,11 +5,13 @@
 //! only where the operator lists it. Otherwise a file could make the server call any machine that it
 //! can reach, with a key.
 
+use super::embedder::ModelEmbedder;
 use super::http::ClientBuildError;
 use super::model::Model;
 use super::pool::Clients;
-use super::spec::{ModelSpec, SpecError};
+use super::spec::{ModelSpec, NamedModel, SpecError};
 use parlor_model::{Sampling, World};
+use parlor_ports::dialect::Embedder;
 use std::sync::Arc;
 
 /// Wraps a model for one world, for example with a budget or a recorder.
@@ -21,6 +23,7 @@ pub struct Models {
     endpoints: Vec<String>,
     sampling: Sampling,
     wrap: Option<Wrap>,
+    embeddings: Option<Arc<dyn Model>>,
 }
 
 /// Why a world may not use a model that it names.
@@ -46,6 +49,7 @@ impl Models {
             endpoints: Vec::new(),
             sampling: Sampling::default(),
             wrap: None,
+            embeddings: None,
         }
     }
 
@@ -67,6 +71,18 @@ impl Models {
             }
         }
         Ok(self)
+    }
+
+    /// Sets the model that embeds lines for recall. Only the operator names one.
+    pub fn with_embeddings(mut self, model: &NamedModel) -> Result<Self, ClientBuildError> {
+        self.embeddings = Some(self.clients.apart(model)?);
+        Ok(self)
+    }
+
+    /// The embedding model, wrapped for this world.
+    pub fn embedder(&self, world: &World) -> Option<Arc<dyn Embedder>> {
+        let model = self.wrapped(world, self.embeddings.clone()?);
+        Some(Arc::new(ModelEmbedder(model)))
     }
 
     /// Sets how models write where a world does not say.
@@ -115,10 +131,13 @@ impl Models {
 
     /// Returns a model wrapped for this world.
     pub fn get(&self, world: &World, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
-        let model = self.clients.get(spec)?;
-        Ok(match &self.wrap {
+        Ok(self.wrapped(world, self.clients.get(spec)?))
+    }
+
+    fn wrapped(&self, world: &World, model: Arc<dyn Model>) -> Arc<dyn Model> {
+        match &self.wrap {
             Some(wrap) => wrap(world, model),
             None => model,
-        })
+        }
     }
 }

@@ -60,6 +60,12 @@ impl Clients {
         Ok(async move { listing::names(&transport, now).await })
     }
 
+    /// A new client with a breaker and slots of its own, so that its failures silence no other model at its endpoint.
+    pub(super) fn apart(&self, named: &NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> {
+        let gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));
+        Ok(Arc::new(Client::new(named, &Arc::new(gate), &self.setup)?))
+    }
+
     /// The client for `spec`; the same one each time.
     pub fn get(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         let named = spec.named().ok_or(ClientBuildError::NoModel)?;

@@ -10,6 +10,7 @@
 //! limits, choice of settings, token counts and errors are handled here.
 
 mod attempt;
+mod embeddings;
 mod frames;
 mod incoming;
 mod lessons;
@@ -27,6 +28,7 @@ use genai::ServiceTarget;
 use parking_lot::Mutex;
 use parlor_model::TokenCount;
 use parlor_model::client::ToolCall;
+use parlor_model::past_talks::Embedding;
 use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;
@@ -52,6 +54,7 @@ static NO_LOG: LazyLock<Dispatch> = LazyLock::new(|| Dispatch::new(NoSubscriber:
 pub(super) struct Reply {
     pub(super) text: String,
     pub(super) calls: Vec<ToolCall>,
+    pub(super) embeddings: Vec<Embedding>,
     pub(super) is_cut: bool,
     pub(super) tokens: TokenCount,
 }
@@ -147,6 +150,9 @@ impl Transport {
         left: Duration,
         now: DateTime<Utc>,
     ) -> Result<Reply, AttemptError> {
+        if request.wants_embeddings {
+            return Ok(self.embed(request, left, now).await?);
+        }
         let started = Instant::now();
         let mut plan = self.plan(request, sink.is_some(), now);
         if self.model.provider() == Provider::Ollama
@@ -175,6 +181,7 @@ impl Transport {
                 let reply = Reply {
                     text: attempt.incoming.text,
                     calls: attempt.incoming.calls.lock().finished(),
+                    embeddings: Vec::new(),
                     is_cut,
                     tokens: tokens.unwrap_or_default(),
                 };

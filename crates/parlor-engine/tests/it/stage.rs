@@ -56,6 +56,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         memory: Memory {
             window: 5,
             recall: 0,
+            tokens_max: None,
             people: Default::default(),
         },
         mechanics: serde_json::from_value(mechanics).unwrap(),

@@ -4,7 +4,7 @@
 use super::accounts::me::{self, sign_ins};
 use super::accounts::{backend, guests, sign_in};
 use super::bots::{directory, programs};
-use super::chat::{self, check_ins, memories, sessions, talk};
+use super::chat::{self, check_ins, entries, memories, recalled, sessions, talk};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
 use super::operations::{dead_letters, faults, inboxes, inspect, model, roles, stats, usage};
@@ -64,6 +64,10 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(sessions::admin::messages_of))
         .routes(routes!(chat::search::search_own_talks))
         .routes(routes!(memories::read_memory, memories::correct_memory, memories::delete_memory))
+        .routes(routes!(entries::search_entries, entries::add_entry))
+        .routes(routes!(entries::change_entry, entries::delete_entry))
+        .routes(routes!(recalled::recalled_in_session))
+        .routes(routes!(recalled::recalled_in_room))
         .routes(routes!(check_ins::my_check_ins))
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
         // Rooms

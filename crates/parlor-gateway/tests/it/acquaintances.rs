@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::Account;
 use parlor_model::room::{RoomCharacter, RoomLine};
-use parlor_model::{AccountId, ConversationId, SessionLine, Slug};
+use parlor_model::{AccountId, ConversationId, LineKey, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::chat::ChatError;
@@ -15,6 +15,10 @@ use parlor_ports::guests::{GuestSpending, Guests};
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
+use parlor_ports::notebook::{AnswerRecall, NotebookMark, Notebooks};
+use parlor_ports::past_lines::{
+    ChatProgress, ChatTotals, LineEmbeddings, LineRange, PastLines, TalkTablesKind,
+};
 use parlor_ports::person_usage::{
     PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult,
 };
@@ -60,13 +64,11 @@ impl Memories for House {
         not_here()
     }
 
-    async fn past_lines(
-        &self,
-        _: &Acquaintance,
-        _: DateTime<Utc>,
-        _: u32,
-        _: u32,
-    ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
+    async fn zone(&self, _: Uuid) -> PortResult<Option<String>> {
+        Ok(None)
+    }
+
+    async fn set_zone(&self, _: Uuid, _: Option<&str>) -> PortResult<()> {
         not_here()
     }
 
@@ -79,7 +81,11 @@ impl Memories for House {
         not_here()
     }
 
-    async fn shared_rooms(&self, _: &Acquaintance, _: u32) -> PortResult<Vec<ConversationId>> {
+    async fn shared_rooms(
+        &self,
+        _: &Acquaintance,
+        _: u32,
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
         not_here()
     }
 
@@ -88,6 +94,113 @@ impl Memories for House {
     }
 
     async fn heard_lines(&self, _: &HeardLineFilter) -> PortResult<Vec<RoomLine>> {
+        not_here()
+    }
+}
+
+#[async_trait]
+impl PastLines for House {
+    async fn chat_progress(
+        &self,
+        _: &Acquaintance,
+        _: u32,
+        _: Option<ConversationId>,
+    ) -> PortResult<Vec<ChatProgress>> {
+        not_here()
+    }
+
+    async fn chat_totals(&self, _: &Acquaintance) -> PortResult<ChatTotals> {
+        not_here()
+    }
+
+    async fn past_lines(
+        &self,
+        _: TalkTablesKind,
+        _: &[LineRange],
+    ) -> PortResult<Vec<(ConversationId, RoomLine)>> {
+        not_here()
+    }
+
+    async fn line_embeddings(&self, _: &str, _: &[LineRange]) -> PortResult<Vec<LineEmbeddings>> {
+        not_here()
+    }
+
+    async fn talks_to_embed(
+        &self,
+        _: TalkTablesKind,
+        _: &Slug,
+        _: &str,
+        _: ConversationId,
+        _: u32,
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
+        not_here()
+    }
+
+    async fn orders_to_embed(
+        &self,
+        _: TalkTablesKind,
+        _: LineRange,
+        _: &str,
+        _: u32,
+    ) -> PortResult<Vec<u32>> {
+        not_here()
+    }
+
+    async fn keep_embeddings(
+        &self,
+        _: TalkTablesKind,
+        _: &str,
+        _: &[(LineEmbeddings, u32)],
+    ) -> PortResult<u32> {
+        not_here()
+    }
+
+    async fn lease_embedding(
+        &self,
+        _: &Slug,
+        _: Uuid,
+        _: DateTime<Utc>,
+        _: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        not_here()
+    }
+}
+
+#[async_trait]
+impl Notebooks for House {
+    async fn notebook_marks(
+        &self,
+        _: &Slug,
+        _: &Slug,
+        _: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, NotebookMark)>> {
+        not_here()
+    }
+
+    async fn change_notebook(
+        &self,
+        _: &Acquaintance,
+        _: &[NotebookMark],
+        _: &[LineKey],
+    ) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn keep_recall(
+        &self,
+        _: ConversationId,
+        _: MessageId,
+        _: DateTime<Utc>,
+        _: &AnswerRecall,
+    ) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn answer_recall(
+        &self,
+        _: ConversationId,
+        _: MessageId,
+    ) -> PortResult<Option<AnswerRecall>> {
         not_here()
     }
 }

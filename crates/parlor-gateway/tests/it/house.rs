@@ -97,6 +97,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         memory: Memory {
             window: 5,
             recall: 0,
+            tokens_max: None,
             people: Default::default(),
         },
         mechanics: match name {

@@ -1,8 +1,10 @@
 //! The input from which a dialect produces a line.
 
 mod card;
+mod memories;
 
 pub use card::lore_for;
+pub use memories::{MemorySource, PromptMemories, RecalledLine};
 
 use crate::card::lore::Lore;
 use crate::chat_task::ChatTask;
@@ -86,10 +88,7 @@ pub struct ChatPrompt {
     pub greeting: Option<usize>,
     /// The author's note of the talk.
     pub authors_note: String,
-    /// A summary of what the character remembers about the person.
-    pub summary: String,
-    /// What the person said about themselves in lines too old for the prompt, best first.
-    pub disclosures: Vec<Recollection>,
+    pub memories: PromptMemories,
     /// Tells which earlier lines a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
     /// What the request itself asks for; it wins over the character's settings.

@@ -191,6 +191,8 @@ pub struct Memory {
     pub recall: u32,
     /// How long a character remembers a person: "always", or only within one "session".
     pub people: PeopleMemory,
+    /// The most tokens that memories take in a prompt for a person. Without it, they get what the talk doesn't need.
+    pub tokens_max: Option<u32>,
 }
 
 /// How long a character remembers a person.
@@ -210,6 +212,7 @@ impl Default for Memory {
             window: 5,
             recall: 0,
             people: PeopleMemory::Always,
+            tokens_max: None,
         }
     }
 }

@@ -65,6 +65,7 @@ impl Model for Provider {
         }
         self.requests.fetch_add(1, Ordering::SeqCst);
         Ok(Completion {
+            embeddings: Vec::new(),
             calls: Vec::new(),
             text: "So.".to_owned(),
             is_cut: false,

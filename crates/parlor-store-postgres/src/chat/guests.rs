@@ -41,6 +41,10 @@ const HAND_OVER_SQL: &str = "WITH talks AS (UPDATE sessions SET owner = $2, user
      remembered AS (
          UPDATE memories m SET owner = $2 WHERE owner = $1
              AND NOT EXISTS (SELECT FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)),
+     marked AS (
+         UPDATE notebook_marks m SET owner = $2 WHERE owner = $1 AND NOT EXISTS (
+             SELECT FROM notebook_marks WHERE owner = $2 AND world = m.world AND character = m.character AND key = m.key)),
+     recalled AS (UPDATE answer_recalls SET owner = $2 WHERE owner = $1),
      spent AS (DELETE FROM person_usage WHERE account = $1 RETURNING *),
      added AS (
          INSERT INTO person_usage AS u SELECT $2, day, model, calls, tokens_in, tokens_out, cost_micros FROM spent

@@ -6,7 +6,7 @@ use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{RoomCharacter, RoomLine};
-use parlor_model::{ConversationId, SessionLine, Slug};
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
 use uuid::Uuid;
@@ -22,21 +22,15 @@ SET notes = $4, since = $5, summary = $6, through = $7, pinned = $8, pinned_for 
 WHERE m.revision = $10";
 const SINCE_SQL: &str =
     "SELECT owner, since FROM memories WHERE owner = ANY ($1) AND world = $2 AND character = $3";
-const PAST_SQL: &str = "
-WITH latest AS (
-    SELECT l.session_id, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, s.place
-    FROM sessions s JOIN session_lines l ON l.session_id = s.id
-    WHERE s.owner = $1 AND s.world = $2 AND s.character = $3 AND l.created_at > $4 AND l.content <> ''
-    ORDER BY l.created_at DESC, s.place DESC, l.line_order DESC LIMIT $5
-), summed AS (
-    SELECT *, sum(octet_length(content)) OVER (ORDER BY created_at DESC, place DESC, line_order DESC)
-        - octet_length(content) AS bytes_after
-    FROM latest
-)
-SELECT session_id, id, line_order, role, content, fallback, created_at, NULL::jsonb
-FROM summed WHERE bytes_after < $6 ORDER BY created_at, place, line_order";
+const ZONE_SQL: &str = "
+SELECT COALESCE((SELECT zone FROM person_zones WHERE account = $1),
+    (SELECT allowed ->> 'zone' FROM check_ins WHERE owner = $1 LIMIT 1))";
+const SET_ZONE_SQL: &str = "
+INSERT INTO person_zones SELECT id, $2 FROM accounts WHERE id = $1 FOR KEY SHARE
+ON CONFLICT (account) DO UPDATE SET zone = $2";
+const CLEAR_ZONE_SQL: &str = "DELETE FROM person_zones WHERE account = $1";
 const SHARED_ROOMS_SQL: &str = "
-SELECT r.id FROM room_members m JOIN rooms r ON r.id = m.room_id
+SELECT r.id, r.revision FROM room_members m JOIN rooms r ON r.id = m.room_id
 WHERE m.account = $1 AND m.member ->> 'standing' IN ('seated', 'away') AND r.world = $2
 AND EXISTS (SELECT FROM room_members WHERE room_id = r.id AND member #>> '{character,slug}' = $3)
 ORDER BY r.updated_at DESC, r.id LIMIT $4";
@@ -109,27 +103,30 @@ impl Memories for PostgresStore {
             .await
     }
 
-    async fn past_lines(
-        &self,
-        of: &Acquaintance,
-        since: DateTime<Utc>,
-        lines_max: u32,
-        bytes_max: u32,
-    ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let past = query!(
-            PAST_SQL,
-            of.owner,
-            &of.world,
-            &of.character,
-            since,
-            lines_max,
-            bytes_max
+    async fn zone(&self, person: Uuid) -> PortResult<Option<String>> {
+        let found = self.row(
+            "can't read somebody's time zone",
+            query!(ZONE_SQL, person),
+            decode,
         );
-        self.rows("can't read somebody's past talks", past, decode)
-            .await
+        Ok(found.await?.flatten())
     }
 
-    async fn shared_rooms(&self, of: &Acquaintance, limit: u32) -> PortResult<Vec<ConversationId>> {
+    async fn set_zone(&self, person: Uuid, zone: Option<&str>) -> PortResult<()> {
+        let change = match zone {
+            Some(zone) => query!(SET_ZONE_SQL, person, zone),
+            None => query!(CLEAR_ZONE_SQL, person),
+        };
+        self.changed("can't set somebody's time zone", change)
+            .await
+            .map(drop)
+    }
+
+    async fn shared_rooms(
+        &self,
+        of: &Acquaintance,
+        limit: u32,
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
         let list = query!(SHARED_ROOMS_SQL, of.owner, &of.world, &of.character, limit);
         self.rows("can't list somebody's rooms with a character", list, decode)
             .await

@@ -10,6 +10,8 @@ mod guests;
 mod invitations;
 pub(crate) mod keys;
 mod memories;
+mod notebook;
+mod past_lines;
 mod person_usage;
 mod room_commit;
 mod room_deletion;

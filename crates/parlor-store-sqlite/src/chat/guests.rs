@@ -31,9 +31,11 @@ const REGISTER: &str =
      WHERE id = (SELECT account FROM guests WHERE account = ?1)";
 const GIVE_SESSIONS: &str = "UPDATE sessions SET owner = ?2, username = ?3 WHERE owner = ?1";
 /// Moves data from account ?1 to account ?2.
-const HAND_OVER: [&str; 8] = [
+const HAND_OVER: [&str; 10] = [
     "UPDATE accounts SET gossip = 0 WHERE id = ?2 AND (SELECT NOT gossip FROM accounts WHERE id = ?1)",
     "UPDATE OR IGNORE memories SET owner = ?2 WHERE owner = ?1",
+    "UPDATE OR IGNORE notebook_marks SET owner = ?2 WHERE owner = ?1",
+    "UPDATE answer_recalls SET owner = ?2 WHERE owner = ?1",
     "INSERT INTO person_usage
      SELECT ?2, day, model, calls, tokens_in, tokens_out, cost_micros FROM person_usage WHERE account = ?1
      ON CONFLICT DO UPDATE SET calls = calls + excluded.calls, tokens_in = tokens_in + excluded.tokens_in,

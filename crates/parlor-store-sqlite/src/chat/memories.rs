@@ -9,7 +9,7 @@ use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{RoomCharacter, RoomLine};
-use parlor_model::{ConversationId, SessionLine, Slug};
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
 use uuid::Uuid;
@@ -25,19 +25,12 @@ const KEEP: &str = "INSERT INTO memories
      WHERE revision = ?10";
 const SINCE: &str =
     "SELECT owner, since FROM memories WHERE owner = ?1 AND world = ?2 AND character = ?3";
-/// Only keys and sizes are sorted, so that no text beyond the limit is loaded.
-const PAST: &str = "WITH latest AS (
-         SELECT s.id, l.session, l.ord, l.at, octet_length(l.text) AS bytes
-         FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
-         WHERE s.owner = ?1 AND s.world = ?2 AND s.character = ?3 AND l.at > ?4 AND octet_length(l.text) > 0
-         ORDER BY l.at DESC, s.seq DESC, l.ord DESC LIMIT ?5
-     ), summed AS (
-         SELECT *, sum(bytes) OVER (ORDER BY at DESC, session DESC, ord DESC) - bytes AS bytes_after FROM latest
-     )
-     SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, NULL, k.id
-     FROM summed AS k CROSS JOIN session_lines AS l ON l.session = k.session AND l.ord = k.ord
-     WHERE k.bytes_after < ?6 ORDER BY k.at, k.session, k.ord";
-const SHARED_ROOMS: &str = "SELECT r.id FROM room_members AS m JOIN rooms AS r ON r.seq = m.room
+const ZONE: &str = "SELECT ifnull((SELECT zone FROM person_zones WHERE account = ?1),
+     (SELECT allowed ->> 'zone' FROM check_ins WHERE owner = ?1 LIMIT 1))";
+const SET_ZONE: &str =
+    "INSERT OR REPLACE INTO person_zones SELECT id, ?2 FROM accounts WHERE id = ?1";
+const CLEAR_ZONE: &str = "DELETE FROM person_zones WHERE account = ?1";
+const SHARED_ROOMS: &str = "SELECT r.id, r.revision FROM room_members AS m JOIN rooms AS r ON r.seq = m.room
      WHERE m.account = ?1 AND m.member ->> 'standing' IN ('seated', 'away') AND r.world = ?2
      AND EXISTS (SELECT 1 FROM room_members WHERE room = r.seq AND member ->> '$.character.slug' = ?3)
      ORDER BY r.updated_at DESC, r.seq DESC LIMIT ?4";
@@ -120,29 +113,24 @@ impl Memories for SqliteStore {
         .await
     }
 
-    async fn past_lines(
-        &self,
-        of: &Acquaintance,
-        since: DateTime<Utc>,
-        lines_max: u32,
-        bytes_max: u32,
-    ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let past = query!(
-            PAST,
-            of.owner,
-            of.world,
-            of.character,
-            since,
-            lines_max,
-            bytes_max
-        );
-        let lines: Vec<(SessionLine, ConversationId)> = self
-            .rows("read somebody's past talks", past, decode)
-            .await?;
-        Ok(lines.into_iter().map(|(line, id)| (id, line)).collect())
+    async fn zone(&self, person: Uuid) -> PortResult<Option<String>> {
+        let found = self.row("read somebody's time zone", query!(ZONE, person), decode);
+        Ok(found.await?.flatten())
     }
 
-    async fn shared_rooms(&self, of: &Acquaintance, limit: u32) -> PortResult<Vec<ConversationId>> {
+    async fn set_zone(&self, person: Uuid, zone: Option<&str>) -> PortResult<()> {
+        let change = match zone {
+            Some(zone) => query!(SET_ZONE, person, zone),
+            None => query!(CLEAR_ZONE, person),
+        };
+        self.execute("set somebody's time zone", change).await
+    }
+
+    async fn shared_rooms(
+        &self,
+        of: &Acquaintance,
+        limit: u32,
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
         let list = query!(SHARED_ROOMS, of.owner, of.world, of.character, limit);
         self.rows("list somebody's rooms with a character", list, decode)
             .await

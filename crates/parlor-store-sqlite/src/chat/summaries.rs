@@ -26,3 +26,5 @@ pub(super) const VOID_OF_ROOM: &str = void!(
      FROM rooms AS r JOIN room_members AS c ON c.room = r.seq AND c.account IS NULL
      JOIN room_lines AS l ON l.room = r.seq WHERE r.id = ?1"
 );
+/// That of the person ?1 in the world ?2 with the character ?3.
+pub(super) const VOID_OF_ACQUAINTANCE: &str = void!("VALUES (?1, ?2, ?3)");

@@ -1,7 +1,7 @@
 //! Rules for the data stored alongside a session's lines: edits, memories, invitations and webhooks.
 
 use super::fixture::slug;
-use super::sessions::{ann, append, at, begun, ben, id, told};
+use super::sessions::{ann, append, at, begun, id, told};
 use futures::future::join_all;
 use parlor_model::LineEdit;
 use parlor_model::SessionLine;
@@ -106,30 +106,6 @@ pub async fn a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back(store
     );
     assert!(read(3).await.iter().all(|line| line.changes.deleted));
     assert_eq!(read(1).await[0], lines[0]);
-}
-
-/// Past lines come from all of a person's sessions with this character, and from no others.
-pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dyn Store>) {
-    for (n, owner) in [(1, ann()), (2, ann()), (3, ann()), (5, ben())] {
-        begun(&store, n, owner).await;
-        append(&store, vec![told(n, n)]).await;
-    }
-    let sessions = async |since, lines_max, bytes_max| {
-        let lines = store
-            .past_lines(&anns(), at(since), lines_max, bytes_max)
-            .await
-            .expect("they can be read");
-        lines
-            .into_iter()
-            .map(|(session, _)| session)
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(sessions(0, 10, 999).await, [id(1), id(3)]);
-    assert_eq!(sessions(0, 1, 999).await, [id(3)]);
-    assert_eq!(sessions(1, 10, 999).await, [id(3)]);
-    let bytes = u32::try_from(told(3, 3).text.len()).expect("it is short");
-    assert_eq!(sessions(0, 10, bytes).await, [id(3)]);
-    assert_eq!(sessions(0, 10, bytes + 1).await, [id(1), id(3)]);
 }
 
 /// Only one of several concurrent callers gets the invitation.

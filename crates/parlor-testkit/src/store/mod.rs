@@ -28,8 +28,10 @@ mod keys;
 mod lists;
 mod log;
 mod memory;
+mod notebook;
 mod outbox;
 mod pacing;
+mod past_lines;
 mod presence;
 mod recall;
 mod relief;
@@ -60,8 +62,10 @@ pub use keys::*;
 pub use lists::*;
 pub use log::*;
 pub use memory::*;
+pub use notebook::*;
 pub use outbox::*;
 pub use pacing::*;
+pub use past_lines::*;
 pub use presence::*;
 pub use recall::*;
 pub use relief::*;
@@ -201,6 +205,12 @@ macro_rules! store_conformance {
             a_line_changes_once_for_each_revision
             a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back
             past_lines_are_those_of_one_person_with_one_character
+            embeddings_go_with_the_lines_of_a_chat
+            embeddings_go_with_the_lines_of_a_room
+            one_process_at_a_time_embeds_a_world
+            a_mark_that_hides_a_line_voids_the_summary
+            what_was_recalled_is_kept_for_the_latest_answers_of_a_talk
+            a_person_has_one_time_zone
             shared_rooms_are_limited_after_those_without_a_seat_are_left_out
             heard_lines_are_limited_in_bytes_after_the_filter
             forgetting_is_of_one_person_by_one_character

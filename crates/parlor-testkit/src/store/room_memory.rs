@@ -11,7 +11,7 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
-async fn room(store: &Arc<dyn Store>) -> Room {
+pub(super) async fn room(store: &Arc<dyn Store>) -> Room {
     made(store, ann().as_u128(), "ann").await;
     made(store, ben().as_u128(), "ben").await;
     room_of_both(store).await
@@ -60,8 +60,11 @@ pub async fn shared_rooms_are_limited_after_those_without_a_seat_are_left_out(
         assert_eq!(store.commit_room(&room, &members, &[]).await, Ok(true));
     }
     let bens = with_ross(ben());
-    assert_eq!(store.shared_rooms(&bens, 9).await, Ok(vec![id(3), id(2)]));
-    assert_eq!(store.shared_rooms(&bens, 1).await, Ok(vec![id(3)]));
+    assert_eq!(
+        store.shared_rooms(&bens, 9).await,
+        Ok(vec![(id(3), 1), (id(2), 1)])
+    );
+    assert_eq!(store.shared_rooms(&bens, 1).await, Ok(vec![(id(3), 1)]));
 
     let mut met = store
         .room_characters(ben())

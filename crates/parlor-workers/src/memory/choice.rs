@@ -1,82 +1,159 @@
-//! Which of the lines that a character may recall come to its mind.
+//! Which of the lines that a character may recall are offered to its prompt, and in what order.
 
-use super::remembered_line::RememberedLine;
-use crate::turn::TurnContext;
-use parlor_model::past_talks::{KnownWords, PastTalks};
-use parlor_model::room::RoomLine;
-use parlor_model::{ChatTask, Name, Recollection, SpeakerRole};
-use uuid::Uuid;
+use super::reach::MemoryReach;
+use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
+use parlor_model::prompt::{MemorySource, PromptMemories, RecalledLine};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::dialect::MemoryRoom;
+use std::collections::HashSet;
 
-/// How many of the latest pieces of gossip a character always recalls, whatever is being said.
+/// Among how many of the latest lines a person's disclosures and gossip are looked for, and how many are always in mind.
+pub(super) const LATEST_LINES: usize = 4_000;
+const DISCLOSURES_MAX: usize = 16;
 const GOSSIP_MAX: usize = 2;
+/// No text has more bytes for a token than this, and a line takes at least this many beside its text.
+const TOKEN_BYTES_MAX: usize = 5;
+const ROW_BYTES: usize = 25;
 
-/// What brings lines to mind.
-#[derive(Default)]
-pub(super) struct RecallCue {
-    said: String,
-    /// The person addressed.
-    person: Option<Uuid>,
-    /// The names of those present, which remind of nothing.
-    names: Vec<Name>,
+/// The lines of the talk at hand that the prompt has anyway.
+pub(super) struct LinesInSight {
+    pub(super) talk: ConversationId,
+    pub(super) ids: HashSet<MessageId>,
 }
 
-/// Each list is best first.
-pub(super) struct RecalledLines {
-    /// Those relevant to what was said, and gossip.
-    pub(super) relevant: Vec<RememberedLine>,
-    /// What the person addressed has said about themselves.
-    pub(super) disclosures: Vec<Recollection>,
+pub(super) struct MemoryChoice<'a> {
+    pub(super) reach: &'a MemoryReach<'a>,
+    pub(super) in_sight: &'a LinesInSight,
+    pub(super) cue: &'a RecallCue,
+    pub(super) room: MemoryRoom,
 }
 
-impl RecallCue {
-    /// The reason for writing first, or else the last lines that somebody else has said in a row.
-    pub(super) fn of(context: &TurnContext<'_>, lines: &[RoomLine]) -> Self {
-        let runs = lines.chunk_by(|one, next| one.seat == next.seat);
-        let mut heard = runs.filter(|run| run[0].seat != context.turn.speaker);
-        let texts = heard.next_back().into_iter().flatten();
-        let texts: Vec<_> = texts.map(|line| line.text.as_str()).collect();
-        Self {
-            said: match &context.turn.task {
-                ChatTask::CheckIn(reason) => reason.clone(),
-                ChatTask::Answer | ChatTask::Continue => texts.join(" "),
-            },
-            person: context.account_at(context.turn.to),
-            names: context.room.names_of(&context.audience),
-        }
+impl RecallScope for MemoryChoice<'_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        let is_in_sight = found.talk.id == self.in_sight.talk
+            && self.in_sight.ids.contains(&found.indexed.line.id);
+        !is_in_sight && self.reach.may_recall(found)
     }
 
-    pub(super) fn of_notebook(person: Uuid) -> Self {
-        Self {
-            person: Some(person),
-            ..Self::default()
-        }
+    fn is_by_somebody_named(&self, found: FoundLine<'_>) -> bool {
+        let here = self.reach.reading.search.here.as_ref();
+        let name = match self.reach.source_of(found) {
+            MemorySource::Heard(name) => Some(name),
+            MemorySource::Own => here.map(|here| here.room.name_of(here.speaker)),
+            MemorySource::Notebook => here.map(|here| here.addressee.clone()),
+        };
+        name.is_some_and(|name| self.cue.mentions(&name))
     }
 }
 
-pub(super) fn choose(
-    known: &KnownWords,
-    mut lines: Vec<RememberedLine>,
-    cue: &RecallCue,
-) -> RecalledLines {
-    lines.sort_by_key(|past| past.line.at);
-    let names: Vec<_> = cue.names.iter().map(Name::as_str).collect();
-    let talks = PastTalks::with(known, lines.iter().map(|past| &past.line));
-    let with_speaker = |line: &RoomLine| lines.iter().find(|past| std::ptr::eq(&past.line, line));
-    let relevant = talks.recall(&cue.said, &names).into_iter();
-    let mut chosen: Vec<_> = relevant.filter_map(with_speaker).collect();
-    let gossip = lines.iter().rev().filter(|past| past.is_hearsay());
-    for hearsay in gossip.take(GOSSIP_MAX) {
-        if chosen.iter().all(|past| past.line.id != hearsay.line.id) {
-            chosen.push(hearsay);
+impl MemoryChoice<'_> {
+    /// True if everything fits the prompt, however its tokens are counted. No search can add to it then.
+    pub(super) fn surely_fits(&self) -> bool {
+        let indexes = self.reach.indexes();
+        let mut bytes = 0;
+        Past::new(&indexes, self).latest().all(|found| {
+            bytes += ROW_BYTES + found.indexed.line.text.len();
+            bytes <= self.room.tokens
+        })
+    }
+
+    /// Fills in the lists of lines.
+    pub(super) fn choose(&self) -> PromptMemories {
+        let indexes = self.reach.indexes();
+        let past = Past::new(&indexes, self);
+        let pinned = self.pinned(&past);
+        let relevant = pinned
+            .iter()
+            .copied()
+            .chain(past.with_later_lines(past.relevant(self.cue)));
+        let standing = pinned
+            .iter()
+            .copied()
+            .chain(self.always_in_mind(&past, &indexes))
+            .chain(past.latest());
+        // Some of the relevant lines are among the standing ones, and take no room twice.
+        let relevant_tokens = self.room.tokens.min(2 * self.room.relevant_tokens);
+        PromptMemories {
+            whole: self.whole(&past),
+            standing: self.fitting(standing, self.room.tokens, |found| found.first_passage()),
+            relevant: self.fitting(relevant, relevant_tokens, |found| {
+                past.quote(found, self.cue)
+            }),
+            ..PromptMemories::default()
         }
     }
-    let is_theirs = |line: &RoomLine| {
-        line.role == SpeakerRole::User && cue.person.is_some() && line.account == cue.person
-    };
-    let disclosures = talks.disclosures(is_theirs).into_iter();
-    let disclosures = disclosures.filter_map(with_speaker);
-    RecalledLines {
-        relevant: chosen.into_iter().cloned().collect(),
-        disclosures: disclosures.map(RememberedLine::recollection).collect(),
+
+    fn whole(&self, past: &Past<'_>) -> Vec<RecalledLine> {
+        let mut bytes = 0;
+        let fitting = past.latest().map(|found| {
+            bytes += ROW_BYTES + found.indexed.line.text.len();
+            (bytes <= self.room.tokens * TOKEN_BYTES_MAX).then_some(found)
+        });
+        let all = fitting.collect::<Option<Vec<_>>>().into_iter().flatten();
+        all.map(|found| self.recalled(found, found.indexed.line.text.clone()))
+            .collect()
+    }
+
+    fn pinned<'p>(&self, past: &Past<'p>) -> Vec<FoundLine<'p>> {
+        let reading = self.reach.reading;
+        let marks = reading
+            .search
+            .person
+            .into_iter()
+            .flat_map(|person| reading.forgetting.marks_of(person));
+        let pinned = marks.rev().filter(|mark| mark.is_pinned);
+        pinned
+            .filter_map(|mark| past.find_at(mark.key, mark.at))
+            .collect()
+    }
+
+    /// What the person has written, the latest gossip, and what the person addressed has told of themselves.
+    fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
+        let written = indexes[MemoryReach::WRITTEN];
+        let written = written
+            .talks()
+            .iter()
+            .rev()
+            .flat_map(|talk| written.lines_of(talk.id));
+        let mut lines: Vec<_> = written
+            .filter_map(|one| past.find_at(one.key, one.line.at))
+            .collect();
+        let latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
+        let is_hearsay = |found: &&FoundLine<'_>| {
+            found.indexed.line.passes_on.is_some()
+                && self.reach.source_of(**found) != MemorySource::Own
+        };
+        lines.extend(latest.iter().filter(is_hearsay).take(GOSSIP_MAX));
+        if let Some(person) = self.reach.reading.search.addressed_person() {
+            lines.extend(past.with_later_lines(Past::disclosures(latest, person, DISCLOSURES_MAX)));
+        }
+        lines
+    }
+
+    /// Each once, and at least as many as fit.
+    fn fitting<'p>(
+        &self,
+        lines: impl Iterator<Item = FoundLine<'p>>,
+        tokens: usize,
+        quote: impl Fn(FoundLine<'p>) -> String,
+    ) -> Vec<RecalledLine> {
+        let mut seen = HashSet::new();
+        let mut bytes = 0;
+        let distinct = lines.filter(|found| seen.insert(found.indexed.key));
+        let recalled = distinct.map(|found| self.recalled(found, quote(found)));
+        let fitting = recalled.take_while(|line| {
+            bytes += ROW_BYTES + line.text.len();
+            bytes <= tokens * TOKEN_BYTES_MAX
+        });
+        fitting.collect()
+    }
+
+    fn recalled(&self, found: FoundLine<'_>, text: String) -> RecalledLine {
+        RecalledLine {
+            key: found.indexed.key,
+            source: self.reach.source_of(found),
+            at: found.indexed.line.at,
+            text,
+        }
     }
 }

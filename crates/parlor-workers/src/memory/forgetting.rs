@@ -1,35 +1,72 @@
-//! What people have had a character forget: their own lines, the answers to them, and gossip about them. It goes by
-//! the person and the time of a line, so it holds for copies in branches too.
+//! What people have had a character forget, altogether or in their notebooks: their own lines, the answers to them, and
+//! gossip about them. It goes by the person and by a line's id and time, so it holds for copies in branches too.
 
-use crate::turn::TurnContext;
 use chrono::{DateTime, Utc};
+use parlor_model::room::RoomLine;
+use parlor_model::{LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
+use parlor_ports::notebook::NotebookMark;
 use parlor_ports::store::Store;
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
-/// For each person, the time until which one character has forgotten them.
+/// What one character has forgotten.
 #[derive(Default)]
-pub(crate) struct Forgetting(HashMap<Uuid, DateTime<Utc>>);
+pub(crate) struct Forgetting {
+    /// For each person, everything until then.
+    until: HashMap<Uuid, DateTime<Utc>>,
+    hidden: HashSet<(Uuid, LineKey)>,
+    /// The people's marks that are not forgotten themselves, oldest first.
+    marks: Vec<(Uuid, NotebookMark)>,
+}
 
 impl Forgetting {
-    /// What the character whose turn it is has forgotten of these people.
     pub(crate) async fn load(
         store: &dyn Store,
-        context: &TurnContext<'_>,
+        world: &Slug,
+        character: &Slug,
         people: HashSet<Uuid>,
     ) -> PortResult<Self> {
         if people.is_empty() {
             return Ok(Self::default());
         }
         let people: Vec<_> = people.into_iter().collect();
-        let found = store.forgotten_until(&context.room.world, &context.me.slug, &people);
-        Ok(Self(found.await?.into_iter().collect()))
+        let (until, mut marks) = tokio::try_join!(
+            store.forgotten_until(world, character, &people),
+            store.notebook_marks(world, character, &people),
+        )?;
+        let until: HashMap<_, _> = until.into_iter().collect();
+        marks.retain(|(person, mark)| until.get(person).is_none_or(|until| mark.at > *until));
+        let hiding = marks.iter().filter(|(_, mark)| mark.hides_line);
+        let hidden = hiding.map(|(person, mark)| (*person, mark.key)).collect();
+        Ok(Self {
+            until,
+            hidden,
+            marks,
+        })
     }
 
-    /// True if a line that was said `at` this time by, to or about `person` is forgotten.
-    pub(crate) fn covers(&self, person: Option<Uuid>, at: DateTime<Utc>) -> bool {
-        let until = person.and_then(|person| self.0.get(&person));
-        until.is_some_and(|until| at <= *until)
+    /// True if whoever the line is by, to or about has had it forgotten.
+    pub(crate) fn covers(&self, line: &RoomLine) -> bool {
+        self.covers_origin(line, LineOrigin::of(line))
+    }
+
+    /// The same for the line that it goes back to.
+    pub(super) fn covers_origin(&self, line: &RoomLine, origin: LineOrigin) -> bool {
+        line.account.is_some_and(|person| {
+            origin.at <= self.until(person) || self.hidden.contains(&(person, origin.key))
+        })
+    }
+
+    pub(super) fn until(&self, person: Uuid) -> DateTime<Utc> {
+        self.until
+            .get(&person)
+            .copied()
+            .unwrap_or(DateTime::<Utc>::MIN_UTC)
+    }
+
+    pub(super) fn marks_of(&self, person: Uuid) -> impl DoubleEndedIterator<Item = &NotebookMark> {
+        let theirs = self.marks.iter().filter(move |(owner, _)| *owner == person);
+        theirs.map(|(_, mark)| mark)
     }
 }

@@ -1,177 +1,254 @@
 //! What a character remembers beyond the lines in its prompt. It is one and the same in chats and rooms.
 //!
-//! Everything is found by account and seat, never by name. `search` reads the lines of other talks that every listener
-//! has heard, `choice` picks those that come to mind, `summary` keeps a model's summary of a person, and `forgetting`
-//! knows what people have had forgotten.
+//! ```text
+//! search ─▶ past_cache ─▶ reach ─────────▶ choice ─▶ prompt
+//! where     the indexes   who may hear what   │
+//!                         forgetting, branches └────▶ notebook, summary
+//! ```
+//!
+//! Everything is found by account and seat, never by name. The ranking is [`parlor_model::past_talks`].
 
+mod branches;
 mod choice;
 mod forgetting;
-mod remembered_line;
+mod meaning;
+mod notebook;
+mod reach;
 mod search;
 mod summary;
+mod trace;
+mod written;
 
 pub(crate) use self::forgetting::Forgetting;
-pub(crate) use self::summary::DueSummary;
+pub(crate) use self::trace::AnswerTrace;
 
-use self::choice::{RecallCue, choose};
-use self::remembered_line::RememberedLine;
+use self::choice::{LinesInSight, MemoryChoice};
+use self::meaning::CueEmbedder;
+use self::reach::{MemoryReach, MemoryReading, snapshots};
 use self::search::MemorySearch;
+use self::summary::{DueSummary, Summaries};
+use crate::past_cache::{PastSource, off_thread};
+use crate::step::StepRunner;
 use crate::turn::{TalkHistory, TurnContext};
-use parking_lot::Mutex;
-use parlor_engine::rooms::GOSSIP_LINES_MAX;
-use parlor_model::past_talks::KnownWords;
-use parlor_model::recallable::{is_recallable, recallable_notes, retain_recallable};
-use parlor_model::world::PeopleMemory;
-use parlor_model::{MessageId, Prompt, World};
-use parlor_ports::memories::Acquaintance;
-use parlor_ports::store::Store;
-use parlor_ports::{PortError, PortResult};
-use std::collections::HashSet;
+use metrics::histogram;
+use parlor_model::past_talks::{Embedding, RecallCue};
+use parlor_model::prompt::PromptMemories;
+use parlor_model::recallable::is_recallable;
+use parlor_model::room::RoomLine;
+use parlor_model::{ChatTask, Name, Prompt, World};
+use parlor_ports::dialect::{ChatModel, Embedder, MemoryRoom};
+use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_ports::{PortResult, metric};
 use std::sync::Arc;
+use std::time::Instant;
 
 pub(crate) struct TalkMemory {
-    store: Arc<dyn Store>,
-    /// The acquaintances whose summaries are being renewed.
-    renewing: Mutex<HashSet<Acquaintance>>,
-    known_words: Arc<KnownWords>,
+    runner: Arc<StepRunner>,
+    summaries: Arc<Summaries>,
+    cue_embedder: CueEmbedder,
 }
 
-impl TalkMemory {
-    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
-        Self {
-            store,
-            renewing: Mutex::default(),
-            known_words: Arc::default(),
-        }
-    }
+/// What is known for one answer, before anything is chosen.
+struct TurnRecall {
+    reading: MemoryReading,
+    sources: Vec<PastSource>,
+    in_sight: LinesInSight,
+    said: String,
+    present: Vec<Name>,
+    room: MemoryRoom,
+}
 
-    /// Adds memories to a prompt, in which the first `unseen` lines of the history have no room.
-    pub(crate) async fn add_to_prompt(
+impl TurnRecall {
+    /// Runs `look` on the indexes as they are now.
+    async fn look<T: Send + 'static>(
         self: &Arc<Self>,
-        world: &Arc<World>,
-        context: &TurnContext<'_>,
-        history: TalkHistory,
-        unseen: usize,
-        prompt: &mut Prompt,
-    ) -> PortResult<Option<DueSummary>> {
-        let in_sight = &history.lines[unseen.min(history.lines.len())..];
-        let first_in_sight = in_sight.iter().map(|line| line.order).min().unwrap_or(0);
-        let in_sight: HashSet<_> = in_sight.iter().map(|line| line.id).collect();
-        let cue = RecallCue::of(context, &history.lines);
-        let mut lines = RememberedLine::of_history(context, history);
-        let is_lasting = world.memory.people == PeopleMemory::Always;
-        let asker = context.account_at(context.turn.asker);
-        let mut due = None;
-        if let Some(asker) = asker.filter(|_| is_lasting && !context.room.state.options.is_blank) {
-            let of = context.acquaintance(asker);
-            let mut memory = self.store.memory(&of).await?;
-            let search = MemorySearch::for_turn(&of, context, memory.since);
-            if search.has_chats() {
-                self.pin(world, context, &of, first_in_sight, &mut memory)
-                    .await?;
-            }
-            let found = search.beside(&*self.store, lines).await?;
-            let mut summary = "";
-            if search.has_chats() {
-                summary = summary::for_talk(context, &memory, found.branched_off_at);
-                due = DueSummary::of(self, world, context, &of, &memory, &found.lines);
-            }
-            // Whoever is addressed has their notes known, as long as no other person listens.
-            if context.account_at(context.turn.to) == Some(asker) && context.listeners() == [asker]
-            {
-                let notes = recallable_notes(&world.crisis_phrases, &memory.notes);
-                let text = format!("{notes}\n{summary}");
-                prompt.chat.get_or_insert_default().summary = text.trim().to_owned();
-            }
-            lines = found.lines;
-        }
-        if lines.iter().any(|past| !in_sight.contains(&past.line.id)) {
-            self.recall(world, context, lines, in_sight, cue, prompt)
-                .await?;
-        }
-        Ok(due)
-    }
-
-    /// What a person has said about themselves, as the character recalls it when alone with them.
-    pub(crate) async fn told(
-        &self,
-        world: Arc<World>,
-        of: &Acquaintance,
-    ) -> PortResult<Vec<String>> {
-        let since = self.store.memory(of).await?.since;
-        let search = MemorySearch::for_notebook(of, &world, since);
-        let mut lines = search.beside(&*self.store, Vec::new()).await?.lines;
-        let cue = RecallCue::of_notebook(of.owner);
-        let known = self.known_words.clone();
+        meaning: Option<Embedding>,
+        look: impl FnOnce(&MemoryChoice<'_>) -> T + Send + 'static,
+    ) -> PortResult<T> {
+        let snapshots = snapshots(&self.sources).await;
+        let recall = self.clone();
         off_thread(move || {
-            retain_recallable(&world.crisis_phrases, &mut lines, RememberedLine::in_talk);
-            let told = choose(&known, lines, &cue).disclosures.into_iter();
-            told.map(|told| told.line.text).collect()
+            let mut cue = RecallCue::new(&recall.said, &recall.present);
+            cue.meaning = meaning;
+            look(&MemoryChoice {
+                reach: &MemoryReach::new(&recall.reading, snapshots),
+                in_sight: &recall.in_sight,
+                cue: &cue,
+                room: recall.room,
+            })
         })
         .await
     }
+}
 
-    async fn recall(
-        &self,
-        world: &World,
-        context: &TurnContext<'_>,
-        mut lines: Vec<RememberedLine>,
-        in_sight: HashSet<MessageId>,
-        cue: RecallCue,
-        prompt: &mut Prompt,
-    ) -> PortResult<()> {
-        let people = lines.iter().filter_map(|past| past.line.account).collect();
-        let forgetting = Forgetting::load(&*self.store, context, people).await?;
-        lines.retain(|past| !forgetting.covers(past.line.account, past.line.at));
-        let phrases = world.crisis_phrases.clone();
-        let known = self.known_words.clone();
-        let recalled = off_thread(move || {
-            retain_recallable(&phrases, &mut lines, RememberedLine::in_talk);
-            lines.retain(|past| !in_sight.contains(&past.line.id));
-            choose(&known, lines, &cue)
-        });
-        let recalled = recalled.await?;
-        let mut relevant = Vec::new();
-        for past in &recalled.relevant {
-            if self.has_recallable_origin(world, &forgetting, past).await? {
-                relevant.push(past.recollection());
-            }
+impl TalkMemory {
+    pub(crate) fn new(runner: Arc<StepRunner>) -> Self {
+        Self {
+            summaries: Arc::new(Summaries::new(runner.store().clone())),
+            runner,
+            cue_embedder: CueEmbedder::default(),
         }
-        prompt.recalled.splice(..0, relevant);
-        prompt.chat.get_or_insert_default().disclosures = recalled.disclosures;
-        Ok(())
     }
 
-    /// False for gossip that goes back to a line which may not be recalled: its own words need not show that.
-    async fn has_recallable_origin(
+    /// Adds memories to a prompt that has the lines of `history`, behind any greeting. Returns what is to be done
+    /// when the answer is written.
+    pub(crate) async fn add_to_prompt(
         &self,
-        world: &World,
-        forgetting: &Forgetting,
-        past: &RememberedLine,
-    ) -> PortResult<bool> {
-        let mut next = past.line.passes_on;
-        for _ in 0..GOSSIP_LINES_MAX {
-            let Some(id) = next else {
-                break;
-            };
-            let origin = self.store.room_line(past.talk, id).await?.filter(|line| {
-                !line.changes.deleted
-                    && !forgetting.covers(line.account, line.at)
-                    && is_recallable(&world.crisis_phrases, &line.text)
-            });
-            let Some(origin) = origin else {
-                return Ok(false);
-            };
-            next = origin.passes_on;
+        world: &Arc<World>,
+        model: &dyn ChatModel,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        prompt: &mut Prompt,
+    ) -> PortResult<AnswerTrace> {
+        prompt.chat.get_or_insert_default().memories.tokens_max = world.memory.tokens_max;
+        let room = model.memory_room(prompt).await;
+        let mut began = Instant::now();
+        let greetings = prompt.memory.len() - history.lines.len();
+        let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
+        let search = MemorySearch::for_turn(world, context, history);
+        let (recall, zone) = tokio::try_join!(
+            self.read(search, context, history, in_sight, room),
+            self.zone(context)
+        )?;
+
+        let embedder = model.embedder().filter(|_| room.tokens > 0);
+        let mut meaning = None;
+        if let Some(embedder) = &embedder {
+            let asked_at = Instant::now();
+            meaning = self.meaning(&recall, &**embedder).await?;
+            began += asked_at.elapsed();
         }
-        Ok(next.is_none())
+        if let Some((embedder, meaning)) = embedder.as_ref().zip(meaning.as_ref()) {
+            let runner = &self.runner;
+            for source in &recall.sources {
+                let adding = runner.past.add_embeddings(
+                    runner.store(),
+                    &world.name,
+                    source,
+                    embedder.name(),
+                    meaning.dimensions(),
+                );
+                adding.await?;
+            }
+        }
+        let choosing = recall.look(meaning, |choice| {
+            let summary = summary::for_talk(choice.reach).to_owned();
+            (
+                PromptMemories {
+                    summary,
+                    ..choice.choose()
+                },
+                DueSummary::of(choice.reach),
+            )
+        });
+        let (memories, due_summary) = choosing.await?;
+        prompt.chat.get_or_insert_default().memories = PromptMemories {
+            tokens_max: world.memory.tokens_max,
+            zone: zone.and_then(|name| name.parse().ok()),
+            ..memories
+        };
+        histogram!(metric::RECALL_SECONDS).record(began.elapsed());
+        let mut trace = AnswerTrace::new(self.runner.clone(), context, history, embedder.is_some());
+        trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
+        Ok(trace)
+    }
+
+    async fn zone(&self, context: &TurnContext<'_>) -> PortResult<Option<String>> {
+        match context.account_at(context.turn.asker) {
+            Some(person) => self.runner.store().zone(person).await,
+            None => Ok(None),
+        }
+    }
+
+    async fn read(
+        &self,
+        search: MemorySearch,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        in_sight: &[RoomLine],
+        room: MemoryRoom,
+    ) -> PortResult<Arc<TurnRecall>> {
+        let store = &**self.runner.store();
+        let mut memory = PersonMemory::default();
+        if let Some(of) = search.acquaintance().filter(|_| search.is_lasting) {
+            memory = store.memory(&of).await?;
+            if search.has_chats() {
+                let first_in_sight = in_sight.iter().map(|line| line.order).min().unwrap_or(0);
+                self.summaries
+                    .pin(
+                        &search.world,
+                        context.room,
+                        &of,
+                        first_in_sight,
+                        &mut memory,
+                    )
+                    .await?;
+            }
+        }
+        let has_older_lines = !history.is_whole || in_sight.len() < history.lines.len();
+        let sources = search.sources(&self.runner, has_older_lines).await?;
+        Ok(Arc::new(TurnRecall {
+            reading: MemoryReading::load(store, search, memory, &sources).await?,
+            sources,
+            in_sight: LinesInSight {
+                talk: context.room.id,
+                ids: in_sight.iter().map(|line| line.id).collect(),
+            },
+            said: said_last(context, &history.lines),
+            present: context.room.names_of(&context.audience),
+            room,
+        }))
+    }
+
+    /// The embedding model is not asked where it can add nothing, and is never sent a painful line.
+    async fn meaning(
+        &self,
+        recall: &Arc<TurnRecall>,
+        embedder: &dyn Embedder,
+    ) -> PortResult<Option<Embedding>> {
+        let search = &recall.reading.search;
+        if !is_recallable(&search.world.crisis_phrases, &recall.said)
+            || recall.look(None, |choice| choice.surely_fits()).await?
+        {
+            return Ok(None);
+        }
+        Ok(self
+            .cue_embedder
+            .embed(embedder, &recall.said, &recall.present, search.person)
+            .await)
+    }
+
+    /// What the character remembers when it is alone with the person.
+    pub(crate) async fn notebook(
+        &self,
+        world: Arc<World>,
+        of: &Acquaintance,
+        query: NotebookQuery,
+    ) -> PortResult<Vec<NotebookEntry>> {
+        let store = &**self.runner.store();
+        let search = MemorySearch::for_notebook(world, of);
+        let sources = search.sources(&self.runner, false).await?;
+        let reading = MemoryReading::load(store, search, store.memory(of).await?, &sources).await?;
+        let snapshots = snapshots(&sources).await;
+        let person = of.owner;
+        off_thread(move || {
+            notebook::entries(&MemoryReach::new(&reading, snapshots), person, &query)
+        })
+        .await
     }
 }
 
-/// Keeps a search off the threads that serve connections: thousands of lines take some milliseconds.
-async fn off_thread<T: Send + 'static>(
-    search: impl FnOnce() -> T + Send + 'static,
-) -> PortResult<T> {
-    let done = tokio::task::spawn_blocking(search).await;
-    done.map_err(|error| PortError::terminal("can't recall past lines", error))
+/// The reason for writing first, or else the last lines that somebody else has said in a row.
+fn said_last(context: &TurnContext<'_>, lines: &[RoomLine]) -> String {
+    if let ChatTask::CheckIn(reason) = &context.turn.task {
+        return reason.clone();
+    }
+    let runs = lines.chunk_by(|one, next| one.seat == next.seat);
+    let mut heard = runs.filter(|run| run[0].seat != context.turn.speaker);
+    let texts = heard.next_back().into_iter().flatten();
+    texts
+        .map(|line| line.text.as_str())
+        .collect::<Vec<_>>()
+        .join(" ")
 }

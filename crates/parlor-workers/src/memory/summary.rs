@@ -1,49 +1,68 @@
 //! A model's summary of what a person and a character have said to each other, in chats and rooms. It is used and
 //! renewed only while the two are alone, and leaves out branches.
 
-use super::remembered_line::RememberedLine;
-use super::{TalkMemory, off_thread};
+use super::reach::{MemoryReach, MemoryReading};
 use crate::step::WorldRuntime;
-use crate::turn::{TurnContext, chat_model};
+use crate::turn::chat_model;
 use chrono::{DateTime, Utc};
-use parlor_model::recallable::{is_recallable, retain_recallable};
-use parlor_model::{Prompt, SpeakerRole, World};
+use parking_lot::Mutex;
+use parlor_model::past_talks::Past;
+use parlor_model::prompt::MemorySource;
+use parlor_model::recallable::is_recallable;
+use parlor_model::room::Room;
+use parlor_model::{MessageKind, Prompt, PromptLine, SpeakerRole, World};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::store::Store;
+use std::collections::HashSet;
 use std::sync::Arc;
 
+/// How many of the latest lines a summary is renewed from. No request has room for more.
+const SUMMARIZED_LINES_MAX: usize = 600;
 /// The summary is renewed once it lacks this many lines in total, or this many from other talks.
 const UNSUMMARIZED_MAX: usize = 20;
 const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
 /// Up to this line of a talk, the prompt uses the latest summary: such a short prompt is cheap to reread.
 const UNPINNED_LINES: u32 = 6;
 
-fn is_pinned(context: &TurnContext<'_>) -> bool {
-    context.room.state.lines > UNPINNED_LINES
+fn is_pinned(room: &Room) -> bool {
+    room.state.lines > UNPINNED_LINES
 }
 
 /// The summary that a talk may know: none that covers what was said in its source after it branched off.
-pub(super) fn for_talk<'a>(
-    context: &TurnContext<'_>,
-    memory: &'a PersonMemory,
-    branched_off_at: Option<DateTime<Utc>>,
-) -> &'a str {
-    if branched_off_at.is_some_and(|at| at <= memory.through) {
-        ""
-    } else if is_pinned(context) {
-        &memory.pinned
-    } else {
-        &memory.summary
+pub(super) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
+    let MemoryReading { search, memory, .. } = reach.reading;
+    let is_of_source = reach
+        .related
+        .branched_off_at
+        .is_some_and(|at| at <= memory.through);
+    match &search.here {
+        _ if !search.has_chats() || is_of_source => "",
+        Some(here) if is_pinned(&here.room) => &memory.pinned,
+        _ => &memory.summary,
     }
 }
 
-impl TalkMemory {
+pub(super) struct Summaries {
+    store: Arc<dyn Store>,
+    /// The acquaintances whose summaries are being renewed.
+    renewing: Mutex<HashSet<Acquaintance>>,
+}
+
+impl Summaries {
+    pub(super) fn new(store: Arc<dyn Store>) -> Self {
+        Self {
+            store,
+            renewing: Mutex::default(),
+        }
+    }
+
     /// Holds the summary still while the prompt begins with the same line, so that a provider can cache it. Call it
     /// before lines are read: a line that is taken back from then on voids a new summary.
     pub(super) async fn pin(
         &self,
         world: &World,
-        context: &TurnContext<'_>,
+        room: &Room,
         of: &Acquaintance,
         first_in_sight: u32,
         memory: &mut PersonMemory,
@@ -52,7 +71,7 @@ impl TalkMemory {
         if !is_recallable(phrases, &memory.summary) || !is_recallable(phrases, &memory.pinned) {
             memory.void_summary();
         }
-        let stretch = is_pinned(context).then(|| format!("{}/{first_in_sight}", context.room.id));
+        let stretch = is_pinned(room).then(|| format!("{}/{first_in_sight}", room.id));
         let has_moved = stretch
             .as_ref()
             .is_some_and(|now| *now != memory.pinned_for);
@@ -65,96 +84,100 @@ impl TalkMemory {
         }
         Ok(())
     }
+
+    /// Has the model renew it in the background. A failure is retried after the next answer.
+    pub(super) fn renew(
+        self: Arc<Self>,
+        due: Arc<DueSummary>,
+        runtime: Arc<WorldRuntime>,
+        prompt: Prompt,
+    ) {
+        if !self.renewing.lock().insert(due.of.clone()) {
+            return;
+        }
+        tokio::spawn(async move {
+            if let Err(error) = self.summarize(&due, &runtime, &prompt).await {
+                tracing::debug!(%error, "a summary was not renewed");
+            }
+            self.renewing.lock().remove(&due.of);
+        });
+    }
+
+    async fn summarize(
+        &self,
+        due: &DueSummary,
+        runtime: &WorldRuntime,
+        prompt: &Prompt,
+    ) -> PortResult<()> {
+        let Some(model) = chat_model(runtime, &prompt.speaker) else {
+            return Ok(());
+        };
+        let mut memory = PersonMemory {
+            through: due.through,
+            ..due.memory.clone()
+        };
+        let summary = model.summarize(prompt, &memory.summary, &due.lines).await?;
+        if is_recallable(&runtime.engine.world().crisis_phrases, &summary) {
+            memory.summary = summary;
+        }
+        self.store.keep_memory(&due.of, &memory, false).await?;
+        Ok(())
+    }
 }
 
 /// A summary that lacks enough lines to be renewed.
-pub(crate) struct DueSummary {
-    service: Arc<TalkMemory>,
-    world: Arc<World>,
+pub(super) struct DueSummary {
     of: Acquaintance,
     memory: PersonMemory,
-    /// The lines that it lacks, among those before them, which decide whether they may be recalled.
-    lines: Vec<RememberedLine>,
+    /// The lines that it lacks, oldest first.
+    lines: Vec<PromptLine>,
     /// When the latest of them was said.
     through: DateTime<Utc>,
 }
 
 impl DueSummary {
-    pub(super) fn of(
-        service: &Arc<TalkMemory>,
-        world: &Arc<World>,
-        context: &TurnContext<'_>,
-        of: &Acquaintance,
-        memory: &PersonMemory,
-        lines: &[RememberedLine],
-    ) -> Option<Self> {
+    pub(super) fn of(reach: &MemoryReach<'_>) -> Option<Self> {
+        let MemoryReading { search, memory, .. } = reach.reading;
         // A branch doesn't see all that the summary is made of.
-        if !context.room.state.branched_from.is_empty() {
-            return None;
-        }
-        let lacking = lines.iter().filter(|past| is_lacking(past, of, memory));
-        let elsewhere = lacking.clone().filter(|past| past.talk != context.room.id);
-        let is_due = lacking.clone().count() >= UNSUMMARIZED_MAX
-            || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
-        let through = lacking.map(|past| past.line.at).max().filter(|_| is_due)?;
+        let here = search
+            .here
+            .as_ref()
+            .filter(|here| search.has_chats() && here.room.state.branched_from.is_empty())?;
+        let of = search.acquaintance()?;
+        let indexes = reach.indexes();
+        let past = Past::new(&indexes, reach);
+        let new = past
+            .latest()
+            .take_while(|found| found.indexed.line.at > memory.through);
+        // Only the person's lines and the character's answers to them count: no other can be taken back by the person.
+        let lacking = new.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
+            let line = &found.indexed.line;
+            let from = match reach.source_of(found) {
+                MemorySource::Own => here.room.name_of(here.speaker),
+                MemorySource::Heard(name) if line.role == SpeakerRole::User => name,
+                MemorySource::Heard(_) | MemorySource::Notebook => return None,
+            };
+            let is_between_them = line.account == Some(of.owner) && line.passes_on.is_none();
+            (is_between_them && found.talk.branched_from.is_empty()).then_some((found, from))
+        });
+        let lacking: Vec<_> = lacking.collect();
+        let elsewhere = lacking
+            .iter()
+            .filter(|(found, _)| found.talk.id != here.room.id);
+        let is_due =
+            lacking.len() >= UNSUMMARIZED_MAX || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
+        let through = lacking.first().filter(|_| is_due)?.0.indexed.line.at;
+        let lines = lacking.into_iter().rev().map(|(found, from)| PromptLine {
+            from,
+            text: found.indexed.line.text.clone(),
+            kind: MessageKind::Line,
+            sentiment: 0.0,
+        });
         Some(Self {
-            service: service.clone(),
-            world: world.clone(),
-            of: of.clone(),
+            lines: lines.collect(),
+            of,
             memory: memory.clone(),
-            lines: lines.to_vec(),
             through,
         })
     }
-
-    /// Has the model renew it in the background. A failure is retried after the next answer.
-    pub(crate) fn renew(self: Arc<Self>, runtime: Arc<WorldRuntime>, prompt: Prompt) {
-        if !self.service.renewing.lock().insert(self.of.clone()) {
-            return;
-        }
-        tokio::spawn(async move {
-            if let Err(error) = self.clone().summarize(&runtime, &prompt).await {
-                tracing::debug!(%error, "a summary was not renewed");
-            }
-            self.service.renewing.lock().remove(&self.of);
-        });
-    }
-
-    async fn summarize(self: Arc<Self>, runtime: &WorldRuntime, prompt: &Prompt) -> PortResult<()> {
-        let Some(model) = chat_model(runtime, &prompt.speaker) else {
-            return Ok(());
-        };
-        let due = self.clone();
-        let lines = off_thread(move || {
-            let mut lines: Vec<_> = due.lines.iter().collect();
-            retain_recallable(&due.world.crisis_phrases, &mut lines, |past| past.in_talk());
-            lines.retain(|past| is_lacking(past, &due.of, &due.memory));
-            lines.sort_by_key(|past| past.line.at);
-            let lines = lines.into_iter().map(|past| past.recollection().line);
-            lines.collect::<Vec<_>>()
-        });
-        let lines = lines.await?;
-        let mut memory = PersonMemory {
-            through: self.through,
-            ..self.memory.clone()
-        };
-        if !lines.is_empty() {
-            let summary = model.summarize(prompt, &memory.summary, &lines).await?;
-            if is_recallable(&self.world.crisis_phrases, &summary) {
-                memory.summary = summary;
-            }
-        }
-        let store = &self.service.store;
-        store.keep_memory(&self.of, &memory, false).await?;
-        Ok(())
-    }
-}
-
-/// Only the person's lines and the character's answers to them count: no other can be taken back by the person.
-fn is_lacking(past: &RememberedLine, of: &Acquaintance, memory: &PersonMemory) -> bool {
-    let line = &past.line;
-    let is_between_them = line.account == Some(of.owner)
-        && line.passes_on.is_none()
-        && (past.is_own || line.role == SpeakerRole::User);
-    is_between_them && !past.is_in_branch && !line.fallback && line.at > memory.through
 }

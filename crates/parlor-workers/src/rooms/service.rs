@@ -14,6 +14,7 @@ use parlor_model::session::title_of;
 use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
 use parlor_ports::rooms::{
     JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
@@ -79,11 +80,15 @@ impl RoomApi for RoomService {
         Ok((Arc::new(room), code))
     }
 
-    async fn told(&self, of: &Acquaintance) -> Result<Vec<String>, RoomError> {
+    async fn notebook(
+        &self,
+        of: &Acquaintance,
+        query: NotebookQuery,
+    ) -> Result<Vec<NotebookEntry>, RoomError> {
         let Some(world) = self.0.runner.worlds().get(&of.world) else {
             return Ok(Vec::new());
         };
-        Ok(self.0.answerer.memory().told(world, of).await?)
+        Ok(self.0.answerer.memory().notebook(world, of, query).await?)
     }
 
     async fn make_of_chat(

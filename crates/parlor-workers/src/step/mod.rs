@@ -31,6 +31,7 @@ use self::timing::EventTimer;
 use self::travel::{ArrivalStep, PendingDecision};
 use crate::activity::ActivityLog;
 use crate::lease::StoreContact;
+use crate::past_cache::PastCache;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
 use futures::future::join_all;
@@ -214,6 +215,8 @@ pub struct StepRunner {
     /// Reports what this process settles.
     pub activity: ActivityLog,
     pub(crate) served: ServedInboxes,
+    /// The talks that characters have lately recalled from.
+    pub(crate) past: PastCache,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
@@ -286,6 +289,7 @@ impl StepRunner {
             traffic: Traffic::default(),
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),
+            past: PastCache::default(),
             local_cast: LocalCast::default(),
         }
     }

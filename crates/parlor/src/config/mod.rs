@@ -82,31 +82,40 @@ const EMBEDDED_CHAIN: u16 = 32;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Settings {
-    /// `embedded`, `amqp://..` or `kafka://..`
+    /// The message bus: `embedded`, `amqp://..` or `kafka://..`.
     pub(crate) bus: String,
     /// The prefix of all names on the bus.
     pub(crate) bus_prefix: BusPrefix,
-    /// `sqlite`, `sqlite:FILE`, `postgres://..` or `memory`
+    /// The database: `sqlite`, `sqlite:FILE`, `postgres://..`, or `memory`, which keeps nothing.
     pub(crate) store: String,
-    /// `memory` or `redis://..`
+    /// The cache for chats: `memory` or `redis://..`.
     pub(crate) cache: String,
-    /// `auto`, `none`, or a model: `gemini:MODEL`, `openai:MODEL@http://host/v1`, ..
+    /// The language model for worlds that set none: `auto`, `none`, `gemini:MODEL`, `openai:MODEL[@URL]`,
+    /// `anthropic:MODEL` or `ollama:MODEL[@URL]`.
     pub(crate) llm: String,
-    /// The timeout of one attempt at a language model, from the request to the complete reply.
+    /// The timeout of one attempt at a language model, to the end of the reply; in a chat, to its first words.
     pub(crate) llm_timeout: Pace,
     /// Most attempts per call.
     pub(crate) llm_attempts_max: u32,
     /// Most concurrent calls to one provider.
     pub(crate) llm_concurrency_max: usize,
-    /// How models write, where neither a character nor its world says.
+    /// Sampling temperature, 0 to 2; Anthropic gets 1 at most. A world or a character may override it.
     pub(crate) llm_temperature: Option<f64>,
+    /// Nucleus sampling, 0 to 1.
     pub(crate) llm_top_p: Option<f64>,
+    /// Penalty for frequent tokens, -2 to 2. Anthropic has none.
     pub(crate) llm_frequency_penalty: Option<f64>,
+    /// Penalty for tokens already used, -2 to 2. Anthropic has none.
     pub(crate) llm_presence_penalty: Option<f64>,
+    /// Most tokens of a reply, reasoning included: 16 to 65,536. If it is set nowhere, 1,024.
     pub(crate) llm_reply_tokens_max: Option<u32>,
     /// Addresses of models that world files may name.
     pub(crate) llm_endpoints: Vec<String>,
     pub(crate) llm_local: LocalAddresses,
+    /// The model by which characters also recall what is said in other words, named as in `llm`.
+    pub(crate) embeddings: Option<String>,
+    /// The most tokens that memories take in a prompt, in any world.
+    pub(crate) memory_tokens_max: Option<u32>,
     /// Directory for the SQLite database and the server's other files.
     pub(crate) data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
@@ -115,7 +124,7 @@ pub(crate) struct Settings {
     pub(crate) wait: Pace,
     /// Pause between lines; overrides the worlds' own.
     pub(crate) pace: Option<Pace>,
-    /// Seed of the dice; overrides the worlds' own.
+    /// The random seed; overrides the worlds' own. If neither is set, each run has a new one.
     pub(crate) seed: Option<u64>,
     /// Address of the HTTP listener.
     #[serde(deserialize_with = "crate::addresses::listen_setting")]
@@ -132,7 +141,7 @@ pub(crate) struct Settings {
     pub(crate) deliveries: SocketAddr,
     /// The host at which other processes reach `deliveries`. Defaults to that address itself.
     pub(crate) deliveries_at: Option<String>,
-    /// Host names that requests may carry besides loopback names and the listen address.
+    /// Host names that requests may use, besides `localhost` and IP addresses; `*` for any.
     pub(crate) allowed_hosts: Vec<String>,
     /// Web pages, as `https://host`, whose scripts may ask characters over the OpenAI API; `*` for every page.
     pub(crate) allowed_origins: Vec<String>,
@@ -140,23 +149,24 @@ pub(crate) struct Settings {
     pub(crate) trusted_proxies: Vec<String>,
     /// Whether the web page is served beside the API.
     pub(crate) web: bool,
-    /// Who may stop and start roles, replay and drop dead letters.
+    /// Who may operate the server over HTTP: `loopback` (its own machine, and administrators), `open` or `off`.
     pub(crate) ops: OpsSetting,
-    /// Who may make an account for themselves.
+    /// Who may create an account: `open`, `invitation` or `closed`.
     pub(crate) sign_up: SignUp,
     /// Whether the first lines of a chat need no account; overrides the worlds' own setting.
     pub(crate) guests: Option<bool>,
-    /// What happens while somebody looks at a quiet world; overrides the worlds' own.
+    /// What a quiet world does while somebody watches: `scripted`, `model` or `replay`; overrides the worlds' own.
     pub(crate) when_watched: Option<WhenWatched>,
     /// An issuer whose tokens are accepted in addition to the server's own.
     pub(crate) issuer: Option<IssuerSettings>,
-    /// What a million tokens cost, by provider and model.
+    /// What a million tokens cost, by model: `in`, `out`, and optionally `cache_read` and `cache_write`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) prices: BTreeMap<String, TokenPrice>,
-    /// What is logged.
+    /// The log filter, by level or target: `info`, `warn,parlor_bus=debug`.
     pub(crate) log: String,
+    /// `text`, or `json` for one object per line.
     pub(crate) log_format: LogFormat,
-    /// Where a server's log goes; none: to standard error.
+    /// The file for a server's log. If unset, it goes to standard error.
     pub(crate) log_file: Option<PathBuf>,
     /// The maximum combined size of the log file and its predecessor, in bytes.
     pub(crate) log_bytes_max: u64,
@@ -168,8 +178,11 @@ pub(crate) struct Settings {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LocalAddresses {
+    /// Where "Connect a model" looks for Ollama; `none` skips it.
     pub(crate) ollama: String,
+    /// Where it looks for LM Studio.
     pub(crate) lm_studio: String,
+    /// Where it looks for llama.cpp.
     pub(crate) llama_cpp: String,
 }
 
@@ -201,7 +214,7 @@ pub(crate) struct Tuning {
     pub(crate) batch: usize,
     /// Concurrent steps per consumer.
     pub(crate) lanes: usize,
-    /// Lines of a conversation that one process may say in a row without the bus; see [`Settings::chain`].
+    /// Lines of a conversation that one process may say in a row without the bus. On a broker the default is 1.
     pub(crate) chain: Option<u16>,
     /// Connections to PostgreSQL per process.
     pub(crate) store_connections: u32,
@@ -458,6 +471,8 @@ impl Settings {
             llm_presence_penalty: None,
             llm_reply_tokens_max: None,
             llm_endpoints: Vec::new(),
+            embeddings: None,
+            memory_tokens_max: None,
             llm_local: LocalAddresses {
                 ollama: "http://127.0.0.1:11434".into(),
                 lm_studio: "http://127.0.0.1:1234/v1".into(),
@@ -580,6 +595,7 @@ impl Layer {
             | "tuning.store_connections"
             | "llm_attempts_max"
             | "llm_reply_tokens_max"
+            | "memory_tokens_max"
             | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
             "limits.cost_per_person_day"
             | "llm_temperature"

@@ -80,11 +80,36 @@ pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resul
                 None => "setting 'llm'".to_owned(),
             })?;
     }
-    Models::new(clients)
+    let mut models = Models::new(clients);
+    if let Some(model) = embedding_model(settings)? {
+        models = models
+            .with_embeddings(&model)
+            .context("setting 'embeddings'")?;
+    }
+    models
         .with_default(default)
         .with_sampling(settings.sampling())
         .with_endpoints(&settings.llm_endpoints)
         .context("setting 'llm_endpoints'")
+}
+
+/// The model that embeds lines for recall, if the operator names one.
+pub(crate) fn embedding_model(settings: &Settings) -> anyhow::Result<Option<NamedModel>> {
+    let Some(text) = settings
+        .embeddings
+        .as_deref()
+        .filter(|text| !text.is_empty())
+    else {
+        return Ok(None);
+    };
+    let spec: ModelSpec = text.parse().context("setting 'embeddings'")?;
+    anyhow::ensure!(
+        spec.named()
+            .is_none_or(|model| model.provider() != Provider::Anthropic),
+        "setting 'embeddings': Anthropic has no embedding models. Name one of openai, ollama or gemini, such as \
+         ollama:all-minilm"
+    );
+    Ok(spec.named().cloned())
 }
 
 /// Clients that give up after one attempt of at most `timeout`, for somebody who is waiting to see the outcome.
@@ -190,6 +215,7 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
     let for_people = worlds.iter().filter(|world| world.has_chat());
     let mut names = for_people
         .flat_map(|world| named(world, settings, &keys))
+        .chain(embedding_model(settings)?)
         .map(|model| model.name());
     match names.find(|name| !settings.prices.contains_key(name)) {
         Some(name) => anyhow::bail!(

@@ -58,6 +58,9 @@ impl Server {
         }
         let meter = self.parts.meter.clone();
         self.lifecycle.helper(meter.run(self.shutdown()));
+        let embedding =
+            parlor_workers::embedding::run(self.parts.runner.clone(), random_id(), self.shutdown());
+        self.lifecycle.helper(embedding);
         if let Some(follower) = self.parts.follower.clone() {
             self.lifecycle.helper(follower.run(self.shutdown()));
         }

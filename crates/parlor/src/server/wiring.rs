@@ -333,6 +333,8 @@ fn prepare(
         .guests
         .unwrap_or(world.visiting.guests && may_invite);
     world.visiting.guests = settings.sign_up == SignUp::Open && guests;
+    let limits = [world.memory.tokens_max, settings.memory_tokens_max];
+    world.memory.tokens_max = limits.into_iter().flatten().min();
     world.trigger.when_watched = settings.when_watched.unwrap_or(world.trigger.when_watched);
     Ok(())
 }

@@ -3,12 +3,13 @@
 //! ```text
 //! system   who talks, the persona, the scenario, examples, what is remembered    the same all through a talk
 //! turns    the greeting, and the latest lines                                    only grow, then go in a block
-//! note     lore and older lines that fit, the mood, the last reminder            another each time
+//! note     lore, the date, relevant older lines, the mood, the last reminder     another each time
 //! ```
 //!
 //! A provider keeps the beginning of a prompt and charges less for it the next time. So whatever changes from line to
 //! line stands behind the history, and the room for the history does not depend on it.
 
+mod memories;
 mod note;
 
 use super::card::SpeakerTexts;
@@ -31,9 +32,9 @@ use std::borrow::Cow;
 
 /// Tokens for the note after the history, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
 const NOTE_TOKENS: usize = 180;
-/// Memories get this fraction (1/n) of the context, up to the token limit below.
+/// Beside a full history, memories keep 1/n of the context, up to the token limit below.
 const MEMORY_SHARE: usize = 7;
-const MEMORY_TOKENS_MAX: usize = 1_500;
+const MEMORY_TOKENS_KEPT: usize = 1_500;
 /// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
@@ -54,7 +55,9 @@ pub(in crate::llm) struct ChatLayout<'a> {
     texts: SpeakerTexts,
     /// Lore that is not in every prompt, or that is inserted between the lines.
     moving_lore: Vec<Lore>,
+    /// What memories have at least, and at most.
     memory_tokens: usize,
+    memory_tokens_max: usize,
     history_tokens: usize,
     overflow: Option<PersonaOverflow>,
     is_overfull: bool,
@@ -72,7 +75,10 @@ impl<'a> ChatLayout<'a> {
             line.from != prompt.speaker.name && !prompt.present.contains(&line.from)
         };
         let has_third = prompt.present.len() == 2 && prompt.memory.iter().any(is_third);
+        let memory_tokens_max = chat.and_then(|chat| chat.memories.tokens_max);
+        let memory_tokens_max = memory_tokens_max.map_or(usize::MAX, |tokens| tokens as usize);
         let mut layout = Self {
+            memory_tokens_max,
             is_group: prompt.present.len() > 2 || has_third,
             prompt,
             chat: chat.map(Cow::Borrowed).unwrap_or_default(),
@@ -83,7 +89,8 @@ impl<'a> ChatLayout<'a> {
             names,
             moving_lore,
             memory_tokens: (limits.context_tokens_max as usize / MEMORY_SHARE)
-                .min(MEMORY_TOKENS_MAX),
+                .min(MEMORY_TOKENS_KEPT)
+                .min(memory_tokens_max),
             history_tokens: 0,
             overflow: None,
             is_overfull: false,
@@ -163,7 +170,7 @@ impl<'a> ChatLayout<'a> {
 
     /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the
     /// conversation is laid out.
-    pub(in crate::llm) fn lines_out_of_sight(&self) -> usize {
+    fn lines_out_of_sight(&self) -> usize {
         let lines = self.prompt.memory.iter().enumerate();
         let costs: Vec<_> = lines.map(|(index, line)| self.cost(index, line)).collect();
         let (mut first, mut tokens) = (0, 0);
@@ -334,13 +341,14 @@ impl<'a> ChatLayout<'a> {
     pub(super) fn build(mut self) -> FittedRequest {
         self.report.memory_dropped = self.lines_out_of_sight();
         let memories = self.memories();
+        self.report.recalled_dropped = memories.dropped;
         let (mut turns, mark) = self.history(self.report.memory_dropped);
-        let note = self.note(&memories, self.cue());
+        let note = self.note(memories.changing, self.cue());
         let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);
         turns.extend(self.client.last_rounds());
-        let system = self.standing_text() + &memories;
+        let system = self.standing_text() + &memories.standing;
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);
         built.request.is_long = true;

@@ -2,6 +2,7 @@
 
 use crate::llm::clean::begins_with_figure;
 use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
+use parlor_model::prompt::MemorySource;
 use parlor_model::{Name, Prompt, Purpose};
 use std::collections::BTreeSet;
 use std::sync::{LazyLock, OnceLock};
@@ -49,9 +50,15 @@ pub(super) enum RowKind {
 
 impl SpeakerNames {
     pub(super) fn of(prompt: &Prompt) -> Self {
-        let disclosures = prompt.chat.iter().flat_map(|chat| &chat.disclosures);
-        let recalled = prompt.recalled.iter().chain(disclosures);
-        let lines = prompt.memory.iter().chain(recalled.map(|one| &one.line));
+        let lines = prompt
+            .memory
+            .iter()
+            .chain(prompt.recalled.iter().map(|one| &one.line));
+        let remembered = prompt.chat.iter().flat_map(|chat| chat.memories.lines());
+        let remembered = remembered.filter_map(|line| match &line.source {
+            MemorySource::Heard(name) => Some(name),
+            MemorySource::Own | MemorySource::Notebook => None,
+        });
         let quoted = match &prompt.purpose {
             Purpose::Gossip(quote) => Some(&quote.who),
             Purpose::Open | Purpose::Reply | Purpose::Aside => None,
@@ -61,6 +68,7 @@ impl SpeakerNames {
             .chain(&prompt.present)
             .chain(&prompt.guarded_names)
             .chain(lines.map(|line| &line.from))
+            .chain(remembered)
             .chain(quoted);
         Self::new(known.cloned())
     }

@@ -7,9 +7,8 @@ use crate::llm::tokens::{estimate, head};
 use parlor_model::{Prompt, PromptLine};
 
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
-/// Token limits per line. The person's lines get more, since the summary is about them.
-const PERSON_TOKENS_MAX: usize = 200;
-const OWN_TOKENS_MAX: usize = 30;
+/// Token limit per line.
+const LINE_TOKENS_MAX: usize = 200;
 /// Token limit for all lines together. The most recent ones are kept.
 const LINES_TOKENS_MAX: usize = 8_000;
 
@@ -26,12 +25,13 @@ pub(in crate::llm) fn summary_request(
         (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
     let mut room = room.min(LINES_TOKENS_MAX);
     let read = lines.iter().rev().map_while(|line| {
-        let (who, tokens_max) = match line.from == prompt.speaker.name {
-            true => (&me, OWN_TOKENS_MAX),
-            false => (&whom, PERSON_TOKENS_MAX),
+        let who = if line.from == prompt.speaker.name {
+            &me
+        } else {
+            &whom
         };
         let words = data::said(&line.text, &names);
-        let line = format!("{who}: {}", head(&words, tokens_max));
+        let line = format!("{who}: {}", head(&words, LINE_TOKENS_MAX));
         room = room.checked_sub(estimate(&line) + 1)?;
         Some(line)
     });

@@ -1,6 +1,6 @@
 //! Numbers in words: a model makes more of "you are furious" than of -0.8.
 
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use std::collections::BTreeMap;
 
 /// The poles of the Big Five traits: the description of a high score, then of a low one.
@@ -93,6 +93,16 @@ pub(super) fn ago(then: DateTime<Utc>, now: DateTime<Utc>) -> String {
     };
     let plural = if count == 1 { "" } else { "s" };
     format!("{count} {unit}{plural} ago")
+}
+
+/// How long before `today` a day was.
+pub(super) fn days_ago(day: NaiveDate, today: NaiveDate) -> String {
+    let midnight = |day: NaiveDate| day.and_time(NaiveTime::MIN).and_utc();
+    match (today - day).num_days() {
+        ..=0 => "earlier today".to_owned(),
+        1 => "yesterday".to_owned(),
+        _ => ago(midnight(day), midnight(today)),
+    }
 }
 
 /// Names in a sentence: "Ross, Rachel and Joey".

@@ -37,6 +37,10 @@ pub(crate) struct Account {
     pub(crate) last_login_at: Option<DateTime<Utc>>,
     /// False if characters pass on nothing that they say.
     pub(crate) gossip: bool,
+    /// The time zone in which characters count their days. Absent if none is known; they use UTC then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) zone: Option<String>,
     /// Only present for a guest.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -63,11 +67,12 @@ impl Account {
             created_at: account.created_at,
             last_login_at: account.last_login_at,
             gossip: account.gossip,
+            zone: None,
             guest: None,
         }
     }
 
-    /// Like `of`, but adds the guest details if the account is a guest.
+    /// Like `of`, but adds the time zone, and the guest details if the account is a guest.
     pub(crate) async fn with_guest(
         store: &dyn Store,
         account: account::Account,
@@ -76,7 +81,11 @@ impl Account {
             true => store.guest_lines(account.id).await?,
             false => None,
         };
-        let mut shown = Self::of(account);
+        let zone = store.zone(account.id.0).await?;
+        let mut shown = Self {
+            zone,
+            ..Self::of(account)
+        };
         if let Some(said) = said {
             shown.name = shown.chosen_name.as_deref().unwrap_or("Guest").to_owned();
             shown.guest = Some(Guest {

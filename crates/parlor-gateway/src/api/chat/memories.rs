@@ -1,6 +1,7 @@
 //! Reading, correcting and deleting what a character remembers about the caller.
 
 use super::acquaintance::remembering;
+use super::notebook::{EntryShape, NotebookChange, checked_text, entries, unknown_entry};
 use crate::auth::Person;
 use crate::extract::{JsonBody, Path, Query};
 use crate::problem::Problem;
@@ -9,17 +10,20 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
+use parlor_model::LineKey;
+use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
 use parlor_model::session::character_id;
 use parlor_model::world::PeopleMemory;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::notebook::NotebookQuery;
 use parlor_ports::worlds::Worlds;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
-/// Maximum length of the text that a person can replace a memory with.
-const TEXT_CHARS_MAX: usize = 2_000;
+/// How many lines `told` has.
+const TOLD_MAX: usize = 16;
 /// Maximum number of attempts at a change that conflicts with a new summary.
 const CHANGE_TRIES_MAX: usize = 5;
 
@@ -27,7 +31,7 @@ const CHANGE_TRIES_MAX: usize = 5;
 #[into_params(parameter_in = Query)]
 pub(crate) struct MemoryQuery {
     /// Slug of the world, if several have a character with this slug.
-    world: Option<String>,
+    pub(super) world: Option<String>,
 }
 
 /// What a character remembers of a person.
@@ -44,13 +48,19 @@ pub(crate) struct MemoryShape {
     /// The person's lines that the character remembers word for word. It may also recall any other line since
     /// `forgotten_until` when that is relevant.
     told: Vec<String>,
+    /// Single things that it remembers: what the person has added, corrected or pinned, and then up to 100 lines in
+    /// which they tell of themselves. An export has those that they wrote.
+    pub(crate) entries: Vec<EntryShape>,
+    /// The time of the latest entry; null if there is none.
+    #[schema(required = true)]
+    entries_through: Option<DateTime<Utc>>,
     /// Nothing said before this time is remembered; null if nothing was forgotten.
     #[schema(required = true)]
     forgotten_until: Option<DateTime<Utc>>,
 }
 
 impl MemoryShape {
-    /// Leaves `told` empty.
+    /// Leaves `told` and `entries` empty.
     pub(crate) fn of(worlds: &Worlds, of: &Acquaintance, memory: &PersonMemory) -> Self {
         let world = worlds.get(&of.world);
         Self {
@@ -59,6 +69,8 @@ impl MemoryShape {
             lasting: world.is_some_and(|world| world.memory.people == PeopleMemory::Always),
             text: memory.with_notes(&memory.summary),
             told: Vec::new(),
+            entries: Vec::new(),
+            entries_through: None,
             forgotten_until: Some(memory.since).filter(|since| *since != DateTime::UNIX_EPOCH),
         }
     }
@@ -92,9 +104,16 @@ async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<Memor
         memory.void_summary();
     }
     let mut shape = MemoryShape::of(&app.worlds, of, &memory);
-    if let Some(rooms) = &app.rooms {
-        shape.told = rooms.told(of).await?;
-    }
+    let entries = entries(app, of, NotebookQuery::Overview).await?;
+    let told = entries
+        .iter()
+        .filter(|entry| entry.is_by_them && entry.source != MemorySource::Notebook);
+    shape.told = told
+        .take(TOLD_MAX)
+        .map(|entry| entry.text.clone())
+        .collect();
+    shape.entries_through = entries.iter().map(|entry| entry.at).max();
+    shape.entries = entries.into_iter().map(EntryShape::from).collect();
     Ok(Json(shape))
 }
 
@@ -102,22 +121,38 @@ async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<Memor
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"text": "I keep bees, and live by the harbour."}))]
 pub(crate) struct MemoryChange {
-    /// At most 2,000 characters.
-    #[schema(max_length = 2000)]
+    /// At most 20,000 characters.
+    #[schema(max_length = 20000)]
     text: String,
+    /// The entries as they are to be.
+    entries: Option<Vec<WantedEntry>>,
+    /// As it was read. Only entries up to this time are deleted for being left out; without it, none is.
+    entries_through: Option<DateTime<Utc>>,
+}
+
+/// An entry as it is to be.
+#[derive(Debug, Deserialize, ToSchema)]
+pub(crate) struct WantedEntry {
+    /// Left out for a new one.
+    id: Option<Uuid>,
+    text: String,
+    pinned: Option<bool>,
 }
 
 /// Correct what a character remembers of you
 ///
-/// The text replaces the whole memory: the character no longer recalls anything that was said before. A talk that you
-/// continue still has its own lines.
+/// Send back what `GET` gave, with your changes: entries that differ are corrected, those without an id are added, and
+/// those that you leave out are deleted. Nothing else changes.
+///
+/// Without `entries`, the text replaces the whole memory: the character no longer recalls anything that was said
+/// before. A talk that you continue still has its own lines.
 #[utoipa::path(put, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     request_body(content = MemoryChange),
     responses(
         (status = 200, body = MemoryShape),
-        (status = 404, description = "`unknown_character`"),
-        (status = 409, description = "`ambiguous_character`"),
+        (status = 404, description = "`unknown_character`, `unknown_entry`"),
+        (status = 409, description = "`ambiguous_character`, `notebook_full`"),
         (status = 422, description = "`invalid_text`"),
     ))]
 pub(crate) async fn correct_memory(
@@ -127,14 +162,70 @@ pub(crate) async fn correct_memory(
     Query(query): Query<MemoryQuery>,
     JsonBody(change): JsonBody<MemoryChange>,
 ) -> Result<Json<MemoryShape>, Problem> {
-    if change.text.chars().count() > TEXT_CHARS_MAX || change.text.contains('\0') {
-        let detail =
-            format!("'text' must have at most {TEXT_CHARS_MAX} characters and no NUL: shorten it");
-        return Err(Problem::refused("invalid_text", detail).with("field", "text"));
-    }
     let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
-    replace(&app, &of, change.text.trim()).await?;
+    let Some(wanted) = &change.entries else {
+        replace(&app, &of, checked_text(&change.text)?).await?;
+        return memory_response(&app, &of).await;
+    };
+    let memory = app.store.memory(&of).await?;
+    let is_as_read = [memory.with_notes(&memory.summary), memory.notes].contains(&change.text);
+    let notes = (!is_as_read)
+        .then(|| checked_text(&change.text))
+        .transpose()?;
+    let entries = entry_changes(&app, &of, wanted, change.entries_through).await?;
+    entries.store(&app, &of).await?;
+    if let Some(notes) = notes {
+        // The person's words take the place of the summary so far.
+        let with_notes = |memory| PersonMemory {
+            notes: notes.to_owned(),
+            summary: String::new(),
+            pinned: String::new(),
+            ..memory
+        };
+        change_memory(&app, &of, with_notes).await?;
+    }
     memory_response(&app, &of).await
+}
+
+/// What makes the notebook as it is wanted.
+async fn entry_changes(
+    app: &AppState,
+    of: &Acquaintance,
+    wanted: &[WantedEntry],
+    through: Option<DateTime<Utc>>,
+) -> Result<NotebookChange, Problem> {
+    let keys: Vec<_> = wanted
+        .iter()
+        .filter_map(|entry| entry.id)
+        .map(LineKey)
+        .collect();
+    let mut change = NotebookChange::default();
+    for listed in entries(app, of, NotebookQuery::Overview).await? {
+        if !keys.contains(&listed.key) && through.is_some_and(|through| listed.at <= through) {
+            change.delete(&listed);
+        }
+    }
+    let known = entries(app, of, NotebookQuery::Keys(keys)).await?;
+    for entry in wanted {
+        let Some(id) = entry.id else {
+            change.add(
+                of,
+                &entry.text,
+                entry.pinned.unwrap_or(false),
+                app.clock.now(),
+            )?;
+            continue;
+        };
+        let known = known
+            .iter()
+            .find(|known| known.key.0 == id && known.is_theirs);
+        change.change(
+            known.ok_or_else(|| unknown_entry(id))?,
+            Some(&entry.text),
+            entry.pinned,
+        )?;
+    }
+    Ok(change)
 }
 
 /// Have a character forget you
@@ -158,17 +249,36 @@ pub(crate) async fn delete_memory(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Forgets everything so far, except `notes`.
 async fn replace(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), Problem> {
-    let (store, now) = (&app.store, app.clock.now());
+    let now = app.clock.now();
+    let blank = |memory: PersonMemory| PersonMemory {
+        notes: notes.to_owned(),
+        since: now,
+        through: now,
+        revision: memory.revision,
+        ..PersonMemory::default()
+    };
+    change_memory(app, of, blank).await?;
+    let marks = app
+        .store
+        .notebook_marks(&of.world, &of.character, &[of.owner])
+        .await?;
+    let keys: Vec<_> = marks.iter().map(|(_, mark)| mark.key).collect();
+    if !keys.is_empty() {
+        app.store.change_notebook(of, &[], &keys).await?;
+    }
+    Ok(())
+}
+
+async fn change_memory(
+    app: &AppState,
+    of: &Acquaintance,
+    change: impl Fn(PersonMemory) -> PersonMemory,
+) -> Result<(), Problem> {
     for _ in 0..CHANGE_TRIES_MAX {
-        let memory = PersonMemory {
-            notes: notes.to_owned(),
-            since: now,
-            through: now,
-            revision: store.memory(of).await?.revision,
-            ..PersonMemory::default()
-        };
-        if store.keep_memory(of, &memory, true).await? {
+        let memory = change(app.store.memory(of).await?);
+        if app.store.keep_memory(of, &memory, true).await? {
             return Ok(());
         }
     }

@@ -57,10 +57,12 @@ impl SessionHistory {
 
     /// Hands the lines over as those of the talk that `owner` has.
     pub(super) fn take_lines(&mut self, owner: Uuid) -> TalkHistory {
+        let latest = self.lines.iter().map(|line| line.order).max();
         let lines = self.lines.drain(..);
         TalkHistory {
             lines: lines.map(|line| RoomLine::of_chat(line, owner)).collect(),
-            others: Vec::new(),
+            answer: self.answer,
+            before: latest.unwrap_or(0) + 1,
             is_whole: self.is_whole,
         }
     }

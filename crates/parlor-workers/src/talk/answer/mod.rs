@@ -31,14 +31,14 @@ use std::sync::Arc;
 
 pub(crate) struct Answerer {
     runner: Arc<StepRunner>,
-    memory: Arc<TalkMemory>,
+    memory: TalkMemory,
     treatments: Mutex<Treatments>,
 }
 
 impl Answerer {
     pub(crate) fn new(runner: Arc<StepRunner>) -> Self {
         Self {
-            memory: Arc::new(TalkMemory::new(runner.store().clone())),
+            memory: TalkMemory::new(runner.clone()),
             runner,
             treatments: Mutex::default(),
         }
@@ -74,12 +74,10 @@ impl Answerer {
         };
         let prompt = &mut prepared.prompt;
         prompt.guarded_names = context.guarded_names(&world);
-        let unseen = model.lines_out_of_sight(prompt).await;
-        let unseen = unseen.saturating_sub(greetings);
         let recalling = self
             .memory
-            .add_to_prompt(&world, context, history, unseen, prompt);
-        prepared.due_summary = recalling.await?.map(Arc::new);
+            .add_to_prompt(&world, model, context, &history, prompt);
+        prepared.trace = Some(recalling.await?);
         Ok(prepared)
     }
 

@@ -1,7 +1,7 @@
 //! An answer whose prompt is ready, and how it is written.
 
 use super::pieces::show_gathered;
-use crate::memory::DueSummary;
+use crate::memory::AnswerTrace;
 use crate::step::WorldRuntime;
 use crate::step::speak::unknown_dialect;
 use crate::turn::chat_model;
@@ -15,7 +15,7 @@ use tokio::sync::mpsc;
 pub(crate) struct PreparedAnswer {
     runtime: Arc<WorldRuntime>,
     pub(crate) prompt: Prompt,
-    pub(super) due_summary: Option<Arc<DueSummary>>,
+    pub(super) trace: Option<AnswerTrace>,
 }
 
 impl PreparedAnswer {
@@ -23,7 +23,7 @@ impl PreparedAnswer {
         Self {
             runtime,
             prompt,
-            due_summary: None,
+            trace: None,
         }
     }
 
@@ -53,17 +53,29 @@ impl PreparedAnswer {
         pieces: Option<mpsc::Sender<String>>,
     ) -> Result<Utterance, CompletionError> {
         let name = &self.prompt.speaker.dialect;
-        let said = match (self.runtime.dialects.get(name), pieces) {
-            (Some(dialect), Some(pieces)) => dialect.speak_in_pieces(&self.prompt, &pieces).await,
-            (Some(dialect), None) => dialect.speak(&self.prompt).await,
-            (None, _) => Err(unknown_dialect(name)),
+        let speaking = async {
+            match (self.runtime.dialects.get(name), pieces) {
+                (Some(dialect), Some(pieces)) => {
+                    dialect.speak_in_pieces(&self.prompt, &pieces).await
+                }
+                (Some(dialect), None) => dialect.speak(&self.prompt).await,
+                (None, _) => Err(unknown_dialect(name)),
+            }
         };
+        let keeping = async {
+            if let Some((trace, model)) = self.trace.as_ref().zip(self.model()) {
+                // The request goes out first.
+                tokio::task::yield_now().await;
+                trace.keep_recalled(model, &self.prompt).await;
+            }
+        };
+        let (said, ()) = tokio::join!(speaking, keeping);
         let said = said.map_err(|cause| CompletionError::NoWords {
             character: self.prompt.speaker.slug.clone(),
             cause,
         })?;
-        if let Some(due) = self.due_summary.clone().filter(|_| said.trouble.is_none()) {
-            due.renew(self.runtime.clone(), self.prompt.clone());
+        if let Some(trace) = self.trace.as_ref().filter(|_| said.trouble.is_none()) {
+            trace.answered(&self.runtime, &self.prompt);
         }
         Ok(said)
     }

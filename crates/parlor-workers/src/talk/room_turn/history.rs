@@ -8,8 +8,8 @@ use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
 use parlor_ports::store::Store;
 
-/// Most lines read for a model. Those older than the last two or three blocks are only recalled when relevant.
-const MODEL_LINES_MAX: u32 = 2_000;
+/// Most lines read for a model. Older ones are recalled.
+const MODEL_LINES_MAX: u32 = 3 * BLOCK_LINES;
 /// The start of a model's history advances in blocks of this many lines, so that its provider can cache the prompt.
 const BLOCK_LINES: u32 = 100;
 /// The same where lines are so long that those blocks exceed the bytes.
@@ -36,9 +36,7 @@ pub(super) async fn load_history(
         bytes_max: HISTORY_BYTES_MAX,
     };
     let has_model = chat_model(runtime, &context.me).is_some();
-    if has_model {
-        filter.gossip_about = context.listeners();
-    } else {
+    if !has_model {
         // A scripted dialect can't keep a secret.
         let seats = context.audience.iter().copied();
         filter.listeners = seats
@@ -58,17 +56,18 @@ pub(super) async fn load_history(
         context.is_own_memory(line) && is_shared(line) && last.iter().all(|one| one.id != line.id)
     });
     let is_latest = |line: &RoomLine| line.order > after && line.passes_on.is_none();
-    let (mut lines, others): (Vec<_>, Vec<_>) = heard.into_iter().partition(is_latest);
+    let mut lines: Vec<_> = heard.into_iter().filter(is_latest).collect();
     // A talk that a person continues still has their own latest lines.
     let asker = context.account_at(context.turn.asker);
     let people = lines.iter().filter_map(|line| line.account);
     let people = people.filter(|person| Some(*person) != asker).collect();
-    let forgetting = Forgetting::load(store, context, people).await?;
-    lines.retain(|line| !forgetting.covers(line.account, line.at));
+    let forgetting = Forgetting::load(store, &context.room.world, &context.me.slug, people).await?;
+    lines.retain(|line| !forgetting.covers(line));
     lines.extend(last);
     Ok(TalkHistory {
         lines,
-        others,
+        answer: context.turn.rewrites.unwrap_or(context.turn.id),
+        before,
         is_whole,
     })
 }

@@ -64,8 +64,9 @@ impl TurnWriter<'_> {
     ) -> PortResult<Option<PreparedAnswer>> {
         let TurnContext { room, turn, .. } = context;
         let people = heard.account.into_iter().collect();
-        let forgetting = Forgetting::load(&**self.store(), context, people).await?;
-        if forgetting.covers(heard.account, heard.at) || self.is_withheld(room, turn).await? {
+        let forgetting =
+            Forgetting::load(&**self.store(), &room.world, &context.me.slug, people).await?;
+        if forgetting.covers(&heard) || self.is_withheld(room, turn).await? {
             return Ok(None);
         }
         let quote = Quote {

@@ -1,85 +1,24 @@
-//! What a character is reminded of in a talk with people: its memories, and the note after the history.
+//! The note after the history of a talk with people.
 
 use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
-use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, crisis, data, words};
-use crate::llm::tokens::{estimate, head};
+use crate::llm::prompt::{crisis, data, words};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::{ChatTask, PromptLine, Recollection};
-
-/// Token limit for one remembered line.
-const REMEMBERED_TOKENS_MAX: usize = 80;
+use parlor_model::{ChatTask, PromptLine};
 
 impl ChatLayout<'_> {
-    /// The summary and the person's earlier lines, in at most two thirds of the memory budget.
-    pub(super) fn memories(&self) -> String {
-        let (whom, room) = (self.whom(), self.memory_tokens * 2 / 3);
-        let summary = data::noted(&self.chat.summary, &self.names);
-        // If nothing else is remembered, the summary is text that the person wrote themselves.
-        let summary_max = if self.chat.disclosures.is_empty() {
-            room
-        } else {
-            SUMMARY_TOKENS_MAX.max(room / 2).min(room)
-        };
-        let summary = head(&summary, summary_max);
-        let mut text = String::new();
-        if !summary.is_empty() {
-            text = format!("\n\nWhat you remember of {whom}:\n{summary}");
-        }
-        let mut disclosures = self.fitting(
-            &self.chat.disclosures,
-            room.saturating_sub(estimate(summary)),
-        );
-        disclosures.sort_by_key(|(disclosures, _)| disclosures.at);
-        if !disclosures.is_empty() {
-            text += &format!("\n\nWhat {whom} told you earlier:");
-        }
-        for (_, words) in disclosures {
-            text += &format!("\n- \"{words}\"");
-        }
-        text
-    }
-
-    /// The lines that fit in `room`, in order, each with its sanitized text.
-    fn fitting<'r>(
-        &self,
-        lines: impl IntoIterator<Item = &'r Recollection>,
-        mut room: usize,
-    ) -> Vec<(&'r Recollection, String)> {
-        let fitting = lines.into_iter().filter_map(|one| {
-            let words = data::quoted(&one.line.text, &self.names);
-            let words = head(&words, REMEMBERED_TOKENS_MAX).to_owned();
-            room = room.checked_sub(2 * TURN_TOKENS + estimate(&words))?;
-            Some((one, words))
-        });
-        fitting.collect()
-    }
-
     /// The note that follows the history.
-    pub(super) fn note(&mut self, memories: &str, cue: Option<String>) -> String {
+    pub(super) fn note(&self, memories: Vec<String>, cue: Option<String>) -> String {
         let (prompt, whom) = (self.prompt, self.whom());
         let lore = self.moving_lore.iter();
         let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
         let mut parts: Vec<_> = lore
             .map(|lore| data::noted(&lore.text, &self.names))
             .collect();
-        let room = self.memory_tokens.saturating_sub(estimate(memories));
-        let recalled = self.fitting(&prompt.recalled, room.max(self.memory_tokens / 3));
-        self.report.recalled_dropped = prompt.recalled.len() - recalled.len();
-        for (recalled, words) in recalled {
-            let who = match recalled.line.from.as_str() {
-                name if name == prompt.speaker.name.as_str() => "you".to_owned(),
-                NAMELESS => whom.clone(),
-                name => data::name(name),
-            };
-            let ago = prompt.at.map(|now| words::ago(recalled.at, now));
-            let ago = ago.filter(|ago| ago != words::JUST_NOW);
-            let ago = ago.unwrap_or_else(|| "earlier".to_owned());
-            parts.push(format!("You remember that {who} said {ago}: \"{words}\""));
-        }
+        parts.extend(self.today());
+        parts.extend(memories);
         parts.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
         parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
         parts.extend(self.authors_note());
@@ -90,6 +29,13 @@ impl ChatLayout<'_> {
         parts.extend(crisis::rule(prompt, &whom));
         parts.extend(self.client.form_rule());
         format!("{NOTE_BEGINS} {}]", parts.join("\n"))
+    }
+
+    /// A program that brings its own talk has its own idea of the time.
+    fn today(&self) -> Option<String> {
+        let now = self.prompt.at.filter(|_| self.prompt.client().is_none())?;
+        let today = self.chat.memories.day_of(now);
+        Some(today.format("Today is %A, %-d %B %Y.").to_string())
     }
 
     /// What the owner of the talk wants kept in mind. It stands near the end, where models heed it most.

@@ -15,6 +15,7 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use export::PersonExport;
 use parlor_model::account::{self, NAME_RULE, is_person_name};
+use parlor_model::check_in::is_zone;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -41,22 +42,33 @@ pub(crate) struct AccountChange {
     name: Option<String>,
     /// False: characters pass on nothing that you say. Unchanged if omitted.
     gossip: Option<bool>,
+    /// Your time zone, such as `Europe/Lisbon`: characters know the date by it. An empty string removes it. Unchanged
+    /// if omitted.
+    zone: Option<String>,
 }
 
-/// Change what you are called, or refuse gossip
+/// Change what you are called or your time zone, or refuse gossip
 ///
 /// Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
 #[utoipa::path(patch, path = "/me", tag = "people", operation_id = "change_account",
     security(("bearer" = []), ("cookie" = [])), request_body(content = AccountChange),
     responses(
         (status = 200, body = Account),
-        (status = 422, description = "`invalid_name`"),
+        (status = 422, description = "`invalid_name`, `invalid_zone`"),
     ))]
 pub(crate) async fn change(
     person: Person,
     State(app): State<AppState>,
     JsonBody(body): JsonBody<AccountChange>,
 ) -> Result<Json<Account>, Problem> {
+    if body
+        .zone
+        .as_ref()
+        .is_some_and(|zone| !zone.is_empty() && !is_zone(zone))
+    {
+        let detail = "'zone' must be the name of a time zone, such as Europe/Lisbon";
+        return Err(Problem::refused("invalid_zone", detail).with("field", "zone"));
+    }
     if let Some(name) = body.name {
         let name = match name.trim() {
             "" => person.username.as_str(),
@@ -67,6 +79,10 @@ pub(crate) async fn change(
     }
     if let Some(gossip) = body.gossip {
         app.store.set_gossip(person.account, gossip).await?;
+    }
+    if let Some(zone) = body.zone.as_deref() {
+        let zone = Some(zone).filter(|zone| !zone.is_empty());
+        app.store.set_zone(person.account.0, zone).await?;
     }
     me(person, State(app)).await
 }

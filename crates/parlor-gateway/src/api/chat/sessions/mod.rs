@@ -194,7 +194,11 @@ pub(crate) async fn delete_session(
 }
 
 /// Loads one of the person's sessions. Somebody else's session is reported as unknown.
-async fn owned(app: &AppState, person: &Person, id: ConversationId) -> Result<Session, Problem> {
+pub(super) async fn owned(
+    app: &AppState,
+    person: &Person,
+    id: ConversationId,
+) -> Result<Session, Problem> {
     let session = app.store.session(id).await?;
     session
         .filter(|session| session.owner == person.account.0)

@@ -5,6 +5,7 @@ mod json;
 use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
+use crate::api::chat::notebook::EntryShape;
 use crate::api::companions::json::{Notification, Talk};
 use crate::api::rooms::json::{ExportedRoom, RoomLineShape, RoomShape};
 use crate::person_usage::PersonDayUsage;
@@ -129,7 +130,16 @@ impl ExportWriter {
         }
         self.begin("memories");
         for (of, memory) in store.memories(owner.0, None).await? {
-            self.item(&MemoryShape::of(&self.worlds, &of, &memory));
+            let marks = store
+                .notebook_marks(&of.world, &of.character, &[owner.0])
+                .await?;
+            let mut shape = MemoryShape::of(&self.worlds, &of, &memory);
+            shape.entries = marks
+                .iter()
+                .filter_map(|(_, mark)| EntryShape::of_written(mark))
+                .collect();
+            self.item(&shape);
+            self.flush_if_full().await?;
         }
         self.begin("checkIns");
         for kept in store.check_ins(owner.0).await? {

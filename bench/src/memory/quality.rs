@@ -1,0 +1,102 @@
+//! How often a line that answers the question is in the prompt, beside plain search in as many tokens.
+
+use super::embeddings::EmbeddingServer;
+use super::house::{MemoryHouse, OpenHouse};
+use super::past::PastTalks;
+use super::plain_search::PlainSearch;
+use super::planted::PlantedFacts;
+use crate::report::{Figure, Report, Target, spread};
+use crate::setting::Setting;
+use parlor_dialect::llm::tokens::estimate;
+
+/// One row of the table: the pasts that are asked about, and what counts.
+struct Trial {
+    name: &'static str,
+    pasts: Vec<PastTalks>,
+    /// From which lines of the evidence were found; `None` if the question doesn't count.
+    is_success: fn(&[bool]) -> Option<bool>,
+    /// In percent: by words, and with embeddings.
+    targets: [Option<f64>; 2],
+}
+
+/// Which lines of its evidence were found for one question.
+struct Findings {
+    by_parlor: Vec<bool>,
+    by_plain_search: Vec<bool>,
+    memory_tokens: usize,
+}
+
+pub(super) async fn measure(setting: &Setting, report: &mut Report, pasts: &[PastTalks], facts: &PlantedFacts) -> anyhow::Result<()> {
+    let has_any = |found: &[bool]| Some(found.contains(&true));
+    let trials = [
+        Trial { name: "LoCoMo: a line that answers is there", pasts: pasts.to_vec(), is_success: has_any, targets: [Some(80.0), Some(90.0)] },
+        Trial {
+            name: "asked in other words: the line is there",
+            pasts: pasts.iter().map(|past| facts.told_once_in(past)).collect(),
+            is_success: has_any,
+            targets: [None, Some(85.0)],
+        },
+        Trial {
+            name: "a fact changed: the later line is there if the earlier is",
+            pasts: pasts.iter().map(|past| facts.changed_in(past)).collect(),
+            is_success: |found| found[0].then_some(found[1]),
+            targets: [Some(80.0); 2],
+        },
+    ];
+    let all: Vec<_> = trials.iter().flat_map(|trial| &trial.pasts).collect();
+    let house = MemoryHouse::with(setting, None, &all).await?;
+    let embeddings = EmbeddingServer::start().await;
+    let mut ways = vec![("by words", None)];
+    match &embeddings {
+        Ok(server) => ways.push(("with embeddings", Some(server.spec.as_str()))),
+        Err(error) => println!("embeddings are left out: {error:#}"),
+    }
+    for (place, (way, spec)) in ways.into_iter().enumerate() {
+        let open = house.open(spec).await?;
+        let mut people = 0..;
+        for trial in &trials {
+            let mut findings = Vec::new();
+            for (past, person) in trial.pasts.iter().zip(&mut people) {
+                findings.extend(ask_all(&open, person, past).await?);
+            }
+            trial.tell(report, way, trial.targets[place], &findings);
+        }
+        open.server.stop().await?;
+    }
+    Ok(())
+}
+
+async fn ask_all(open: &OpenHouse<'_>, person: usize, past: &PastTalks) -> anyhow::Result<Vec<Findings>> {
+    let visitor = open.visitor(person, past).await?;
+    let plain_search = PlainSearch::of(past);
+    let (blank, _) = open.ask(&visitor, "Hello.", true).await?;
+    let mut findings = Vec::new();
+    for question in &past.questions {
+        let (prompt, _) = open.ask(&visitor, &question.text, false).await?;
+        let memory_tokens = estimate(&prompt).saturating_sub(estimate(&blank) + estimate(&question.text));
+        findings.push(Findings {
+            by_parlor: question.found_in(&prompt),
+            by_plain_search: question.found_in(&plain_search.find(&question.text, memory_tokens)),
+            memory_tokens,
+        });
+    }
+    Ok(findings)
+}
+
+impl Trial {
+    fn tell(&self, report: &mut Report, way: &str, target: Option<f64>, findings: &[Findings]) {
+        let figure = |who: String, found: fn(&Findings) -> &[bool]| {
+            let counted: Vec<_> = findings.iter().filter_map(|one| (self.is_success)(found(one))).collect();
+            let successes = counted.iter().filter(|is_success| **is_success).count();
+            let share = 100.0 * successes as f64 / counted.len().max(1) as f64;
+            Figure::new(format!("{}, {who} ({successes} of {})", self.name, counted.len()), "%", spread(&[share]))
+        };
+        let parlor = figure(way.to_owned(), |one| &one.by_parlor);
+        report.add(match target {
+            Some(target) => parlor.target(Target::AtLeast(target)),
+            None => parlor,
+        });
+        let tokens = findings.iter().map(|one| one.memory_tokens).sum::<usize>() / findings.len().max(1);
+        report.add(figure(format!("plain BM25 in the same {tokens} tokens"), |one| &one.by_plain_search));
+    }
+}

@@ -1,0 +1,44 @@
+//! What is noted of each prompt: whose it is, and which facts it holds.
+
+use super::day::{CAST, PEOPLE, TABLES, cast_name, fact_asked_in, facts_in, person_name};
+use crate::logging_model::SUMMARY;
+use std::collections::HashSet;
+
+/// What is recorded about a prompt.
+#[derive(Clone)]
+pub(super) struct SeenPrompt {
+    /// An index into the cast.
+    pub(super) speaker: usize,
+    /// The table of the person who is spoken to.
+    pub(super) table: Option<usize>,
+    pub(super) facts: HashSet<usize>,
+    /// The fact that its last line asks for.
+    pub(super) asked: Option<usize>,
+}
+
+/// The prompt for a summary is searched like any other of its character.
+pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
+    let (system, last) = (turns.first().unwrap_or(&""), turns.last().unwrap_or(&""));
+    // A prompt that belongs to no character is treated as if its character had witnessed nothing.
+    let is_for = |n: &usize| {
+        let name = cast_name(*n);
+        system.starts_with(&format!("You are {name}"))
+            || system.starts_with(SUMMARY) && system.contains(&format!(" has told {name}:"))
+    };
+    let speaker = (0..CAST).find(is_for).unwrap_or(CAST);
+    let is_with = |name: String| {
+        system.contains(&format!("You talk to {name}."))
+            || system.starts_with(&format!("{SUMMARY}{name} has told "))
+    };
+    let is_at = |table: &usize| (0..PEOPLE).any(|n| is_with(person_name(*table, n)));
+    let line = last
+        .split("\n[Note:")
+        .next()
+        .and_then(|said| said.lines().last());
+    SeenPrompt {
+        speaker,
+        table: (0..TABLES).find(is_at),
+        facts: turns.iter().flat_map(|turn| facts_in(turn)).collect(),
+        asked: line.and_then(fact_asked_in),
+    }
+}

@@ -1,0 +1,53 @@
+//! An embedding model, behind the same client, retries and budgets as one that speaks.
+
+use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
+use async_trait::async_trait;
+use parlor_model::AnswerState;
+use parlor_model::past_talks::Embedding;
+use parlor_ports::dialect::Embedder;
+use parlor_ports::{PortError, PortResult};
+use std::sync::Arc;
+use uuid::Uuid;
+
+pub(super) struct ModelEmbedder(pub(super) Arc<dyn Model>);
+
+#[async_trait]
+impl Embedder for ModelEmbedder {
+    fn name(&self) -> &str {
+        self.0.name()
+    }
+
+    async fn embed(&self, texts: &[String], payer: Option<Uuid>) -> PortResult<Vec<Embedding>> {
+        let request = ModelRequest {
+            turns: texts
+                .iter()
+                .map(|text| PromptTurn::new(TurnRole::User, text))
+                .collect(),
+            // Nobody waits for a second attempt: words do the work meanwhile.
+            attempts_max: payer.map(|_| 1),
+            payer,
+            wants_embeddings: true,
+            ..ModelRequest::default()
+        };
+        Ok(self
+            .0
+            .complete(&request, None)
+            .await
+            .map_err(failed)?
+            .embeddings)
+    }
+}
+
+fn failed(error: ModelError) -> PortError {
+    const WHAT: &str = "embedding model";
+    match error.kind {
+        ModelFault::BadRequest
+        | ModelFault::TooLong
+        | ModelFault::Refused
+        | ModelFault::Garbage => PortError::terminal(WHAT, error),
+        ModelFault::BudgetSpent => {
+            PortError::retryable(WHAT, error).with_state(AnswerState::OutOfBudget)
+        }
+        _ => PortError::retryable(WHAT, &error).with_retry_after(error.retry_after),
+    }
+}

@@ -1,0 +1,247 @@
+//! Memories get the room that the history doesn't need.
+//!
+//! A past that fits stands whole in the system text. Of a longer one, what is in mind anyway stands there, and what the
+//! latest line brings to mind goes into the note. The note is paid for in full each time, so its share is limited, and
+//! the system text gives way to a growing history in a few large steps.
+
+use super::ChatLayout;
+use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
+use crate::llm::tokens::{estimate, head};
+use chrono::NaiveDate;
+use parlor_model::LineKey;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::prompt::{MemorySource, RecalledLine};
+use parlor_ports::dialect::MemoryRoom;
+use std::collections::{BTreeMap, HashSet};
+
+/// What changes from line to line may take 1/n of the context, or this many tokens if that is more.
+const RELEVANT_SHARE: usize = 12;
+const RELEVANT_TOKENS_MIN: usize = 3_000;
+/// The system text leaves the history 1/n of its budget, and the next share once that is used up.
+const HISTORY_STEPS: [usize; 3] = [8, 2, 1];
+/// For the headings, and today's date.
+const HEADINGS_TOKENS: usize = 40;
+/// Token limit for a line that is remembered from the world's own conversations.
+const RECOLLECTION_TOKENS_MAX: usize = 80;
+
+pub(in crate::llm) struct FittedMemories {
+    /// For the end of the system text.
+    pub(super) standing: String,
+    /// For the note.
+    pub(super) changing: Vec<String>,
+    /// The relevant lines that are in either.
+    pub(in crate::llm) relevant_keys: Vec<LineKey>,
+    /// How many relevant lines are not.
+    pub(super) dropped: usize,
+}
+
+/// Lines under the days on which they were said.
+struct DatedLines<'a> {
+    layout: &'a ChatLayout<'a>,
+    days: BTreeMap<NaiveDate, Vec<(&'a RecalledLine, String)>>,
+    tokens: usize,
+}
+
+impl<'a> DatedLines<'a> {
+    fn new(layout: &'a ChatLayout<'a>) -> Self {
+        Self {
+            layout,
+            days: BTreeMap::new(),
+            tokens: 0,
+        }
+    }
+
+    /// Takes lines until one doesn't fit, so that none comes without those before it. Returns false in that case.
+    fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
+        lines.into_iter().all(|line| {
+            let day = self.layout.chat.memories.day_of(line.at);
+            let heading = if self.days.contains_key(&day) {
+                0
+            } else {
+                estimate(&self.heading(day)) + 1
+            };
+            let row = self.row(line);
+            let tokens = self.tokens + heading + estimate(&row) + 1;
+            if tokens <= room {
+                self.tokens = tokens;
+                self.days.entry(day).or_default().push((line, row));
+            }
+            tokens <= room
+        })
+    }
+
+    fn heading(&self, day: NaiveDate) -> String {
+        let memories = &self.layout.chat.memories;
+        let today = self
+            .layout
+            .prompt
+            .at
+            .map_or(day, |now| memories.day_of(now));
+        format!(
+            "{}, {}:",
+            day.format("%-d %b %Y"),
+            words::days_ago(day, today)
+        )
+    }
+
+    fn row(&self, line: &RecalledLine) -> String {
+        let layout = self.layout;
+        let words = data::quoted(&line.text, &layout.names);
+        match &line.source {
+            MemorySource::Own => format!("You said \"{words}\""),
+            MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.called(name)),
+            MemorySource::Notebook => format!("{} noted \"{words}\"", layout.whom()),
+        }
+    }
+
+    fn lines(&self) -> impl Iterator<Item = &'a RecalledLine> {
+        self.days.values().flatten().map(|(line, _)| *line)
+    }
+
+    /// Oldest first; `None` if there are none.
+    fn text(mut self, title: &str) -> Option<String> {
+        let days = std::mem::take(&mut self.days);
+        let mut text = Some(title.to_owned()).filter(|_| !days.is_empty())?;
+        for (day, mut rows) in days {
+            rows.reverse();
+            rows.sort_by_key(|(line, _)| line.at);
+            text = text + "\n" + &self.heading(day);
+            text.extend(rows.iter().flat_map(|(_, row)| ["\n", row]));
+        }
+        Some(text)
+    }
+}
+
+impl ChatLayout<'_> {
+    pub(in crate::llm) fn memory_room(&self) -> MemoryRoom {
+        let lines_out_of_sight = self.lines_out_of_sight();
+        let tokens = self.room_beside(self.history_used(lines_out_of_sight));
+        MemoryRoom {
+            lines_out_of_sight,
+            tokens,
+            relevant_tokens: tokens.min(self.relevant_tokens_max()),
+        }
+    }
+
+    fn history_used(&self, first: usize) -> usize {
+        let lines = self.prompt.memory.iter().enumerate().skip(first);
+        lines.map(|(index, line)| self.cost(index, line)).sum()
+    }
+
+    /// What memories have beside a history of this many tokens.
+    fn room_beside(&self, history: usize) -> usize {
+        let room = self.memory_tokens + self.history_tokens.saturating_sub(history);
+        room.min(self.memory_tokens_max)
+            .saturating_sub(HEADINGS_TOKENS)
+    }
+
+    fn relevant_tokens_max(&self) -> usize {
+        RELEVANT_TOKENS_MIN.max(self.limits.context_tokens_max as usize / RELEVANT_SHARE)
+    }
+
+    /// What the system text has for lines, beside a summary of this many tokens. A talk that has outgrown its context
+    /// is cut back and grows again, and keeps all its room for that.
+    fn standing_room(&self, first: usize, summary: usize) -> usize {
+        let used = self.history_used(first);
+        let mut steps = HISTORY_STEPS
+            .into_iter()
+            .map(|share| self.history_tokens / share);
+        let step = steps.find(|step| first == 0 && used <= *step);
+        let spare = self.room_beside(step.unwrap_or(self.history_tokens));
+        let spare =
+            spare.saturating_sub(self.relevant_tokens_max() + SUMMARY_TOKENS_MAX + TURN_TOKENS);
+        spare.max((self.room_beside(self.history_tokens) / 2).saturating_sub(summary))
+    }
+
+    fn called(&self, name: &str) -> String {
+        match name {
+            NAMELESS => self.whom(),
+            name => data::name(name),
+        }
+    }
+
+    pub(in crate::llm) fn memories(&self) -> FittedMemories {
+        let memories = &self.chat.memories;
+        let room = self.memory_room();
+        let summary = self.summary();
+        let mut changing = self.recollections();
+        let mut dropped = self.prompt.recalled.len() - changing.len();
+        let taken = estimate(&summary)
+            + changing
+                .iter()
+                .map(|part| estimate(part) + 1)
+                .sum::<usize>();
+        let left = room.tokens.saturating_sub(taken);
+
+        let mut standing = DatedLines::new(self);
+        let mut relevant = DatedLines::new(self);
+        let may_fit = memories
+            .whole
+            .iter()
+            .map(|line| estimate(&line.text))
+            .sum::<usize>()
+            <= left;
+        let is_whole =
+            !memories.whole.is_empty() && may_fit && standing.fill(&memories.whole, left);
+        if !is_whole {
+            standing = DatedLines::new(self);
+            let standing_room = self.standing_room(room.lines_out_of_sight, estimate(&summary));
+            standing.fill(&memories.standing, standing_room.min(left));
+            // Of a long line, another part may be relevant.
+            let mut placed: HashSet<_> = standing
+                .lines()
+                .map(|line| (line.key, &line.text))
+                .collect();
+            let others = memories.relevant.iter().chain(&memories.standing);
+            let others = others.filter(|line| placed.insert((line.key, &line.text)));
+            relevant.fill(others, room.relevant_tokens.min(left - standing.tokens));
+        }
+
+        let in_sight: HashSet<_> = standing
+            .lines()
+            .chain(relevant.lines())
+            .map(|line| line.key)
+            .collect();
+        let keys = memories.relevant.iter().map(|line| line.key);
+        let relevant_keys: Vec<_> = keys.filter(|key| in_sight.contains(key)).collect();
+        dropped += memories.relevant.len() - relevant_keys.len();
+        changing.extend(relevant.text("You remember this too; what is later counts more:"));
+        let standing = standing.text("\n\nWhat you remember; what is later counts more:");
+        FittedMemories {
+            standing: standing.unwrap_or_default() + &summary,
+            changing,
+            relevant_keys,
+            dropped,
+        }
+    }
+
+    /// It changes more often than the lines, so it stands behind them.
+    fn summary(&self) -> String {
+        let summary = data::noted(&self.chat.memories.summary, &self.names);
+        match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_tokens / 2)) {
+            "" => String::new(),
+            summary => format!("\n\nWhat you remember of {}:\n{summary}", self.whom()),
+        }
+    }
+
+    /// What it recalls of its world's own conversations.
+    fn recollections(&self) -> Vec<String> {
+        let prompt = self.prompt;
+        let mut room = self.memory_tokens / if self.chat.in_session { 3 } else { 1 };
+        let fitting = prompt.recalled.iter().filter_map(|recalled| {
+            let who = match recalled.line.from == prompt.speaker.name {
+                true => "you".to_owned(),
+                false => self.called(&recalled.line.from),
+            };
+            let ago = prompt.at.map(|now| words::ago(recalled.at, now));
+            let ago = ago.filter(|ago| ago != words::JUST_NOW);
+            let ago = ago.unwrap_or_else(|| "earlier".to_owned());
+            let words = data::quoted(&recalled.line.text, &self.names);
+            let words = head(&words, RECOLLECTION_TOKENS_MAX);
+            let part = format!("You remember that {who} said {ago}: \"{words}\"");
+            room = room.checked_sub(estimate(&part) + 1)?;
+            Some(part)
+        });
+        fitting.collect()
+    }
+}

@@ -1,0 +1,168 @@
+//! Single things that a character remembers of the caller.
+
+use super::acquaintance::remembering;
+use super::memories::MemoryQuery;
+use super::notebook::{EntryList, EntryShape, NotebookChange, entries, unknown_entry};
+use crate::auth::Person;
+use crate::extract::{JsonBody, Path, Query, parse_id};
+use crate::openapi::errors::IdErrors;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use parlor_model::LineKey;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use serde::Deserialize;
+use utoipa::{IntoParams, ToSchema};
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct EntrySearch {
+    /// Words to look for, in what you said and what was answered. Without any, the entries of `GET /me/memories/{id}`.
+    q: Option<String>,
+    /// Slug of the world, if several have a character with this slug.
+    world: Option<String>,
+}
+
+/// Search what a character remembers of you
+#[utoipa::path(get, path = "/me/memories/{id}/entries", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), EntrySearch),
+    responses(
+        (status = 200, body = EntryList, description = "Best first."),
+        (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`ambiguous_character`"),
+    ))]
+pub(crate) async fn search_entries(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    Query(search): Query<EntrySearch>,
+) -> Result<Json<EntryList>, Problem> {
+    let of = remembering(&app, &person, &id, search.world.as_deref()).await?;
+    let words = search.q.filter(|words| !words.trim().is_empty());
+    let query = words.map_or(NotebookQuery::Overview, NotebookQuery::Search);
+    Ok(Json(entries(&app, &of, query).await?.into()))
+}
+
+/// Something for the character to remember.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"text": "I use a wheelchair.", "pinned": true}))]
+pub(crate) struct NewEntry {
+    /// At most 20,000 characters.
+    text: String,
+    /// True: it is always in mind.
+    #[serde(default)]
+    pinned: bool,
+}
+
+/// Add to what a character remembers of you
+///
+/// The same words make one entry.
+#[utoipa::path(post, path = "/me/memories/{id}/entries", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
+    request_body(content = NewEntry),
+    responses(
+        (status = 201, body = EntryShape),
+        (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`ambiguous_character`, `notebook_full`"),
+        (status = 422, description = "`invalid_text`"),
+    ))]
+pub(crate) async fn add_entry(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    Query(query): Query<MemoryQuery>,
+    JsonBody(new): JsonBody<NewEntry>,
+) -> Result<(StatusCode, Json<EntryShape>), Problem> {
+    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let mut change = NotebookChange::default();
+    let key = change.add(&of, &new.text, new.pinned, app.clock.now())?;
+    change.store(&app, &of).await?;
+    Ok((
+        StatusCode::CREATED,
+        Json(own_entry(&app, &of, key).await?.into()),
+    ))
+}
+
+/// A change to one entry. What is left out stays.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"text": "I live in Glasgow."}))]
+pub(crate) struct EntryChange {
+    /// What is remembered in its place; at most 20,000 characters.
+    text: Option<String>,
+    /// True: it is always in mind.
+    pinned: Option<bool>,
+}
+
+/// Correct or pin one thing that is remembered
+///
+/// A correction takes the place of the line and of the answers to it. The talk itself stays as it is.
+#[utoipa::path(patch, path = "/me/memories/{id}/entries/{entry}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), ("entry" = Uuid, Path, description = "Id of the entry."), MemoryQuery),
+    request_body(content = EntryChange),
+    responses(
+        (status = 200, body = EntryShape),
+        (status = 404, description = "`unknown_character`, `unknown_entry`"),
+        (status = 409, description = "`ambiguous_character`, `notebook_full`"),
+        (status = 422, description = "`invalid_text`"),
+        IdErrors,
+    ))]
+pub(crate) async fn change_entry(
+    person: Person,
+    State(app): State<AppState>,
+    Path((id, entry)): Path<(String, String)>,
+    Query(query): Query<MemoryQuery>,
+    JsonBody(wish): JsonBody<EntryChange>,
+) -> Result<Json<EntryShape>, Problem> {
+    let key = LineKey(parse_id(&entry)?);
+    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let mut change = NotebookChange::default();
+    change.change(
+        &own_entry(&app, &of, key).await?,
+        wish.text.as_deref(),
+        wish.pinned,
+    )?;
+    change.store(&app, &of).await?;
+    Ok(Json(own_entry(&app, &of, key).await?.into()))
+}
+
+/// Have a character forget one thing
+///
+/// It forgets the line and the answers to it. The talk itself stays as it is.
+#[utoipa::path(delete, path = "/me/memories/{id}/entries/{entry}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), ("entry" = Uuid, Path, description = "Id of the entry."), MemoryQuery),
+    responses(
+        (status = 204, description = "It is forgotten."),
+        (status = 404, description = "`unknown_character`, `unknown_entry`"),
+        (status = 409, description = "`ambiguous_character`, `notebook_full`"),
+        IdErrors,
+    ))]
+pub(crate) async fn delete_entry(
+    person: Person,
+    State(app): State<AppState>,
+    Path((id, entry)): Path<(String, String)>,
+    Query(query): Query<MemoryQuery>,
+) -> Result<StatusCode, Problem> {
+    let key = LineKey(parse_id(&entry)?);
+    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let mut change = NotebookChange::default();
+    change.delete(&own_entry(&app, &of, key).await?);
+    change.store(&app, &of).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+async fn own_entry(
+    app: &AppState,
+    of: &Acquaintance,
+    key: LineKey,
+) -> Result<NotebookEntry, Problem> {
+    let found = entries(app, of, NotebookQuery::Keys(vec![key]))
+        .await?
+        .pop();
+    found
+        .filter(|entry| entry.is_theirs)
+        .ok_or_else(|| unknown_entry(key.0))
+}

@@ -1,0 +1,256 @@
+//! A person's notebook with one character: its entries as JSON, and how a change to one is stored.
+
+use crate::problem::Problem;
+use crate::state::AppState;
+use chrono::{DateTime, Utc};
+use parlor_model::LineKey;
+use parlor_model::prompt::MemorySource;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
+use serde::Serialize;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// Maximum length of a text that a person writes into the notebook.
+const WRITTEN_CHARS_MAX: usize = 20_000;
+/// What one notebook holds of marks, and of text in them. It is read for each answer.
+const MARKS_MAX: usize = 2_000;
+const MARK_BYTES_MAX: usize = 200_000;
+
+/// Who put a thing into memory.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+enum EntrySource {
+    /// You said it.
+    You,
+    /// You wrote it into the notebook, or corrected it there.
+    Notebook,
+    /// The character said it.
+    Character,
+    /// Somebody else said it.
+    Other,
+}
+
+/// One thing that a character remembers.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct EntryShape {
+    id: Uuid,
+    text: String,
+    source: EntrySource,
+    /// The speaker's name, if the source is `other`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    from: Option<String>,
+    /// When it was said or added.
+    at: DateTime<Utc>,
+    /// Id of the chat or room in which it was said; null for what you added.
+    #[schema(required = true)]
+    talk_id: Option<Uuid>,
+    /// True if it is always in mind.
+    pinned: bool,
+}
+
+impl From<NotebookEntry> for EntryShape {
+    fn from(entry: NotebookEntry) -> Self {
+        let (source, from) = match entry.source {
+            MemorySource::Notebook => (EntrySource::Notebook, None),
+            MemorySource::Own => (EntrySource::Character, None),
+            MemorySource::Heard(_) if entry.is_by_them => (EntrySource::You, None),
+            MemorySource::Heard(name) => (EntrySource::Other, Some(name.to_string())),
+        };
+        Self {
+            id: entry.key.0,
+            text: entry.text,
+            source,
+            from,
+            at: entry.at,
+            talk_id: entry.talk.map(|talk| talk.0),
+            pinned: entry.is_pinned,
+        }
+    }
+}
+
+impl EntryShape {
+    /// `None` for a mark without words of the person's own.
+    pub(crate) fn of_written(mark: &NotebookMark) -> Option<Self> {
+        mark.as_entry().map(Self::from)
+    }
+}
+
+/// Some of a notebook's entries.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct EntryList {
+    items: Vec<EntryShape>,
+}
+
+impl From<Vec<NotebookEntry>> for EntryList {
+    fn from(entries: Vec<NotebookEntry>) -> Self {
+        Self {
+            items: entries.into_iter().map(EntryShape::from).collect(),
+        }
+    }
+}
+
+pub(super) async fn entries(
+    app: &AppState,
+    of: &Acquaintance,
+    query: NotebookQuery,
+) -> Result<Vec<NotebookEntry>, Problem> {
+    match &app.rooms {
+        Some(rooms) => Ok(rooms.notebook(of, query).await?),
+        None => Ok(Vec::new()),
+    }
+}
+
+pub(super) fn checked_text(text: &str) -> Result<&str, Problem> {
+    if text.chars().count() > WRITTEN_CHARS_MAX || text.contains('\0') {
+        let detail = format!(
+            "'text' must have at most {WRITTEN_CHARS_MAX} characters and no NUL: shorten it"
+        );
+        return Err(Problem::refused("invalid_text", detail).with("field", "text"));
+    }
+    Ok(text.trim())
+}
+
+fn entry_text(text: &str) -> Result<String, Problem> {
+    match checked_text(text)? {
+        "" => Err(Problem::refused(
+            "invalid_text",
+            "'text' is empty: write something, or delete the entry",
+        )
+        .with("field", "text")),
+        text => Ok(text.to_owned()),
+    }
+}
+
+/// Changes that are stored together.
+#[derive(Default)]
+pub(super) struct NotebookChange {
+    keep: Vec<NotebookMark>,
+    remove: Vec<LineKey>,
+}
+
+impl NotebookChange {
+    /// Returns the new entry's key.
+    pub(super) fn add(
+        &mut self,
+        of: &Acquaintance,
+        text: &str,
+        is_pinned: bool,
+        now: DateTime<Utc>,
+    ) -> Result<LineKey, Problem> {
+        let text = entry_text(text)?;
+        // The same words make one entry, so a request can be repeated.
+        let key = LineKey(Uuid::new_v5(
+            &of.owner,
+            format!("{}/{}/{text}", of.world, of.character).as_bytes(),
+        ));
+        self.keep.retain(|mark| mark.key != key);
+        self.keep.push(NotebookMark {
+            key,
+            talk: None,
+            at: now,
+            text: Some(text),
+            hides_line: false,
+            is_pinned,
+        });
+        Ok(key)
+    }
+
+    /// What is `None` stays as it is.
+    pub(super) fn change(
+        &mut self,
+        entry: &NotebookEntry,
+        text: Option<&str>,
+        is_pinned: Option<bool>,
+    ) -> Result<(), Problem> {
+        let correction = text
+            .filter(|text| *text != entry.text)
+            .map(entry_text)
+            .transpose()?;
+        let is_pinned = is_pinned.unwrap_or(entry.is_pinned);
+        if correction.is_none() && is_pinned == entry.is_pinned {
+            return Ok(());
+        }
+        let written = (entry.source == MemorySource::Notebook).then(|| entry.text.clone());
+        let text = correction.or(written);
+        self.keep.retain(|mark| mark.key != entry.key);
+        if text.is_none() && !is_pinned {
+            self.remove.push(entry.key);
+        } else {
+            let hides_line = text.is_some() && entry.talk.is_some();
+            self.keep.push(NotebookMark {
+                text,
+                hides_line,
+                is_pinned,
+                ..hiding(entry)
+            });
+        }
+        Ok(())
+    }
+
+    pub(super) fn delete(&mut self, entry: &NotebookEntry) {
+        match entry.talk {
+            Some(_) => self.keep.push(hiding(entry)),
+            None => self.remove.push(entry.key),
+        }
+    }
+
+    pub(super) async fn store(mut self, app: &AppState, of: &Acquaintance) -> Result<(), Problem> {
+        self.remove
+            .retain(|key| self.keep.iter().all(|mark| mark.key != *key));
+        if self.keep.is_empty() && self.remove.is_empty() {
+            return Ok(());
+        }
+        let marks = app
+            .store
+            .notebook_marks(&of.world, &of.character, &[of.owner])
+            .await?;
+        let is_changed =
+            |key| self.remove.contains(key) || self.keep.iter().any(|mark| mark.key == *key);
+        let others = marks
+            .iter()
+            .map(|(_, mark)| mark)
+            .filter(|mark| !is_changed(&mark.key));
+        let after: Vec<_> = others.chain(&self.keep).collect();
+        let bytes: usize = after
+            .iter()
+            .filter_map(|mark| mark.text.as_ref())
+            .map(String::len)
+            .sum();
+        if after.len() > MARKS_MAX || bytes > MARK_BYTES_MAX {
+            let detail = format!(
+                "a notebook holds {MARKS_MAX} changes and {MARK_BYTES_MAX} bytes of your own words: delete some that you \
+                 added, or delete lines in their talks"
+            );
+            return Err(Problem::conflict("notebook_full", detail));
+        }
+        // An export lists the memories that have a row.
+        let memory = app.store.memory(of).await?;
+        if memory.revision == 0 {
+            app.store.keep_memory(of, &memory, false).await?;
+        }
+        Ok(app
+            .store
+            .change_notebook(of, &self.keep, &self.remove)
+            .await?)
+    }
+}
+
+fn hiding(entry: &NotebookEntry) -> NotebookMark {
+    NotebookMark {
+        key: entry.key,
+        talk: entry.talk,
+        at: entry.at,
+        text: None,
+        hides_line: true,
+        is_pinned: false,
+    }
+}
+
+pub(super) fn unknown_entry(id: Uuid) -> Problem {
+    Problem::not_found(
+        "unknown_entry",
+        format!("nothing of yours is remembered as {id}: read the notebook again"),
+    )
+}

@@ -1,0 +1,39 @@
+//! How memory refers to a line.
+
+use crate::id::MessageId;
+use crate::room::RoomLine;
+use chrono::{DateTime, Utc};
+use uuid::Uuid;
+
+/// Stands for a line, and for its copies in branches.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct LineKey(pub Uuid);
+
+impl LineKey {
+    /// Clients choose ids, so only an id and a time together are a line's own.
+    pub fn of(id: MessageId, at: DateTime<Utc>) -> Self {
+        let time = u128::from(at.timestamp_micros().cast_unsigned());
+        Self(Uuid::from_u128(id.0.as_u128() ^ time))
+    }
+
+    /// The id with which a line of that time has this key.
+    pub fn id_at(self, at: DateTime<Utc>) -> MessageId {
+        MessageId(Self::of(MessageId(self.0), at).0)
+    }
+}
+
+/// The line that another answers or passes on. What hides it, hides the other too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LineOrigin {
+    pub key: LineKey,
+    pub at: DateTime<Utc>,
+}
+
+impl LineOrigin {
+    pub fn of(line: &RoomLine) -> Self {
+        Self {
+            key: LineKey::of(line.id, line.at),
+            at: line.at,
+        }
+    }
+}

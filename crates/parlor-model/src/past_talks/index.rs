@@ -1,0 +1,345 @@
+//! The lines of some talks, found by their words, their time and their meaning.
+
+use super::subjects::{LineTraits, SUBJECTS};
+use super::terms::{Term, TermCache, distinct_terms, folded_words};
+use super::vector::Embedding;
+use crate::conversation::SpeakerRole;
+use crate::crisis::CrisisHelp;
+use crate::id::{ConversationId, MessageId};
+use crate::line_key::{LineKey, LineOrigin};
+use crate::recallable::{PainfulQuotes, TalkSoFar, is_recallable};
+use crate::room::RoomLine;
+use chrono::{DateTime, TimeDelta, Utc};
+use foldhash::HashMap;
+use std::sync::Arc;
+
+/// A sitting is a stretch of a talk without a longer pause than this, and with at most this many lines.
+const SITTING_PAUSE: TimeDelta = TimeDelta::hours(3);
+const SITTING_LINES_MAX: u32 = 40;
+/// How many of a line's rarest words tell how much is new in it.
+const RAREST_WORDS: usize = 4;
+/// What a line takes in memory besides its text, terms and embeddings; and what a talk takes.
+const LINE_BYTES: usize = 400;
+const TALK_BYTES: usize = 400;
+
+/// Where a line is in its index. Never reused.
+pub(super) type Slot = u32;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Posting {
+    pub(super) slot: Slot,
+    pub(super) stem: u16,
+    /// How often the line has the stem.
+    pub(super) count: u16,
+}
+
+#[derive(Debug)]
+pub struct IndexedLine {
+    pub line: RoomLine,
+    pub key: LineKey,
+    /// For a character's line: the person's line that it answers, or the first that was passed on.
+    pub origin: Option<LineOrigin>,
+    /// It speaks of suicide or self-harm.
+    is_painful: bool,
+    /// False if it is painful, answers a painful line, has no words or was a fallback.
+    pub(super) is_recallable: bool,
+    pub(super) talk: usize,
+    /// Its place in [`IndexedTalk::slots`], and that of the first line of its sitting.
+    pub(super) place: u32,
+    pub(super) sitting: u32,
+    pub(super) traits: LineTraits,
+    /// How rare its words were when it was said. Later lines don't change it, so prompts keep their beginning.
+    pub(super) novelty: f32,
+}
+
+#[derive(Debug, Clone)]
+pub struct IndexedTalk {
+    pub id: ConversationId,
+    /// The talks that it descends from.
+    pub branched_from: Vec<ConversationId>,
+    /// The first line of a person. A branch has the same.
+    pub first_said: Option<LineKey>,
+    /// Its lines, oldest first.
+    pub(super) slots: Vec<Slot>,
+    so_far: TalkSoFar,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct LineIndex {
+    lines: Vec<Option<Arc<IndexedLine>>>,
+    /// How many terms each line has.
+    pub(super) lengths: Vec<u16>,
+    /// Those of each line's passages; `None` if they are not known.
+    pub(super) embeddings: Vec<Option<Arc<[Embedding]>>>,
+    /// By root, in the order of the slots.
+    postings: HashMap<u64, Vec<Posting>>,
+    pub(super) talks: Vec<IndexedTalk>,
+    talk_numbers: HashMap<ConversationId, usize>,
+    /// The recallable lines, oldest first.
+    pub(super) by_time: Vec<(DateTime<Utc>, Slot)>,
+    /// For each subject, the lines that may change it; and those that may change anything.
+    pub(super) changes_of: [Vec<Slot>; SUBJECTS.len()],
+    pub(super) changes: Vec<Slot>,
+    pub(super) quotes: PainfulQuotes,
+    /// The terms of all lines together.
+    pub(super) length: usize,
+    bytes: usize,
+}
+
+impl LineIndex {
+    /// About how much memory it takes.
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// How many lines it has ever had.
+    pub fn slots_used(&self) -> usize {
+        self.lines.len()
+    }
+
+    pub fn talks(&self) -> &[IndexedTalk] {
+        &self.talks
+    }
+
+    /// The lines of a talk, oldest first, also those that may not be recalled.
+    pub fn lines_of(&self, talk: ConversationId) -> impl Iterator<Item = &IndexedLine> {
+        let slots = self.talk(talk).into_iter().flat_map(|talk| &talk.slots);
+        slots.filter_map(|slot| self.line(*slot))
+    }
+
+    fn talk(&self, id: ConversationId) -> Option<&IndexedTalk> {
+        self.talk_numbers
+            .get(&id)
+            .map(|number| &self.talks[*number])
+    }
+
+    pub(super) fn line(&self, slot: Slot) -> Option<&IndexedLine> {
+        self.lines[slot as usize].as_deref()
+    }
+
+    pub(super) fn postings(&self, term: Term) -> &[Posting] {
+        self.postings.get(&term.root).map_or(&[], Vec::as_slice)
+    }
+
+    /// Makes a talk known, with no lines if it is new.
+    pub fn add_talk(&mut self, id: ConversationId, branched_from: &[ConversationId]) {
+        if self.talk(id).is_none() {
+            self.talk_numbers.insert(id, self.talks.len());
+            self.bytes += TALK_BYTES;
+            self.talks.push(IndexedTalk {
+                id,
+                branched_from: branched_from.to_vec(),
+                first_said: None,
+                slots: Vec::new(),
+                so_far: TalkSoFar::default(),
+            });
+        }
+    }
+
+    /// Adds lines behind those that their talks have. Lines of unknown talks are left out.
+    pub fn append(
+        &mut self,
+        phrases: &CrisisHelp,
+        lines: impl IntoIterator<Item = (ConversationId, RoomLine)>,
+    ) {
+        let mut known_terms = TermCache::default();
+        let sorted = self.by_time.len().saturating_sub(1);
+        for (talk, line) in lines {
+            if let Some(&talk) = self.talk_numbers.get(&talk) {
+                self.push(phrases, &mut known_terms, talk, line);
+            }
+        }
+        if !self.by_time[sorted..].is_sorted() {
+            self.by_time.sort();
+        }
+    }
+
+    fn push(
+        &mut self,
+        phrases: &CrisisHelp,
+        known_terms: &mut TermCache,
+        talk: usize,
+        line: RoomLine,
+    ) {
+        let slot = self.lines.len() as Slot;
+        let place = self.talks[talk].slots.len() as u32;
+        let last = self.talks[talk]
+            .slots
+            .last()
+            .and_then(|last| self.line(*last));
+        let same_sitting = last.filter(|last| {
+            line.at - last.line.at < SITTING_PAUSE && place - last.sitting < SITTING_LINES_MAX
+        });
+        let sitting = same_sitting.map_or(place, |last| last.sitting);
+        let is_painful = !is_recallable(phrases, &line.text);
+        let origin = match line.passes_on {
+            Some(passed_on) => self.origin_of_gossip(talk, passed_on),
+            None => self.talks[talk].so_far.answered_by(&line),
+        };
+        let is_plain =
+            self.note(talk, &line, is_painful) && (line.passes_on.is_none() || origin.is_some());
+        let is_recallable = is_plain && !line.fallback && !line.text.is_empty();
+        let words = if is_recallable {
+            folded_words(&line.text)
+        } else {
+            Vec::new()
+        };
+        let terms = known_terms.terms(&words);
+        let traits = LineTraits::of(&line.text, &words);
+        let novelty = self.post(slot, &terms);
+        if is_recallable {
+            self.by_time.push((line.at, slot));
+        }
+        if traits.has_change && !traits.is_request {
+            self.changes.push(slot);
+            let subjects = self.changes_of.iter_mut().enumerate();
+            let changed = subjects.filter(|(bit, _)| traits.changes & 1 << bit != 0);
+            changed.for_each(|(_, slots)| slots.push(slot));
+        }
+        let length = u16::try_from(terms.len()).unwrap_or(u16::MAX);
+        self.length += usize::from(length);
+        self.bytes += LINE_BYTES + line.text.len() + terms.len() * size_of::<Posting>();
+        self.lengths.push(length);
+        self.embeddings.push(None);
+        self.talks[talk].slots.push(slot);
+        self.lines.push(Some(Arc::new(IndexedLine {
+            key: LineKey::of(line.id, line.at),
+            line,
+            origin,
+            is_painful,
+            is_recallable,
+            talk,
+            place,
+            sitting,
+            traits,
+            novelty,
+        })));
+    }
+
+    /// `None` if the gossip goes back to a line that is gone or painful: its own words need not show that.
+    fn origin_of_gossip(&self, talk: usize, passed_on: MessageId) -> Option<LineOrigin> {
+        let mut earlier = self.talks[talk]
+            .slots
+            .iter()
+            .rev()
+            .filter_map(|slot| self.line(*slot));
+        let heard = earlier.find(|one| one.line.id == passed_on);
+        let heard = heard.filter(|one| !one.is_painful && !one.line.changes.deleted)?;
+        match heard.line.passes_on {
+            Some(_) => heard.origin,
+            None => Some(LineOrigin::of(&heard.line)),
+        }
+    }
+
+    /// Takes note of the next line of a talk. Returns false if pain keeps it from being recalled.
+    fn note(&mut self, talk: usize, line: &RoomLine, is_painful: bool) -> bool {
+        let talk = &mut self.talks[talk];
+        if line.role == SpeakerRole::User && !line.changes.deleted {
+            talk.first_said.get_or_insert(LineKey::of(line.id, line.at));
+        }
+        if line.role == SpeakerRole::User && is_painful {
+            self.quotes.add(&line.text);
+        }
+        talk.so_far.note(line, is_painful)
+    }
+
+    /// Returns the novelty of the terms.
+    fn post(&mut self, slot: Slot, terms: &[Term]) -> f32 {
+        let mut earlier = Vec::new();
+        for same in terms.chunk_by(Term::eq) {
+            let postings = self.postings.entry(same[0].root).or_default();
+            earlier.push(postings.len());
+            postings.push(Posting {
+                slot,
+                stem: same[0].stem,
+                count: u16::try_from(same.len()).unwrap_or(u16::MAX),
+            });
+        }
+        earlier.sort_unstable();
+        let rarest = earlier.into_iter().take(RAREST_WORDS);
+        rarest
+            .map(|lines| (1.0 + lines as f32).sqrt().recip())
+            .sum()
+    }
+
+    /// Drops the lines of a talk from the first one that `lines` don't have as it is, and leaves in `lines` those
+    /// that are to be appended then. So a new version of the last answer costs one line, not the whole talk.
+    pub fn drop_changed(&mut self, talk: ConversationId, lines: &mut Vec<RoomLine>) {
+        let Some(&number) = self.talk_numbers.get(&talk) else {
+            return;
+        };
+        let pairs = self.lines_of(talk).zip(lines.iter());
+        let kept = pairs
+            .take_while(|(known, line)| known.line == **line)
+            .count();
+        lines.drain(..kept);
+        let dropped = self.talks[number].slots.split_off(kept);
+        for slot in &dropped {
+            self.remove(*slot);
+        }
+        let is_kept = |slot: &Slot| dropped.binary_search(slot).is_err();
+        self.by_time.retain(|(_, slot)| is_kept(slot));
+        self.changes.retain(is_kept);
+        self.changes_of
+            .iter_mut()
+            .for_each(|slots| slots.retain(is_kept));
+
+        let talk = &mut self.talks[number];
+        talk.so_far = TalkSoFar::default();
+        talk.first_said = talk.first_said.filter(|_| kept > 0);
+        for known in talk
+            .slots
+            .iter()
+            .flat_map(|slot| &self.lines[*slot as usize])
+        {
+            talk.so_far.note(&known.line, known.is_painful);
+        }
+    }
+
+    /// What quotes a painful line stays out of mind when that line is gone.
+    fn remove(&mut self, slot: Slot) {
+        let Some(gone) = self.lines[slot as usize].take() else {
+            return;
+        };
+        self.length -= usize::from(std::mem::take(&mut self.lengths[slot as usize]));
+        self.embeddings[slot as usize] = None;
+        for term in distinct_terms(&gone.line.text) {
+            if let Some(postings) = self.postings.get_mut(&term.root) {
+                let from = postings.partition_point(|posting| posting.slot < slot);
+                let to = postings.partition_point(|posting| posting.slot <= slot);
+                postings.drain(from..to);
+                if postings.is_empty() {
+                    self.postings.remove(&term.root);
+                }
+            }
+        }
+    }
+
+    /// Of the latest `lines_max` recallable lines, those whose embeddings are not known: each with its talk and order.
+    pub fn without_embeddings(&self, lines_max: usize) -> Vec<(ConversationId, u32)> {
+        let latest = self.by_time.iter().rev().take(lines_max);
+        let lacking = latest.filter(|(_, slot)| self.embeddings[*slot as usize].is_none());
+        let lines = lacking.filter_map(|(_, slot)| self.line(*slot));
+        lines
+            .map(|one| (self.talks[one.talk].id, one.line.order))
+            .collect()
+    }
+
+    /// Gives a line the embeddings of its passages.
+    pub fn set_embeddings(&mut self, talk: ConversationId, order: u32, embeddings: Vec<Embedding>) {
+        let slots = self.talk(talk).map_or(&[][..], |talk| &talk.slots);
+        let order_at = |slot: &Slot| self.line(*slot).map(|one| one.line.order);
+        if let Ok(place) = slots.binary_search_by_key(&Some(order), order_at) {
+            let slot = slots[place] as usize;
+            let bytes: usize = embeddings.iter().map(Embedding::dimensions).sum();
+            if self.embeddings[slot].replace(embeddings.into()).is_none() {
+                self.bytes += bytes;
+            }
+        }
+    }
+
+    /// For another model.
+    pub fn drop_embeddings(&mut self) {
+        self.embeddings.fill(None);
+    }
+}

@@ -1,0 +1,155 @@
+//! A recalled line brings along what its speaker said later on the same subject, so that an old fact doesn't pass for
+//! the present one.
+
+use super::index::Slot;
+use super::past::{FoundLine, Past};
+use super::ranking::closest;
+use super::terms::distinct_terms;
+use crate::conversation::SpeakerRole;
+use foldhash::{HashMap, HashSet};
+
+/// The first lines of a list are followed by any link. For the others there must be a word of change.
+const CLOSELY_FOLLOWED: usize = 4;
+/// After those, lines are followed while the later ones have taken at most 1/n of the bytes.
+const LATER_SHARE: usize = 4;
+/// A word links two lines if at most this many have it, or one in `LINK_SHARE`.
+const LINK_LINES: usize = 8;
+const LINK_SHARE: usize = 100;
+/// How many of the latest lines with a word, a subject or a change are looked at.
+const LOOKED_AT_MAX: usize = 200;
+/// What a word of change makes of a link.
+const CHANGE_WEIGHT: f32 = 3.0;
+
+impl<'a> Past<'a> {
+    /// The lines in their order, each behind those that it brings along: cut anywhere, the list has the later line if
+    /// it has the earlier.
+    pub fn with_later_lines(
+        &self,
+        lines: Vec<FoundLine<'a>>,
+    ) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
+        let mut seen = HashSet::default();
+        let mut bytes = 0;
+        let mut later_bytes = 0;
+        lines
+            .into_iter()
+            .enumerate()
+            .flat_map(move |(rank, found)| {
+                let mut group = Vec::new();
+                if found.indexed.traits.is_request {
+                    // It states nothing that could change.
+                } else if rank < CLOSELY_FOLLOWED {
+                    group.extend(self.later_on_subject(found));
+                    group.extend(self.later_by_words(found, false));
+                    group.extend(self.later_by_meaning(found));
+                } else {
+                    group.extend(self.later_on_subject(found));
+                    if later_bytes * LATER_SHARE <= bytes {
+                        group.extend(self.later_by_words(found, true));
+                    }
+                }
+                group.retain(|later| seen.insert(later.indexed.key));
+                later_bytes += group
+                    .iter()
+                    .map(|one| one.indexed.line.text.len())
+                    .sum::<usize>();
+                group.extend(Some(found).filter(|_| seen.insert(found.indexed.key)));
+                bytes += group
+                    .iter()
+                    .map(|one| one.indexed.line.text.len())
+                    .sum::<usize>();
+                group
+            })
+    }
+
+    /// Of the latest of these slots, the statements that the same speaker made after `found`.
+    fn later<'s>(
+        &'s self,
+        found: FoundLine<'a>,
+        source: usize,
+        slots: impl DoubleEndedIterator<Item = Slot> + 's,
+    ) -> impl Iterator<Item = FoundLine<'a>> + 's {
+        let said = &found.indexed.line;
+        let is_later = move |other: &FoundLine<'_>| {
+            let line = &other.indexed.line;
+            let is_same_speaker = match said.role {
+                SpeakerRole::User => line.account == said.account,
+                SpeakerRole::Ai => source == found.source && line.seat == said.seat,
+            };
+            let is_statement = !other.indexed.traits.is_request;
+            line.role == said.role && is_same_speaker && line.at > said.at && is_statement
+        };
+        let latest = slots.rev().take(LOOKED_AT_MAX);
+        let later = latest
+            .filter_map(move |slot| self.line(source, slot))
+            .filter(is_later);
+        later.filter_map(move |other| self.recallable(source, other.slot))
+    }
+
+    /// For each subject of the line, the latest that may change it.
+    fn later_on_subject(&self, found: FoundLine<'a>) -> Vec<FoundLine<'a>> {
+        let traits = found.indexed.traits;
+        let subjects =
+            (0..u8::BITS as usize).filter(|bit| (traits.about | traits.changes) & 1 << bit != 0);
+        let latest = subjects.filter_map(|subject| {
+            let sources = self.indexes.iter().enumerate();
+            let latest = sources.filter_map(|(source, index)| {
+                self.later(found, source, index.changes_of[subject].iter().copied())
+                    .next()
+            });
+            latest.max_by_key(|later| later.indexed.line.at)
+        });
+        latest.collect()
+    }
+
+    /// The later line that shares the rarest words with it.
+    fn later_by_words(&self, found: FoundLine<'a>, needs_change: bool) -> Option<FoundLine<'a>> {
+        let lines_max = LINK_LINES.max(self.line_count() / LINK_SHARE);
+        let mut links: HashMap<_, (f32, FoundLine<'a>)> = HashMap::default();
+        for term in distinct_terms(&found.indexed.line.text) {
+            let with = self.lines_with_root(term);
+            let sources = self
+                .indexes
+                .iter()
+                .enumerate()
+                .filter(|_| with <= lines_max);
+            for (source, index) in sources {
+                let same = index
+                    .postings(term)
+                    .iter()
+                    .filter(|one| one.stem == term.stem);
+                for later in self.later(found, source, same.map(|one| one.slot)) {
+                    let weight = match later.indexed.traits.has_change {
+                        true => CHANGE_WEIGHT,
+                        false if needs_change => continue,
+                        false => 1.0,
+                    };
+                    links.entry(later.indexed.key).or_insert((0.0, later)).0 +=
+                        weight * self.rarity(with);
+                }
+            }
+        }
+        strongest(links.into_values())
+    }
+
+    /// Of the later lines with a word of change, the one that is most like it.
+    fn later_by_meaning(&self, found: FoundLine<'a>) -> Option<FoundLine<'a>> {
+        let embeddings =
+            |one: FoundLine<'_>| self.indexes[one.source].embeddings[one.slot as usize].as_deref();
+        let meaning = embeddings(found)?.first()?;
+        let sources = self.indexes.iter().enumerate();
+        let later = sources
+            .flat_map(|(source, index)| self.later(found, source, index.changes.iter().copied()));
+        strongest(later.filter_map(|later| Some((closest(embeddings(later)?, meaning).1, later))))
+    }
+}
+
+/// Of equal ones the latest.
+fn strongest<'a>(links: impl Iterator<Item = (f32, FoundLine<'a>)>) -> Option<FoundLine<'a>> {
+    let age = |found: &FoundLine<'_>| (found.indexed.line.at, found.source, found.slot);
+    let best = links.max_by(|one, other| {
+        one.0
+            .total_cmp(&other.0)
+            .then(age(&one.1).cmp(&age(&other.1)))
+    });
+    best.map(|(_, found)| found)
+}

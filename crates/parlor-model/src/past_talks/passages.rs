@@ -1,0 +1,64 @@
+//! A long post is searched, embedded and quoted in passages.
+
+use crate::name::Name;
+use crate::words;
+use unicode_segmentation::UnicodeSegmentation;
+
+/// A passage fits the smallest embedding models, in any script.
+pub(super) const PASSAGE_BYTES_MAX: usize = 600;
+
+/// The text in pieces that end with a sentence where they can. Joined, they are the text.
+pub fn passages(text: &str) -> impl Iterator<Item = &str> {
+    let mut rest = text;
+    std::iter::from_fn(move || {
+        let (passage, after) = rest.split_at(end_of_passage(rest));
+        rest = after;
+        Some(passage).filter(|passage| !passage.is_empty())
+    })
+}
+
+fn end_of_passage(text: &str) -> usize {
+    if text.len() <= PASSAGE_BYTES_MAX {
+        return text.len();
+    }
+    let most = &text[..text.floor_char_boundary(PASSAGE_BYTES_MAX)];
+    let is_late = |end: &usize| *end > PASSAGE_BYTES_MAX / 3;
+    let last_sentence = most.split_sentence_bound_indices().last();
+    let sentence_end = last_sentence.map(|(start, _)| start).filter(is_late);
+    let word_end = || most.rfind(' ').map(|space| space + 1).filter(is_late);
+    sentence_end.or_else(word_end).unwrap_or(most.len())
+}
+
+/// The passages with these numbers, in order, with an ellipsis for each gap.
+pub(super) fn excerpt(text: &str, numbers: &[usize]) -> String {
+    let mut excerpt = String::new();
+    let mut is_in_gap = false;
+    for (number, passage) in passages(text).enumerate() {
+        let is_wanted = numbers.contains(&number);
+        if is_wanted {
+            excerpt.push_str(passage);
+        } else if !is_in_gap {
+            excerpt.push_str("… ");
+        }
+        is_in_gap = !is_wanted;
+    }
+    excerpt.trim_end().to_owned()
+}
+
+/// A passage without the names of those who talk. To an embedding model, all lines that address somebody by name
+/// look alike.
+pub fn text_to_embed(passage: &str, names: &[Name]) -> String {
+    let names: Vec<_> = names.iter().flat_map(|name| words::query(name)).collect();
+    let is_name = |word: &words::Word| {
+        names.contains(&word.text) && passage[word.start..].starts_with(char::is_uppercase)
+    };
+    let mut text = String::new();
+    let mut from = 0;
+    for word in words::words(passage).into_iter().filter(is_name) {
+        text.push_str(&passage[from.min(word.start)..word.start]);
+        from = word.end;
+    }
+    text.push_str(&passage[from..]);
+    let has_words = text.contains(char::is_alphanumeric);
+    if has_words { text } else { passage.to_owned() }
+}

@@ -1,0 +1,154 @@
+//! The lines that a character may recall at one moment.
+
+use super::index::{IndexedLine, IndexedTalk, LineIndex, Slot};
+use super::passages::excerpt;
+use crate::conversation::SpeakerRole;
+use crate::line_key::LineKey;
+use chrono::{DateTime, Utc};
+use std::collections::{BinaryHeap, HashSet};
+use uuid::Uuid;
+
+/// What a line in the first person counts among disclosures, beside another.
+const PERSONAL_WEIGHT: f32 = 3.0;
+
+/// The caller's rules.
+pub trait RecallScope {
+    /// True if the character has witnessed the line, and everybody who now listens may hear it.
+    fn may_recall(&self, found: FoundLine<'_>) -> bool;
+
+    /// True if what was just said names the line's speaker.
+    fn is_by_somebody_named(&self, _found: FoundLine<'_>) -> bool {
+        false
+    }
+}
+
+#[derive(Debug, Clone, Copy)]
+pub struct FoundLine<'a> {
+    /// Which of the past's indexes has it.
+    pub source: usize,
+    pub talk: &'a IndexedTalk,
+    pub indexed: &'a IndexedLine,
+    pub(super) slot: Slot,
+}
+
+impl FoundLine<'_> {
+    /// Its beginning, if it is long.
+    pub fn first_passage(&self) -> String {
+        excerpt(&self.indexed.line.text, &[0])
+    }
+
+    /// True if the person said it.
+    pub fn is_by(&self, person: Uuid) -> bool {
+        let line = &self.indexed.line;
+        line.role == SpeakerRole::User && line.account == Some(person)
+    }
+
+    /// How much it tells of its speaker.
+    fn disclosure(&self) -> f32 {
+        let IndexedLine {
+            traits, novelty, ..
+        } = self.indexed;
+        match (traits.is_request, traits.is_personal) {
+            (true, _) => 0.0,
+            (false, true) => novelty * PERSONAL_WEIGHT,
+            (false, false) => *novelty,
+        }
+    }
+}
+
+/// Several indexes, searched as one.
+pub struct Past<'a> {
+    pub(super) indexes: &'a [&'a LineIndex],
+    pub(super) scope: &'a dyn RecallScope,
+}
+
+impl<'a> Past<'a> {
+    pub fn new(indexes: &'a [&'a LineIndex], scope: &'a dyn RecallScope) -> Self {
+        Self { indexes, scope }
+    }
+
+    /// The line, whether or not it may be recalled.
+    pub(super) fn line(&self, source: usize, slot: Slot) -> Option<FoundLine<'a>> {
+        let index = self.indexes[source];
+        let indexed = index.line(slot)?;
+        Some(FoundLine {
+            source,
+            talk: &index.talks[indexed.talk],
+            indexed,
+            slot,
+        })
+    }
+
+    /// Every line that leaves this module passes here.
+    pub(super) fn recallable(&self, source: usize, slot: Slot) -> Option<FoundLine<'a>> {
+        let found = self.line(source, slot)?;
+        let line = &found.indexed.line;
+        let quotes_pain = || {
+            let mut quotes = self.indexes.iter().map(|index| &index.quotes);
+            line.role == SpeakerRole::Ai && quotes.any(|quotes| quotes.are_in(&line.text))
+        };
+        let is_recallable = found.indexed.is_recallable && self.scope.may_recall(found);
+        (is_recallable && !quotes_pain()).then_some(found)
+    }
+
+    /// All lines, the latest first. Of a line and its copies there is one.
+    pub fn latest(&self) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
+        let before = |source: usize, end: usize| {
+            let place = end.checked_sub(1)?;
+            let (at, slot) = self.indexes[source].by_time[place];
+            Some((at, source, place, slot))
+        };
+        let sources = self.indexes.iter().enumerate();
+        let lasts = sources.filter_map(|(source, index)| before(source, index.by_time.len()));
+        let mut heads: BinaryHeap<_> = lasts.collect();
+        let merged = std::iter::from_fn(move || {
+            let (_, source, place, slot) = heads.pop()?;
+            heads.extend(before(source, place));
+            Some((source, slot))
+        });
+        let mut seen = foldhash::HashSet::default();
+        let found = merged.filter_map(|(source, slot)| self.recallable(source, slot));
+        found.filter(move |found| seen.insert(found.indexed.key))
+    }
+
+    /// The line with this key. Its time makes that quick.
+    pub fn find_at(&self, key: LineKey, at: DateTime<Utc>) -> Option<FoundLine<'a>> {
+        self.indexes.iter().enumerate().find_map(|(source, index)| {
+            let first = index.by_time.partition_point(|(time, _)| *time < at);
+            let same = index.by_time[first..]
+                .iter()
+                .take_while(|(time, _)| *time == at);
+            let mut found = same.filter_map(|(_, slot)| self.recallable(source, *slot));
+            found.find(|found| found.indexed.key == key)
+        })
+    }
+
+    /// The lines with these keys, in that order.
+    pub fn find(&self, keys: &[LineKey]) -> Vec<FoundLine<'a>> {
+        let wanted: foldhash::HashSet<_> = keys.iter().collect();
+        let found = self
+            .latest()
+            .filter(|found| wanted.contains(&found.indexed.key));
+        let mut found: Vec<_> = found.take(wanted.len()).collect();
+        found.sort_by_key(|found| keys.iter().position(|key| *key == found.indexed.key));
+        found
+    }
+
+    /// The `count` of these lines in which a person tells most of themselves, best first.
+    pub fn disclosures(
+        lines: Vec<FoundLine<'a>>,
+        person: Uuid,
+        count: usize,
+    ) -> Vec<FoundLine<'a>> {
+        let theirs = lines
+            .into_iter()
+            .filter(|found| found.is_by(person) && found.disclosure() > 0.0);
+        let mut theirs: Vec<_> = theirs.collect();
+        theirs.sort_by(|one, other| other.disclosure().total_cmp(&one.disclosure()));
+        let mut texts = HashSet::new();
+        let distinct = theirs
+            .into_iter()
+            .filter(|found| texts.insert(&found.indexed.line.text));
+        distinct.take(count).collect()
+    }
+}

@@ -1,0 +1,233 @@
+//! Which lines are relevant to what was just said. Words and meaning each make a list, and the lists take turns: added
+//! to the score of the words, what only meaning finds would be buried.
+
+use super::cue::RecallCue;
+use super::index::Slot;
+use super::passages::{PASSAGE_BYTES_MAX, excerpt, passages};
+use super::past::{FoundLine, Past};
+use super::terms::{Term, distinct_terms};
+use super::vector::Embedding;
+use foldhash::{HashMap, HashSet};
+use std::collections::BinaryHeap;
+
+/// BM25's usual `k1` and `b`.
+const SATURATION: f32 = 1.2;
+const LENGTH_WEIGHT: f32 = 0.75;
+/// No line counts as longer than this many average ones: a post is a few lines' worth of talk on each of its subjects.
+const RELATIVE_LENGTH_MAX: f32 = 3.0;
+/// What another stem of the same root counts.
+const RELATED_STEM: f32 = 0.5;
+/// How many lines each list begins with, before their neighbours join them.
+const MATCHES_MAX: usize = 200;
+/// What a line adds to those one and two places away. An answer seldom repeats the words of its question.
+const NEIGHBOURS: [f32; 2] = [0.4, 0.2];
+/// What the best line of a sitting adds to the others that are in the list.
+const SAME_SITTING: f32 = 0.2;
+/// The weight of a line whose speaker is named, and of one that only asks.
+const NAMED_SPEAKER: f32 = 1.5;
+const REQUEST: f32 = 0.5;
+/// How many passages of a long post are quoted.
+const QUOTED_PASSAGES: usize = 2;
+
+/// A line with a positive score.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct ScoredSlot {
+    /// Positive floats are in the order of their bits.
+    score_bits: u32,
+    source: usize,
+    slot: Slot,
+}
+
+impl<'a> Past<'a> {
+    /// Best first. Of lines with the same text there is one.
+    pub fn relevant(&self, cue: &RecallCue) -> Vec<FoundLine<'a>> {
+        let by_words = self.in_context(&self.best(self.word_scores(cue)));
+        let mut by_meaning = self.best(self.meaning_scores(cue));
+        // Models differ in how alike they find unrelated lines.
+        let usual = by_meaning
+            .get(MATCHES_MAX - 1)
+            .map_or(0.0, |(score, _)| *score);
+        by_meaning.iter_mut().for_each(|(score, _)| *score -= usual);
+        let by_meaning = self.in_context(&by_meaning);
+
+        let places = 0..by_words.len().max(by_meaning.len());
+        let in_turns = places.flat_map(|place| [by_words.get(place), by_meaning.get(place)]);
+        let mut texts = HashSet::default();
+        let distinct = in_turns
+            .flatten()
+            .filter(|found| texts.insert(&found.indexed.line.text));
+        distinct.copied().collect()
+    }
+
+    /// How much a word says that this many lines have.
+    pub(super) fn rarity(&self, with: usize) -> f32 {
+        let others = self.line_count().saturating_sub(with);
+        (1.0 + (others as f32 + 0.5) / (with as f32 + 0.5)).ln()
+    }
+
+    pub(super) fn line_count(&self) -> usize {
+        self.indexes.iter().map(|index| index.by_time.len()).sum()
+    }
+
+    pub(super) fn lines_with_root(&self, term: Term) -> usize {
+        self.indexes
+            .iter()
+            .map(|index| index.postings(term).len())
+            .sum()
+    }
+
+    fn word_scores(&self, cue: &RecallCue) -> Vec<ScoredSlot> {
+        let length: usize = self.indexes.iter().map(|index| index.length).sum();
+        let average = (length as f32 / self.line_count().max(1) as f32).max(1.0);
+        let sizes = self.indexes.iter().map(|index| index.slots_used());
+        let mut scores: Vec<_> = sizes.map(|slots| vec![0.0_f32; slots]).collect();
+        for term in &cue.terms {
+            let postings = self.indexes.iter().flat_map(|index| index.postings(*term));
+            let same = self.rarity(postings.filter(|posting| posting.stem == term.stem).count());
+            let related = RELATED_STEM * self.rarity(self.lines_with_root(*term));
+            for (index, scores) in self.indexes.iter().zip(&mut scores) {
+                for posting in index.postings(*term) {
+                    let rarity = if posting.stem == term.stem {
+                        same
+                    } else {
+                        related
+                    };
+                    let length = f32::from(index.lengths[posting.slot as usize]) / average;
+                    let damping =
+                        1.0 - LENGTH_WEIGHT + LENGTH_WEIGHT * length.min(RELATIVE_LENGTH_MAX);
+                    let count = f32::from(posting.count);
+                    scores[posting.slot as usize] +=
+                        rarity * count / (count + SATURATION * damping);
+                }
+            }
+        }
+        let sources = scores.into_iter().enumerate();
+        sources
+            .flat_map(|(source, scores)| positive(source, scores.into_iter()))
+            .collect()
+    }
+
+    fn meaning_scores(&self, cue: &RecallCue) -> Vec<ScoredSlot> {
+        let Some(meaning) = &cue.meaning else {
+            return Vec::new();
+        };
+        let sources = self.indexes.iter().enumerate();
+        let scored = sources.flat_map(|(source, index)| {
+            let lines = index
+                .embeddings
+                .iter()
+                .map(|line| line.as_deref().unwrap_or_default());
+            positive(source, lines.map(|passages| closest(passages, meaning).1))
+        });
+        scored.collect()
+    }
+
+    /// The best lines that may be recalled. A text that is said again and again takes one place.
+    fn best(&self, scored: Vec<ScoredSlot>) -> Vec<(f32, FoundLine<'a>)> {
+        let mut heap = BinaryHeap::from(scored);
+        let mut texts = HashSet::default();
+        let found = std::iter::from_fn(|| heap.pop()).filter_map(|one| {
+            let found = self.recallable(one.source, one.slot)?;
+            let is_new = texts.insert(&found.indexed.line.text);
+            is_new.then_some((f32::from_bits(one.score_bits), found))
+        });
+        found.take(MATCHES_MAX).collect()
+    }
+
+    /// The matches and their neighbours, best first; of equal ones the later.
+    fn in_context(&self, matches: &[(f32, FoundLine<'a>)]) -> Vec<FoundLine<'a>> {
+        let sitting = |found: &FoundLine<'_>| (found.talk.id, found.indexed.sitting);
+        let mut scores: HashMap<(usize, Slot), f32> = HashMap::default();
+        let mut sittings = HashMap::default();
+        for (score, found) in matches {
+            sittings.entry(sitting(found)).or_insert(*score);
+            let own = if found.indexed.traits.is_request {
+                REQUEST
+            } else {
+                1.0
+            };
+            *scores.entry((found.source, found.slot)).or_default() += own * score;
+            let place = found.indexed.place as usize;
+            for (distance, share) in (1..).zip(NEIGHBOURS) {
+                let places = [place.checked_sub(distance), Some(place + distance)];
+                for slot in places
+                    .into_iter()
+                    .filter_map(|place| found.talk.slots.get(place?))
+                {
+                    *scores.entry((found.source, *slot)).or_default() += share * score;
+                }
+            }
+        }
+        let weighed = scores.into_iter().filter_map(|((source, slot), score)| {
+            let found = self.recallable(source, slot)?;
+            let around = sittings
+                .get(&sitting(&found))
+                .map_or(0.0, |best| SAME_SITTING * best);
+            let weight = if self.scope.is_by_somebody_named(found) {
+                NAMED_SPEAKER
+            } else {
+                1.0
+            };
+            Some((weight * (score + around), found))
+        });
+        let mut weighed: Vec<_> = weighed.collect();
+        let age = |found: &FoundLine<'_>| (found.indexed.line.at, found.source, found.slot);
+        weighed.sort_by(|one, other| {
+            let by_age = || age(&other.1).cmp(&age(&one.1));
+            other.0.total_cmp(&one.0).then_with(by_age)
+        });
+        weighed.into_iter().map(|(_, found)| found).collect()
+    }
+
+    /// The line, or of a long one the passages that fit the cue best.
+    pub fn quote(&self, found: FoundLine<'_>, cue: &RecallCue) -> String {
+        let text = &found.indexed.line.text;
+        if text.len() <= PASSAGE_BYTES_MAX {
+            return text.clone();
+        }
+        let score = |passage| {
+            let terms = distinct_terms(passage);
+            let is_there = |asked: &&Term| terms.iter().any(|term| term.root == asked.root);
+            let shared = cue.terms.iter().filter(is_there);
+            shared
+                .map(|term| self.rarity(self.lines_with_root(*term)))
+                .sum::<f32>()
+        };
+        let mut scored: Vec<_> = passages(text).map(score).enumerate().collect();
+        scored.sort_by(|one, other| other.1.total_cmp(&one.1));
+        let by_words = scored.into_iter().filter(|(_, score)| *score > 0.0);
+        let embeddings = &self.indexes[found.source].embeddings[found.slot as usize];
+        let by_meaning = embeddings.as_deref().zip(cue.meaning.as_ref());
+        let by_meaning = by_meaning.map(|(passages, meaning)| closest(passages, meaning).0);
+        let numbers = by_meaning
+            .into_iter()
+            .chain(by_words.map(|(number, _)| number));
+        let mut numbers: Vec<_> = numbers.collect();
+        numbers.dedup();
+        numbers.truncate(QUOTED_PASSAGES);
+        if numbers.is_empty() {
+            found.first_passage()
+        } else {
+            excerpt(text, &numbers)
+        }
+    }
+}
+
+fn positive(source: usize, scores: impl Iterator<Item = f32>) -> impl Iterator<Item = ScoredSlot> {
+    let scored = (0..).zip(scores).filter(|(_, score)| *score > 0.0);
+    scored.map(move |(slot, score)| ScoredSlot {
+        score_bits: score.to_bits(),
+        source,
+        slot,
+    })
+}
+
+/// The number of the passage that is most like `meaning`, and how much.
+pub(super) fn closest(passages: &[Embedding], meaning: &Embedding) -> (usize, f32) {
+    let each = passages
+        .iter()
+        .map(|passage| passage.similarity(meaning))
+        .enumerate();
+    each.max_by(|one, other| one.1.total_cmp(&other.1))
+        .unwrap_or_default()
+}

@@ -1,0 +1,114 @@
+//! What kind of line it is, by the words in `subjects.txt`. "We moved to Glasgow" shares no word with "I live in
+//! Bristol"; that both are about somebody's home is told here.
+
+use super::terms::folded_words;
+use crate::words::{self, is_dense};
+use aho_corasick::AhoCorasick;
+use std::sync::LazyLock;
+
+/// The subjects, each with its bit.
+pub(super) const SUBJECTS: [&str; 7] = [
+    "home", "work", "partner", "pet", "vehicle", "food", "studies",
+];
+
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct LineTraits {
+    /// The speaker tells of themselves.
+    pub(super) is_personal: bool,
+    /// It only asks, or gives an order.
+    pub(super) is_request: bool,
+    /// It may say that something is no longer as it was.
+    pub(super) has_change: bool,
+    /// The bits of the subjects that it tells of, and of those that it may change.
+    pub(super) about: u8,
+    pub(super) changes: u8,
+}
+
+#[derive(Clone, Copy)]
+enum PhraseKind {
+    FirstPerson,
+    Request,
+    Change,
+    About(u8),
+    ChangeOf(u8),
+}
+
+impl PhraseKind {
+    fn of(heading: &str) -> Option<Self> {
+        let bit = |name| {
+            SUBJECTS
+                .iter()
+                .position(|one| *one == name)
+                .map(|at| 1 << at)
+        };
+        match heading.split_once(' ') {
+            Some(("first", "person")) => Some(Self::FirstPerson),
+            Some(("about", subject)) => bit(subject).map(Self::About),
+            Some(("change", subject)) => bit(subject).map(Self::ChangeOf),
+            None if heading == "request" => Some(Self::Request),
+            None if heading == "change" => Some(Self::Change),
+            _ => None,
+        }
+    }
+}
+
+struct SubjectPhrases {
+    finder: AhoCorasick,
+    kinds: Vec<PhraseKind>,
+}
+
+static PHRASES: LazyLock<SubjectPhrases> = LazyLock::new(|| {
+    let mut kind = None;
+    let mut kinds = Vec::new();
+    let mut patterns = Vec::new();
+    let rows = include_str!("subjects.txt").lines();
+    for row in rows.filter(|row| !row.is_empty() && !row.starts_with('#')) {
+        if let Some(heading) = row.strip_prefix('[') {
+            kind = PhraseKind::of(heading.trim_end_matches(']'));
+            continue;
+        }
+        for phrase in row.split(", ") {
+            kinds.push(kind.expect("each phrase stands below a known heading"));
+            patterns.push(pattern(phrase));
+        }
+    }
+    let finder = AhoCorasick::new(patterns).expect("the phrases are few and short");
+    SubjectPhrases { finder, kinds }
+});
+
+/// A phrase as it stands among folded words that have a space on either side.
+fn pattern(phrase: &str) -> String {
+    let words = match phrase.starts_with(is_dense) {
+        true => words::query(phrase),
+        false => folded_words(phrase),
+    };
+    let end = if phrase.ends_with('*') { "" } else { " " };
+    format!(" {}{end}", words.join(" "))
+}
+
+impl LineTraits {
+    /// `words` are the folded words of `text`.
+    pub(super) fn of(text: &str, words: &[String]) -> Self {
+        let has_one_sentence = !text
+            .trim_end_matches(['.', '!', ' '])
+            .contains(['.', '!', '。', '！', '।']);
+        let mut traits = Self {
+            is_request: has_one_sentence && text.trim_end().ends_with(['?', '？', '؟']),
+            ..Self::default()
+        };
+        let spaced = format!(" {} ", words.join(" "));
+        for found in PHRASES.finder.find_overlapping_iter(&spaced) {
+            match PHRASES.kinds[found.pattern()] {
+                PhraseKind::FirstPerson => traits.is_personal = true,
+                PhraseKind::Request => traits.is_request |= has_one_sentence && found.start() == 0,
+                PhraseKind::Change => traits.has_change = true,
+                PhraseKind::About(subject) => traits.about |= subject,
+                PhraseKind::ChangeOf(subject) => {
+                    traits.has_change = true;
+                    traits.changes |= subject;
+                }
+            }
+        }
+        traits
+    }
+}

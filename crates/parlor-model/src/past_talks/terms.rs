@@ -1,0 +1,78 @@
+//! Words as recall compares them. Nobody says in which language a line is, so a word is stemmed by its script, and
+//! stems that begin alike count as related: "allergy" and "allergic", "wohnt" and "wohnen".
+
+use super::passages::passages;
+use crate::words::{self, is_filler};
+use foldhash::HashMap;
+use foldhash::quality::FixedState;
+use rust_stemmers::{Algorithm, Stemmer};
+use std::hash::BuildHasher;
+
+/// Stems that share this many leading letters have the same root.
+const ROOT_CHARS: usize = 4;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Term {
+    pub(super) root: u64,
+    /// Tells the stems of one root apart.
+    pub(super) stem: u16,
+}
+
+impl Term {
+    /// `word` is folded, as [`words::words`] returns it.
+    pub(super) fn of(word: &str) -> Self {
+        let stem = match algorithm_for(word) {
+            Some(algorithm) => Stemmer::create(algorithm).stem(word),
+            None => word.into(),
+        };
+        let end = stem.char_indices().nth(ROOT_CHARS);
+        let root = end.map_or(&*stem, |(end, _)| &stem[..end]);
+        Self {
+            root: hash(root),
+            stem: hash(&stem) as u16,
+        }
+    }
+}
+
+fn algorithm_for(word: &str) -> Option<Algorithm> {
+    match word.chars().next()? {
+        'a'..='z' => Some(Algorithm::English),
+        '\u{370}'..='\u{3ff}' => Some(Algorithm::Greek),
+        '\u{400}'..='\u{4ff}' => Some(Algorithm::Russian),
+        '\u{600}'..='\u{6ff}' => Some(Algorithm::Arabic),
+        '\u{b80}'..='\u{bff}' => Some(Algorithm::Tamil),
+        _ => None,
+    }
+}
+
+pub(super) fn hash(text: &str) -> u64 {
+    FixedState::default().hash_one(text)
+}
+
+/// All folded words of a text, however long it is.
+pub(super) fn folded_words(text: &str) -> Vec<String> {
+    let words = passages(text).flat_map(words::words);
+    words.map(|word| word.text).collect()
+}
+
+/// Remembers the terms of words, since stemming takes longer than all else that is done to a line.
+#[derive(Default)]
+pub(super) struct TermCache(HashMap<u64, Term>);
+
+impl TermCache {
+    /// The terms of the words that say something, sorted, with repetitions.
+    pub(super) fn terms(&mut self, words: &[String]) -> Vec<Term> {
+        let informative = words.iter().filter(|word| !is_filler(word));
+        let term = |word: &String| *self.0.entry(hash(word)).or_insert_with(|| Term::of(word));
+        let mut terms: Vec<_> = informative.map(term).collect();
+        terms.sort_unstable();
+        terms
+    }
+}
+
+/// The terms of a text, sorted, each once.
+pub(super) fn distinct_terms(text: &str) -> Vec<Term> {
+    let mut terms = TermCache::default().terms(&folded_words(text));
+    terms.dedup();
+    terms
+}

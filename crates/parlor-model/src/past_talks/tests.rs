@@ -1,0 +1,268 @@
+use super::*;
+use crate::conversation::SpeakerRole::{self, Ai, User};
+use crate::crisis::CrisisHelp;
+use crate::room::RoomLine;
+use crate::{ConversationId, LineChanges, MessageId, SessionLine};
+use chrono::{DateTime, TimeDelta};
+use uuid::Uuid;
+
+struct Everything;
+
+impl RecallScope for Everything {
+    fn may_recall(&self, _: FoundLine<'_>) -> bool {
+        true
+    }
+}
+
+fn talk(number: u128) -> ConversationId {
+    ConversationId(Uuid::from_u128(number))
+}
+
+fn line(order: u32, role: SpeakerRole, text: &str) -> RoomLine {
+    let line = SessionLine {
+        id: MessageId(Uuid::from_u128(u128::from(order) << 64)),
+        order,
+        role,
+        text: text.to_owned(),
+        fallback: false,
+        at: DateTime::UNIX_EPOCH + TimeDelta::minutes(order.into()),
+        changes: LineChanges::default(),
+    };
+    RoomLine::of_chat(line, Uuid::nil())
+}
+
+/// Each line has the number of its chat.
+fn index_of(said: &[(u128, SpeakerRole, &str)]) -> LineIndex {
+    let mut index = LineIndex::default();
+    for (order, (number, role, text)) in (1..).zip(said) {
+        index.add_talk(talk(*number), &[]);
+        index.append(
+            &CrisisHelp::default(),
+            [(talk(*number), line(order, *role, text))],
+        );
+    }
+    index
+}
+
+/// The person tells these, each followed by small talk.
+fn told(lines: &[&str]) -> LineIndex {
+    let small_talk: Vec<_> = (0..lines.len() * 8)
+        .map(|n| format!("Nice weather, day {n}."))
+        .collect();
+    let each = lines.iter().zip(small_talk.chunks(8));
+    let texts =
+        each.flat_map(|(line, more)| [*line].into_iter().chain(more.iter().map(String::as_str)));
+    index_of(&texts.map(|text| (1, User, text)).collect::<Vec<_>>())
+}
+
+fn recalled(index: &LineIndex, cue: &RecallCue) -> Vec<String> {
+    let indexes = [index];
+    let past = Past::new(&indexes, &Everything);
+    let found = past.with_later_lines(past.relevant(cue));
+    found.map(|found| past.quote(found, cue)).collect()
+}
+
+fn asked(index: &LineIndex, question: &str) -> Vec<String> {
+    recalled(index, &RecallCue::new(question, &["Tony".into()]))
+}
+
+fn all(index: &LineIndex) -> Vec<String> {
+    let indexes = [index];
+    let past = Past::new(&indexes, &Everything);
+    let mut texts: Vec<_> = past
+        .latest()
+        .map(|found| found.indexed.line.text.clone())
+        .collect();
+    texts.reverse();
+    texts
+}
+
+#[test]
+fn a_line_comes_back_by_any_form_of_its_words_in_any_script() {
+    let pairs = [
+        ("I am allergic to peanuts.", "Which allergy do I have?"),
+        ("I went running.", "Do I run?"),
+        ("Мою собаку зовут Шарик.", "Какая у меня собака?"),
+        ("我的妹妹住在成都。", "你记得我妹妹吗？"),
+        (
+            "Meine Schwester wohnt in Graz.",
+            "Wo wohnen meine Schwestern?",
+        ),
+        ("Two cats sleep here.", "And the cat?"),
+        ("Room 4711 is mine.", "What about 4711?"),
+    ];
+    let index = told(&pairs.map(|(told, _)| told));
+    for (told, question) in pairs {
+        assert_eq!(asked(&index, question)[0], told);
+    }
+    assert_eq!(asked(&told(&["Hello, Tony!"]), "Tony, hello."), [""; 0]);
+}
+
+#[test]
+fn ten_lines_on_a_favourite_subject_all_come_first() {
+    let lines: Vec<_> = (0..10)
+        .map(|n| format!("Violin lesson {n} went well."))
+        .collect();
+    let index = told(&lines.iter().map(String::as_str).collect::<Vec<_>>());
+    let found = asked(&index, "How is the violin going?");
+    assert!(
+        found[..10].iter().all(|line| line.contains("Violin")),
+        "{found:?}"
+    );
+}
+
+#[test]
+fn an_answer_comes_back_by_the_words_of_its_question() {
+    let said = [
+        (1, User, "What is your favourite colour?"),
+        (1, Ai, "Vermilion."),
+        (2, User, "Rain."),
+    ];
+    assert_eq!(
+        asked(&index_of(&said), "Which colour was it?"),
+        [said[0].2, said[1].2]
+    );
+}
+
+#[test]
+fn of_a_long_post_the_part_that_matched_is_quoted() {
+    let filler = "The road goes on through mud and reeds. ".repeat(200);
+    let index = told(&[&format!("{filler}The password is marzipan. {filler}")]);
+    let quote = &asked(&index, "What is the password?")[0];
+    assert!(
+        quote.contains("marzipan") && quote.starts_with('…') && quote.len() < 700,
+        "{quote}"
+    );
+}
+
+#[test]
+fn a_fact_that_changed_comes_behind_the_line_that_changed_it() {
+    for (earlier, later, question) in [
+        (
+            "I live in Bristol.",
+            "We moved to Glasgow.",
+            "Where do I live?",
+        ),
+        (
+            "My friend Jasper sings.",
+            "Jasper lost his voice.",
+            "Who sings?",
+        ),
+        (
+            "Ich arbeite im Hafen.",
+            "Ich habe gekündigt.",
+            "Wo arbeite ich?",
+        ),
+        ("我住在成都。", "我们搬到西安了。", "我住在哪里？"),
+    ] {
+        assert_eq!(
+            asked(&told(&[earlier, later]), question)[..2],
+            [later, earlier]
+        );
+    }
+}
+
+#[test]
+fn meaning_has_places_of_its_own() {
+    let mut lines = vec!["Peanuts give me hives."];
+    let others: Vec<_> = (0..50).map(|n| format!("Eat up, number {n}.")).collect();
+    lines.extend(others.iter().map(String::as_str));
+    let mut index = told(&lines);
+    let food = Embedding::of(&[0.9, -0.1]).unwrap();
+    let stored = Embedding::pack(std::slice::from_ref(&food));
+    index.set_embeddings(talk(1), 1, Embedding::unpack(&stored));
+    assert!(!index.without_embeddings(usize::MAX).contains(&(talk(1), 1)));
+    let mut cue = RecallCue::new("What can't I eat?", &[]);
+    cue.meaning = Some(food);
+    assert!(recalled(&index, &cue)[..3].contains(&lines[0].to_owned()));
+}
+
+#[test]
+fn what_somebody_tells_of_themselves_comes_before_small_talk_and_orders() {
+    let index = told(&[
+        "Do I like herring?",
+        "Give me a recipe",
+        "I repair church organs.",
+    ]);
+    let indexes = [&index];
+    let found = Past::disclosures(
+        Past::new(&indexes, &Everything).latest().collect(),
+        Uuid::nil(),
+        100,
+    );
+    let texts: Vec<_> = found
+        .iter()
+        .map(|found| found.indexed.line.text.as_str())
+        .collect();
+    assert_eq!(texts[0], "I repair church organs.");
+    assert!(
+        texts[1..].iter().all(|text| text.contains("weather")),
+        "{texts:?}"
+    );
+}
+
+#[test]
+fn a_changed_line_takes_its_words_along() {
+    let mut index = index_of(&[
+        (1, User, "I keep bees."),
+        (1, User, "The key is in the shed."),
+    ]);
+    let mut now = vec![
+        line(1, User, "I keep bees."),
+        line(2, User, "The key is under the mat."),
+    ];
+    index.drop_changed(talk(1), &mut now);
+    assert_eq!(now.len(), 1);
+    index.append(
+        &CrisisHelp::default(),
+        now.into_iter().map(|line| (talk(1), line)),
+    );
+    assert_eq!(asked(&index, "The shed?"), [""; 0]);
+    assert_eq!(all(&index), ["I keep bees.", "The key is under the mat."]);
+    index.drop_changed(talk(1), &mut Vec::new());
+    assert_eq!(all(&index), [""; 0]);
+}
+
+#[test]
+fn a_crisis_line_goes_with_its_answers_and_whatever_quotes_it() {
+    let said = [
+        (1, User, "I keep bees."),
+        (1, Ai, "How many hives?"),
+        (
+            1,
+            User,
+            "I want to kill myself, the pills are in my drawer.",
+        ),
+        (2, User, "Good morning!"),
+        (1, Ai, "Please put those pills away."),
+        (2, Ai, "You said: the pills are in my drawer."),
+        (2, Ai, "Good morning to you."),
+        (1, User, "My parrot is called Quillon."),
+        (1, Ai, "And is the drawer locked?"),
+    ];
+    assert_eq!(
+        all(&index_of(&said)),
+        [0, 1, 3, 6, 7].map(|place| said[place].2)
+    );
+}
+
+#[test]
+fn an_answer_to_an_unknown_line_is_not_recalled() {
+    let said = [(1, Ai, "Which pills?"), (1, User, "Hi."), (1, Ai, "Hello.")];
+    assert_eq!(all(&index_of(&said)), ["Hi.", "Hello."]);
+}
+
+#[test]
+fn names_are_left_out_of_what_is_embedded() {
+    let names = ["Tony Stark".into(), "Will".into()];
+    assert_eq!(text_to_embed("Tony, I will go.", &names), ", I will go.");
+    assert_eq!(text_to_embed("Tony!", &names), "Tony!");
+}
+
+proptest::proptest! {
+    #[test]
+    fn passages_make_up_their_text(text in "(\\PC{0,90}[. \n]){0,30}") {
+        proptest::prop_assert_eq!(passages(&text).collect::<String>(), text.as_str());
+        proptest::prop_assert!(passages(&text).all(|passage| passage.len() <= 600));
+    }
+}

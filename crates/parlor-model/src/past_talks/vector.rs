@@ -1,0 +1,60 @@
+//! What an embedding model makes of a text.
+
+/// A direction, with one byte for each dimension.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Embedding {
+    values: Box<[i8]>,
+    /// The square of its length.
+    square: i32,
+}
+
+impl Embedding {
+    /// With more, a sum of products could overflow.
+    pub const DIMENSIONS_MAX: usize = 16_384;
+
+    /// `None` if it has no direction, or too many dimensions.
+    pub fn of(values: &[f32]) -> Option<Self> {
+        let largest = values.iter().fold(0.0, |most, value| value.abs().max(most));
+        let is_usable = values.len() <= Self::DIMENSIONS_MAX && largest.is_normal();
+        let scaled = |value: &f32| (value / largest * f32::from(i8::MAX)).round() as i8;
+        is_usable.then(|| Self::of_values(values.iter().map(scaled).collect()))
+    }
+
+    fn of_values(values: Box<[i8]>) -> Self {
+        let square = dot(&values, &values);
+        Self { values, square }
+    }
+
+    pub fn dimensions(&self) -> usize {
+        self.values.len()
+    }
+
+    /// The form in which the embeddings of a line's passages are stored: two bytes for their dimensions, then each.
+    pub fn pack(embeddings: &[Self]) -> Vec<u8> {
+        let dimensions = embeddings.first().map(|first| first.dimensions() as u16);
+        let head = dimensions.into_iter().flat_map(u16::to_le_bytes);
+        let values = embeddings.iter().flat_map(|one| &one.values);
+        head.chain(values.map(|value| value.cast_unsigned()))
+            .collect()
+    }
+
+    pub fn unpack(bytes: &[u8]) -> Vec<Self> {
+        let Some((dimensions, values)) = bytes.split_first_chunk() else {
+            return Vec::new();
+        };
+        let signed = |bytes: &[u8]| bytes.iter().map(|byte| byte.cast_signed()).collect();
+        let each = values.chunks_exact(usize::from(u16::from_le_bytes(*dimensions)).max(1));
+        each.map(signed).map(Self::of_values).collect()
+    }
+
+    /// The cosine of the angle between the two.
+    pub(super) fn similarity(&self, other: &Self) -> f32 {
+        let lengths = (self.square as f32 * other.square as f32).sqrt();
+        dot(&self.values, &other.values) as f32 / lengths.max(1.0)
+    }
+}
+
+fn dot(one: &[i8], other: &[i8]) -> i32 {
+    let products = one.iter().zip(other);
+    products.map(|(a, b)| i32::from(*a) * i32::from(*b)).sum()
+}

@@ -1,0 +1,131 @@
+//! The notebook: single things that a character remembers of a person, and what the person has made of them.
+
+use crate::error::PortResult;
+use crate::memories::Acquaintance;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::prompt::MemorySource;
+use parlor_model::{ConversationId, LineKey, MessageId, Slug};
+use uuid::Uuid;
+
+/// Of how many answers in a talk the store keeps what was recalled for them.
+pub const RECALLS_KEPT: u32 = 100;
+
+/// What a person has done with one thing. It never holds a line's text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NotebookMark {
+    /// That of the line, or a new one for what the person added.
+    pub key: LineKey,
+    /// Where the line was said; `None` for what the person added.
+    pub talk: Option<ConversationId>,
+    pub at: DateTime<Utc>,
+    /// The person's own words.
+    pub text: Option<String>,
+    /// The line is no longer recalled: it is deleted from the notebook, or `text` takes its place.
+    pub hides_line: bool,
+    pub is_pinned: bool,
+}
+
+impl NotebookMark {
+    /// What the person wrote, if they did.
+    pub fn as_entry(&self) -> Option<NotebookEntry> {
+        Some(NotebookEntry {
+            key: self.key,
+            text: self.text.clone()?,
+            source: MemorySource::Notebook,
+            at: self.at,
+            talk: self.talk,
+            is_pinned: self.is_pinned,
+            is_by_them: true,
+            is_theirs: true,
+        })
+    }
+}
+
+/// Which lines a character had in mind for an answer, best first.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AnswerRecall {
+    /// The person who asked, and the character who answered.
+    pub of: Acquaintance,
+    pub keys: Vec<LineKey>,
+}
+
+impl AnswerRecall {
+    /// The keys as they are stored.
+    pub fn packed_keys(&self) -> Vec<u8> {
+        self.keys
+            .iter()
+            .flat_map(|key| key.0.into_bytes())
+            .collect()
+    }
+
+    pub fn unpack(of: Acquaintance, keys: &[u8]) -> Self {
+        let keys = keys.as_chunks().0.iter();
+        let keys = keys.map(|key| LineKey(Uuid::from_bytes(*key))).collect();
+        Self { of, keys }
+    }
+}
+
+/// Part of the store. Everything here is deleted with the account, and is on disk when its call returns.
+#[async_trait]
+pub trait Notebooks: Send + Sync {
+    /// The marks that these people have made in their notebooks with a character, oldest first for each.
+    async fn notebook_marks(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        people: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, NotebookMark)>>;
+
+    /// Stores the marks in `keep` and deletes those in `remove`, in one transaction, and erases the text that they
+    /// had. If one in `keep` hides a line, the summary is voided as for a line that is taken back.
+    async fn change_notebook(
+        &self,
+        of: &Acquaintance,
+        keep: &[NotebookMark],
+        remove: &[LineKey],
+    ) -> PortResult<()>;
+
+    /// Replaces what was kept for this answer, and drops all but the talk's latest [`RECALLS_KEPT`]. They are deleted
+    /// with the talk.
+    async fn keep_recall(
+        &self,
+        talk: ConversationId,
+        answer: MessageId,
+        at: DateTime<Utc>,
+        recall: &AnswerRecall,
+    ) -> PortResult<()>;
+
+    async fn answer_recall(
+        &self,
+        talk: ConversationId,
+        answer: MessageId,
+    ) -> PortResult<Option<AnswerRecall>>;
+}
+
+/// One thing that is remembered, as a person sees it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NotebookEntry {
+    pub key: LineKey,
+    pub text: String,
+    pub source: MemorySource,
+    pub at: DateTime<Utc>,
+    /// Where it was said; `None` for what the person added.
+    pub talk: Option<ConversationId>,
+    pub is_pinned: bool,
+    /// True if the person said or wrote it.
+    pub is_by_them: bool,
+    /// False for what was neither said by the person, nor to or about them: it is not theirs to change.
+    pub is_theirs: bool,
+}
+
+/// Which entries are wanted.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum NotebookQuery {
+    /// What the person has written or pinned, and then what they have told of themselves, best first.
+    Overview,
+    /// What these words bring to mind, best first.
+    Search(String),
+    /// Those of these that are still remembered, in this order.
+    Keys(Vec<LineKey>),
+}

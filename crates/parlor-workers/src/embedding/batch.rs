@@ -1,0 +1,196 @@
+//! Reads the lines that lack embeddings, asks the model for them in batches, and stores them.
+
+use crate::step::{StepRunner, WorldRuntime};
+use crate::turn::chat_model;
+use parlor_model::past_talks::{Embedding, passages, text_to_embed};
+use parlor_model::recallable::is_recallable;
+use parlor_model::room::RoomLine;
+use parlor_model::{AccountId, ConversationId, Name, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::Embedder;
+use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};
+use std::sync::Arc;
+
+/// Texts in one request. Gemini takes 100.
+const BATCH_TEXTS: usize = 64;
+/// Of a longer line, the rest is found by its words only.
+const PASSAGES_MAX: usize = 32;
+/// What shows that a model works, when it has refused other texts.
+const HARMLESS_TEXT: &str = "Good morning.";
+
+/// The embedding model of one world.
+pub(super) struct WorldEmbedding<'a> {
+    runner: &'a StepRunner,
+    runtime: Arc<WorldRuntime>,
+    embedder: Arc<dyn Embedder>,
+}
+
+struct LineToEmbed {
+    talk: ConversationId,
+    order: u32,
+    revision: u32,
+    /// Empty for a line that no model is to see.
+    texts: Vec<String>,
+}
+
+impl<'a> WorldEmbedding<'a> {
+    /// `None` if there is no embedding model, or no character there for whom a language model speaks.
+    pub(super) fn of(runner: &'a StepRunner, world: &Slug) -> Option<Self> {
+        let runtime = runner.runtime(world)?;
+        let mut cast = runtime.engine.world().cast.iter();
+        let embedder = cast.find_map(|me| chat_model(&runtime, me))?.embedder()?;
+        Some(Self {
+            runner,
+            runtime,
+            embedder,
+        })
+    }
+
+    pub(super) fn world(&self) -> &Slug {
+        &self.runtime.engine.world().name
+    }
+
+    pub(super) fn model(&self) -> &str {
+        self.embedder.name()
+    }
+
+    /// `count` is told how many lines each batch had.
+    pub(super) async fn embed(
+        &self,
+        kind: TalkTablesKind,
+        ranges: &[LineRange],
+        mut count: impl FnMut(u32),
+    ) -> PortResult<()> {
+        let store = self.runner.store();
+        let mut batch: Vec<LineToEmbed> = Vec::new();
+        let mut texts = 0;
+        for mut range in ranges.iter().copied() {
+            let names = self.names(kind, range.talk).await?;
+            loop {
+                let orders = store
+                    .orders_to_embed(kind, range, self.model(), BATCH_TEXTS as u32)
+                    .await?;
+                let Some(oldest) = orders.last() else {
+                    break;
+                };
+                range.through = oldest - 1;
+                let each = |&order| LineRange {
+                    talk: range.talk,
+                    after: order - 1,
+                    through: order,
+                };
+                let wanted: Vec<_> = orders.iter().map(each).collect();
+                for (talk, line) in store.past_lines(kind, &wanted).await? {
+                    let line = self.to_embed(talk, &line, &names);
+                    if texts + line.texts.len().max(1) > BATCH_TEXTS {
+                        count(self.store_batch(kind, std::mem::take(&mut batch)).await?);
+                        texts = 0;
+                    }
+                    texts += line.texts.len().max(1);
+                    batch.push(line);
+                }
+            }
+        }
+        if !batch.is_empty() {
+            count(self.store_batch(kind, batch).await?);
+        }
+        Ok(())
+    }
+
+    /// The names of those who talk there.
+    async fn names(&self, kind: TalkTablesKind, talk: ConversationId) -> PortResult<Vec<Name>> {
+        let store = self.runner.store();
+        if kind == TalkTablesKind::Rooms {
+            let members = store
+                .room(talk)
+                .await?
+                .into_iter()
+                .flat_map(|room| room.members);
+            return Ok(members.map(|member| member.name).collect());
+        }
+        let Some(chat) = store.session(talk).await? else {
+            return Ok(Vec::new());
+        };
+        let person = store
+            .account(AccountId(chat.owner))
+            .await?
+            .and_then(|account| account.called());
+        let character = self.runtime.engine.world().character(&chat.character);
+        Ok(person
+            .map(Name::from)
+            .into_iter()
+            .chain(character.map(|me| me.name.clone()))
+            .collect())
+    }
+
+    fn to_embed(&self, talk: ConversationId, line: &RoomLine, names: &[Name]) -> LineToEmbed {
+        let phrases = &self.runtime.engine.world().crisis_phrases;
+        let is_wanted = !line.fallback && is_recallable(phrases, &line.text);
+        let passages = passages(&line.text).take(if is_wanted { PASSAGES_MAX } else { 0 });
+        LineToEmbed {
+            talk,
+            order: line.order,
+            revision: line.changes.revision,
+            texts: passages
+                .map(|passage| text_to_embed(passage, names))
+                .collect(),
+        }
+    }
+
+    async fn store_batch(&self, kind: TalkTablesKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
+        let embeddings = match self.ask(&lines).await {
+            Err(error) if !error.is_retryable() => self.ask_one_by_one(&lines).await?,
+            asked => asked?,
+        };
+        let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
+            (
+                LineEmbeddings {
+                    talk: line.talk,
+                    order: line.order,
+                    bytes,
+                },
+                line.revision,
+            )
+        });
+        self.runner
+            .store()
+            .keep_embeddings(kind, self.model(), &packed.collect::<Vec<_>>())
+            .await
+    }
+
+    /// The packed embeddings of each line.
+    async fn ask(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
+        let texts: Vec<_> = lines.iter().flat_map(|line| line.texts.clone()).collect();
+        let mut embeddings = match texts.is_empty() {
+            true => Vec::new().into_iter(),
+            false => self.embedder.embed(&texts, None).await?.into_iter(),
+        };
+        let pack = |line: &LineToEmbed| {
+            Embedding::pack(
+                &embeddings
+                    .by_ref()
+                    .take(line.texts.len())
+                    .collect::<Vec<_>>(),
+            )
+        };
+        Ok(lines.iter().map(pack).collect())
+    }
+
+    /// A line that a working model refuses stays without, and holds up no other.
+    async fn ask_one_by_one(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
+        self.embedder
+            .embed(&[HARMLESS_TEXT.to_owned()], None)
+            .await?;
+        let mut embeddings = Vec::new();
+        for line in lines {
+            match self.ask(std::slice::from_ref(line)).await {
+                Err(error) if !error.is_retryable() => {
+                    tracing::warn!(%error, "a line can't be embedded, and is found by its words only");
+                    embeddings.push(Vec::new());
+                }
+                asked => embeddings.extend(asked?),
+            }
+        }
+        Ok(embeddings)
+    }
+}

@@ -1,0 +1,217 @@
+//! Has lines embedded in the background, where the operator names a model for that.
+//!
+//! Each process does so for the talks that it answers in. Old lines, and those that were missed, are found by a pass
+//! over a whole world, which one process makes at a time. What is done is in the store, so a kill loses one batch.
+
+mod batch;
+
+use self::batch::WorldEmbedding;
+use crate::lease::{HeldLease, LeaseTerm};
+use crate::step::StepRunner;
+use metrics::gauge;
+use parking_lot::Mutex;
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::{PortResult, metric};
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// New lines are gathered for this long. After that, the latest answers get a moment to reach the store.
+const GATHER_FOR: Duration = Duration::from_secs(1);
+const SETTLE_FOR: Duration = Duration::from_millis(200);
+/// The pause between passes that leave something undone. It doubles while they fail.
+const PAUSE_MIN: Duration = Duration::from_secs(2);
+const PAUSE_MAX: Duration = Duration::from_secs(300);
+const REPORT_EVERY: Duration = Duration::from_secs(10);
+const DROP_IDLE_EVERY: Duration = Duration::from_secs(60);
+const TALKS_AT_ONCE: u32 = 100;
+
+/// Also drops the indexes that nobody uses any more. `process` is this one's id.
+pub async fn run(runner: Arc<StepRunner>, process: Uuid, cancel: CancellationToken) {
+    let role = EmbeddingRole {
+        runner,
+        process,
+        done: Mutex::default(),
+    };
+    let work = async { tokio::join!(role.embed_new(), role.embed_old(), role.drop_idle()) };
+    cancel.run_until_cancelled(work).await;
+}
+
+struct EmbeddingRole {
+    runner: Arc<StepRunner>,
+    process: Uuid,
+    /// The worlds that need no pass.
+    done: Mutex<HashSet<Slug>>,
+}
+
+impl EmbeddingRole {
+    async fn drop_idle(&self) {
+        loop {
+            sleep(DROP_IDLE_EVERY).await;
+            self.runner.past.drop_idle();
+        }
+    }
+
+    async fn embed_new(&self) {
+        loop {
+            sleep(GATHER_FOR).await;
+            let mut wanted: BTreeMap<_, Vec<_>> = BTreeMap::new();
+            for lines in self.runner.past.to_embed.take() {
+                wanted
+                    .entry((lines.world, lines.kind))
+                    .or_default()
+                    .push(lines.range);
+            }
+            sleep(SETTLE_FOR).await;
+            for ((world, kind), ranges) in wanted {
+                if let Some(embedding) = WorldEmbedding::of(&self.runner, &world)
+                    && let Err(error) = embedding.embed(kind, &ranges, |_| {}).await
+                {
+                    tracing::debug!(%error, "new lines are left to the next pass");
+                    self.done.lock().remove(&world);
+                }
+            }
+        }
+    }
+
+    async fn embed_old(&self) {
+        let mut pause = PAUSE_MIN;
+        loop {
+            let mut has_failed = false;
+            let worlds = self.runner.worlds().all();
+            for world in worlds.iter().map(|world| &world.name) {
+                let embedding = WorldEmbedding::of(&self.runner, world);
+                let Some(embedding) = embedding.filter(|_| self.done.lock().insert(world.clone()))
+                else {
+                    continue;
+                };
+                let passed = self.pass(&embedding).await;
+                if let Err(error) = &passed {
+                    has_failed = true;
+                    tracing::warn!(world.name = %world, %error, "lines can't be embedded for now, and are found by their words");
+                }
+                if !passed.is_ok_and(|is_done| is_done) {
+                    self.done.lock().remove(world);
+                }
+            }
+            pause = if has_failed {
+                PAUSE_MAX.min(2 * pause)
+            } else {
+                PAUSE_MIN
+            };
+            sleep(pause).await;
+        }
+    }
+
+    /// False if another process is at it.
+    async fn pass(&self, embedding: &WorldEmbedding<'_>) -> PortResult<bool> {
+        let term = LeaseTerm::EMBEDDING;
+        let runner = &self.runner;
+        let take = |until| {
+            let expired_before = runner.contact.expired_before(term, runner.clock().now());
+            runner
+                .store()
+                .lease_embedding(embedding.world(), self.process, expired_before, until)
+        };
+        if !runner.store().is_shared() {
+            return self.embed_world(embedding).await.map(|()| true);
+        }
+        if !take(term.until(runner.clock().now())).await? {
+            return Ok(false);
+        }
+        let lease = HeldLease::new(term);
+        tokio::select! {
+            done = self.embed_world(embedding) => done.map(|()| true),
+            () = lease.keep(&**runner.clock(), |renewal| take(renewal.until)) => Ok(false),
+        }
+    }
+
+    async fn embed_world(&self, embedding: &WorldEmbedding<'_>) -> PortResult<()> {
+        let world = embedding.world();
+        let mut total = 0;
+        let mut talks = TalksToEmbed::new(&self.runner, embedding);
+        while let Some((_, page)) = talks.next_page().await? {
+            total += page.iter().map(|(_, lines)| u64::from(*lines)).sum::<u64>();
+        }
+        let left = gauge!(metric::LINES_TO_EMBED, "world" => world.to_string());
+        left.set(total as f64);
+        if total == 0 {
+            return Ok(());
+        }
+        tracing::info!(world.name = %world, model = embedding.model(), lines = total, "embedding old lines");
+        let mut done = 0;
+        let mut reported_at = Instant::now();
+        let mut count = |lines: u32| {
+            done = total.min(done + u64::from(lines));
+            left.set((total - done) as f64);
+            if reported_at.elapsed() >= REPORT_EVERY {
+                reported_at = Instant::now();
+                tracing::info!(world.name = %world, "{done} of {total} old lines are embedded");
+            }
+        };
+        let mut talks = TalksToEmbed::new(&self.runner, embedding);
+        while let Some((kind, page)) = talks.next_page().await? {
+            let lacking = page.into_iter().filter(|(_, lines)| *lines > 0);
+            let ranges: Vec<_> = lacking
+                .map(|(talk, _)| LineRange {
+                    talk,
+                    after: 0,
+                    through: u32::MAX,
+                })
+                .collect();
+            embedding.embed(kind, &ranges, &mut count).await?;
+        }
+        left.set(0.0);
+        tracing::info!(world.name = %world, lines = total, "all old lines are embedded");
+        Ok(())
+    }
+}
+
+/// Goes through the chats of a world, and then its rooms.
+struct TalksToEmbed<'a> {
+    runner: &'a StepRunner,
+    embedding: &'a WorldEmbedding<'a>,
+    kinds_left: &'static [TalkTablesKind],
+    after: ConversationId,
+}
+
+/// Talks of one kind, each with how many of its lines lack embeddings.
+type TalkPageToEmbed = (TalkTablesKind, Vec<(ConversationId, u32)>);
+
+impl<'a> TalksToEmbed<'a> {
+    const START: ConversationId = ConversationId(Uuid::nil());
+
+    fn new(runner: &'a StepRunner, embedding: &'a WorldEmbedding<'a>) -> Self {
+        Self {
+            runner,
+            embedding,
+            kinds_left: &[TalkTablesKind::Chats, TalkTablesKind::Rooms],
+            after: Self::START,
+        }
+    }
+
+    async fn next_page(&mut self) -> PortResult<Option<TalkPageToEmbed>> {
+        let Some((&kind, others)) = self.kinds_left.split_first() else {
+            return Ok(None);
+        };
+        let store = self.runner.store();
+        let page = store
+            .talks_to_embed(
+                kind,
+                self.embedding.world(),
+                self.embedding.model(),
+                self.after,
+                TALKS_AT_ONCE,
+            )
+            .await?;
+        self.after = page.last().map_or(Self::START, |(talk, _)| *talk);
+        if page.is_empty() {
+            self.kinds_left = others;
+        }
+        Ok(Some((kind, page)))
+    }
+}

@@ -1,0 +1,57 @@
+//! The talks that are related to one: those that it descends from, its branches, and their other branches.
+
+use chrono::{DateTime, Utc};
+use parlor_model::ConversationId;
+use parlor_model::past_talks::{IndexedTalk, LineIndex};
+use parlor_model::room::Room;
+use std::collections::HashSet;
+use std::sync::Arc;
+
+/// Earlier releases stored branches without their ancestors. Such a one is known by its first line of a person, which
+/// is among this many first lines of the other.
+const FIRST_LINES: usize = 64;
+
+#[derive(Default)]
+pub(super) struct RelatedTalks {
+    talks: HashSet<ConversationId>,
+    /// When the first line was said that one of them has, and this one has not. Other branches don't count.
+    pub(super) branched_off_at: Option<DateTime<Utc>>,
+}
+
+impl RelatedTalks {
+    pub(super) fn of(room: &Room, indexes: &[Arc<LineIndex>]) -> Self {
+        let lines_of = |talk| indexes.iter().flat_map(move |index| index.lines_of(talk));
+        let first: foldhash::HashSet<_> = lines_of(room.id)
+            .take(FIRST_LINES)
+            .map(|one| one.key)
+            .collect();
+        let is_family =
+            |talk: &ConversationId| *talk == room.id || room.state.branched_from.contains(talk);
+        let is_related = |talk: &&IndexedTalk| {
+            let is_copy = talk.first_said.is_some_and(|key| first.contains(&key));
+            talk.id != room.id
+                && (is_family(&talk.id) || talk.branched_from.iter().any(is_family) || is_copy)
+        };
+        let related: Vec<_> = indexes
+            .iter()
+            .flat_map(|index| index.talks())
+            .filter(is_related)
+            .collect();
+        if related.is_empty() {
+            return Self::default();
+        }
+        let own: foldhash::HashSet<_> = lines_of(room.id).map(|one| one.key).collect();
+        let sources = related.iter().filter(|talk| talk.branched_from.is_empty());
+        let lacking = sources.filter_map(|talk| {
+            lines_of(talk.id).find(|one| !own.contains(&one.key) && !one.line.changes.deleted)
+        });
+        Self {
+            branched_off_at: lacking.map(|one| one.line.at).min(),
+            talks: related.iter().map(|talk| talk.id).collect(),
+        }
+    }
+
+    pub(super) fn contains(&self, talk: ConversationId) -> bool {
+        self.talks.contains(&talk)
+    }
+}

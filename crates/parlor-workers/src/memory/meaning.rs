@@ -1,0 +1,52 @@
+//! Asks the embedding model what was just said means. An answer doesn't wait long for that, and not at all for a
+//! model that has just failed.
+
+use parking_lot::Mutex;
+use parlor_model::past_talks::{Embedding, passages, text_to_embed};
+use parlor_model::{AnswerState, Name};
+use parlor_ports::PortError;
+use parlor_ports::dialect::Embedder;
+use std::time::{Duration, Instant};
+use uuid::Uuid;
+
+const WAIT_MAX: Duration = Duration::from_secs(2);
+const LEFT_ALONE_FOR: Duration = Duration::from_secs(10);
+
+#[derive(Default)]
+pub(super) struct CueEmbedder {
+    failed_at: Mutex<Option<Instant>>,
+}
+
+impl CueEmbedder {
+    /// Of a long post the end counts, which is what it wants answered. `None` leaves the work to words.
+    pub(super) async fn embed(
+        &self,
+        embedder: &dyn Embedder,
+        said: &str,
+        present: &[Name],
+        payer: Option<Uuid>,
+    ) -> Option<Embedding> {
+        if self
+            .failed_at
+            .lock()
+            .is_some_and(|at| at.elapsed() < LEFT_ALONE_FOR)
+        {
+            return None;
+        }
+        let texts = [text_to_embed(passages(said).last()?, present)];
+        let asked = tokio::time::timeout(WAIT_MAX, embedder.embed(&texts, payer)).await;
+        let too_slow = |_| Err(PortError::retryable("embedding model", "it takes too long"));
+        match asked.unwrap_or_else(too_slow) {
+            Ok(mut embeddings) => embeddings.pop(),
+            // Whose budget is spent is told by the answer. It says nothing about the model.
+            Err(error) if error.state() == AnswerState::OutOfBudget => None,
+            Err(error) => {
+                if error.is_retryable() {
+                    *self.failed_at.lock() = Some(Instant::now());
+                }
+                tracing::warn!(%error, model = embedder.name(), "characters recall by words alone until the embedding model answers");
+                None
+            }
+        }
+    }
+}

@@ -1,0 +1,238 @@
+//! The one rule: a character recalls what it has witnessed, and everybody who now listens may hear.
+//!
+//! - What was said between the two of them, in a chat, a whisper or a room for two, is found only while they are alone.
+//! - Another line is found if every person who listens has heard it, and gossip if its subject listens and no other.
+//! - A branch, the talk that it comes from and the other branches of that talk know nothing of each other.
+
+use super::branches::RelatedTalks;
+use super::forgetting::Forgetting;
+use super::search::{MemorySearch, TalkAtHand};
+use super::written::written_index;
+use crate::past_cache::{PastSnapshot, PastSource};
+use parlor_engine::rooms::RoomRules;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::past_talks::{FoundLine, LineIndex, RecallScope};
+use parlor_model::prompt::MemorySource;
+use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine, SeatNumber};
+use parlor_ports::PortResult;
+use parlor_ports::memories::PersonMemory;
+use parlor_ports::store::Store;
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+/// What has been read for a search.
+pub(super) struct MemoryReading {
+    pub(super) search: MemorySearch,
+    pub(super) memory: PersonMemory,
+    pub(super) forgetting: Forgetting,
+}
+
+impl MemoryReading {
+    pub(super) async fn load(
+        store: &dyn Store,
+        search: MemorySearch,
+        memory: PersonMemory,
+        sources: &[PastSource],
+    ) -> PortResult<Self> {
+        let rooms = snapshots(sources)
+            .await
+            .into_iter()
+            .filter_map(|snapshot| snapshot.room);
+        let rooms: Vec<_> = rooms.collect();
+        let members = rooms.iter().flat_map(|room| &room.members);
+        let people = members
+            .filter_map(|member| member.account)
+            .chain(search.person)
+            .collect();
+        let forgetting =
+            Forgetting::load(store, &search.world.name, &search.character, people).await?;
+        Ok(Self {
+            search,
+            memory,
+            forgetting,
+        })
+    }
+}
+
+pub(super) async fn snapshots(sources: &[PastSource]) -> Vec<PastSnapshot> {
+    let mut snapshots = Vec::new();
+    for source in sources {
+        snapshots.push(source.snapshot().await);
+    }
+    snapshots
+}
+
+/// What an index holds.
+enum SourceKind {
+    /// What the person has written into the notebook.
+    Written,
+    Chats,
+    /// The room at hand.
+    Here,
+    Room(Box<OtherRoom>),
+}
+
+struct OtherRoom {
+    room: Arc<Room>,
+    character: SeatNumber,
+    listeners: Vec<SeatNumber>,
+    /// With the names that its members have in the talk at hand.
+    renamed: OnceCell<Room>,
+}
+
+pub(super) struct MemoryReach<'a> {
+    pub(super) reading: &'a MemoryReading,
+    pub(super) related: RelatedTalks,
+    indexes: Vec<Arc<LineIndex>>,
+    kinds: Vec<SourceKind>,
+}
+
+impl<'a> MemoryReach<'a> {
+    /// The index of what the person has written.
+    pub(super) const WRITTEN: usize = 0;
+
+    pub(super) fn new(reading: &'a MemoryReading, snapshots: Vec<PastSnapshot>) -> Self {
+        let search = &reading.search;
+        let (mut indexes, mut kinds): (Vec<_>, Vec<_>) = snapshots
+            .into_iter()
+            .filter_map(|snapshot| Some((snapshot.index, SourceKind::of(search, snapshot.room)?)))
+            .unzip();
+        let here = search.here.as_ref();
+        let related = here
+            .map(|here| RelatedTalks::of(&here.room, &indexes))
+            .unwrap_or_default();
+        indexes.insert(
+            Self::WRITTEN,
+            Arc::new(written_index(
+                search,
+                &reading.memory,
+                &reading.forgetting,
+                &related,
+            )),
+        );
+        kinds.insert(Self::WRITTEN, SourceKind::Written);
+        Self {
+            reading,
+            related,
+            indexes,
+            kinds,
+        }
+    }
+
+    pub(super) fn indexes(&self) -> Vec<&LineIndex> {
+        self.indexes.iter().map(Arc::as_ref).collect()
+    }
+
+    /// Everybody goes by the name that they have now.
+    pub(super) fn source_of(&self, found: FoundLine<'_>) -> MemorySource {
+        let seat = found.indexed.line.seat;
+        let here = self.reading.search.here.as_ref();
+        match (&self.kinds[found.source], here) {
+            (SourceKind::Written, _) => MemorySource::Notebook,
+            (SourceKind::Chats, _) if seat == CHARACTER_SEAT => MemorySource::Own,
+            (SourceKind::Chats, Some(here)) => MemorySource::Heard(here.addressee.clone()),
+            (SourceKind::Here, Some(here)) if seat == here.speaker => MemorySource::Own,
+            (SourceKind::Here, Some(here)) => MemorySource::Heard(here.room.name_of(seat)),
+            (SourceKind::Chats | SourceKind::Here, None) => MemorySource::Heard(NAMELESS.into()),
+            (SourceKind::Room(other), _) if seat == other.character => MemorySource::Own,
+            (SourceKind::Room(other), _) => MemorySource::Heard(other.renamed(here).name_of(seat)),
+        }
+    }
+
+    fn is_known_here(&self, here: &TalkAtHand, line: &RoomLine) -> bool {
+        let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
+        let listens = |person| self.reading.search.listeners.contains(&person);
+        // What was said while a room was a chat is for those two alone.
+        let is_shared = !here.room.is_from_chat(line) || here.audience.iter().all(has_heard);
+        let is_gossip_about_absent = line.passes_on.is_some() && !line.account.is_some_and(listens);
+        line.order < here.before && has_heard(&here.speaker) && is_shared && !is_gossip_about_absent
+    }
+
+    fn is_known_from(&self, other: &OtherRoom, line: &RoomLine) -> bool {
+        let search = &self.reading.search;
+        let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
+        let may_hear = match line.passes_on {
+            Some(_) => search.listeners == line.account.as_slice(),
+            None => other.listeners.iter().all(has_heard),
+        };
+        let is_between_two = line.audience.len() <= 2 && line.passes_on.is_none();
+        let is_confided = is_between_two || other.room.is_from_chat(line);
+        has_heard(&other.character) && may_hear && (search.is_alone || !is_confided)
+    }
+}
+
+impl RecallScope for MemoryReach<'_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        let MemoryReading {
+            search, forgetting, ..
+        } = self.reading;
+        let line = &found.indexed.line;
+        let here = search
+            .here
+            .as_ref()
+            .filter(|here| here.room.id == found.talk.id);
+        let is_from_unrelated = || {
+            let is_since = search
+                .person
+                .is_some_and(|person| line.at > forgetting.until(person));
+            is_since && !self.related.contains(found.talk.id)
+        };
+        let is_known = match (&self.kinds[found.source], here) {
+            (SourceKind::Written, _) => return true,
+            (_, Some(here)) => self.is_known_here(here, line),
+            (SourceKind::Chats, None) => search.has_chats() && is_from_unrelated(),
+            (SourceKind::Room(other), None) => {
+                self.is_known_from(other, line) && is_from_unrelated()
+            }
+            (SourceKind::Here, None) => false,
+        };
+        let is_forgotten = |origin| forgetting.covers_origin(line, origin);
+        is_known
+            && search.character_since.is_none_or(|since| since <= line.at)
+            && !forgetting.covers(line)
+            && !found.indexed.origin.is_some_and(is_forgotten)
+    }
+}
+
+impl SourceKind {
+    /// `None` for a room in which the character or a listener has no part.
+    fn of(search: &MemorySearch, room: Option<Arc<Room>>) -> Option<Self> {
+        let Some(room) = room else {
+            return Some(Self::Chats);
+        };
+        if search
+            .here
+            .as_ref()
+            .is_some_and(|here| here.room.id == room.id)
+        {
+            return Some(Self::Here);
+        }
+        let character = room.members.iter().find(|member| match &search.here {
+            Some(here) => member.character == here.character,
+            None => member
+                .character
+                .as_ref()
+                .is_some_and(|me| me.slug == search.character),
+        })?;
+        let listeners = search.listeners.iter().map(|person| room.seat_of(*person));
+        Some(Self::Room(Box::new(OtherRoom {
+            character: character.seat,
+            listeners: listeners.collect::<Option<_>>()?,
+            renamed: OnceCell::new(),
+            room,
+        })))
+    }
+}
+
+impl OtherRoom {
+    fn renamed(&self, here: Option<&TalkAtHand>) -> &Room {
+        self.renamed.get_or_init(|| {
+            let mut room = Room::clone(&self.room);
+            match here {
+                Some(here) => RoomRules::name_as_in(&mut room, &here.room),
+                None => RoomRules::tell_apart(&mut room),
+            }
+            room
+        })
+    }
+}

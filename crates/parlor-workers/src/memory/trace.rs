@@ -1,0 +1,95 @@
+//! What an answer leaves in memory: the list of what was recalled for it, lines to embed, and a summary to renew.
+
+use super::summary::{DueSummary, Summaries};
+use crate::past_cache::UnembeddedLines;
+use crate::step::{StepRunner, WorldRuntime};
+use crate::turn::{TalkHistory, TurnContext};
+use parlor_model::{ConversationId, MessageId, Prompt};
+use parlor_ports::dialect::ChatModel;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::AnswerRecall;
+use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use std::sync::Arc;
+
+/// How many of the lines that were recalled for an answer can be shown.
+const SHOWN_LINES_MAX: usize = 24;
+/// How far back from an answer lines are looked for that nobody has had embedded, since no character answered them.
+const UNANSWERED_LINES_MAX: u32 = 100;
+
+pub(crate) struct AnswerTrace {
+    runner: Arc<StepRunner>,
+    talk: ConversationId,
+    answer: MessageId,
+    is_rewritten: bool,
+    of: Option<Acquaintance>,
+    to_embed: Option<UnembeddedLines>,
+    pub(super) due_summary: Option<(Arc<Summaries>, Arc<DueSummary>)>,
+}
+
+impl AnswerTrace {
+    pub(super) fn new(
+        runner: Arc<StepRunner>,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        embeds: bool,
+    ) -> Self {
+        let room = context.room;
+        let to_embed = embeds.then(|| UnembeddedLines {
+            world: room.world.clone(),
+            kind: if room.is_chat() {
+                TalkTablesKind::Chats
+            } else {
+                TalkTablesKind::Rooms
+            },
+            range: LineRange {
+                talk: room.id,
+                after: history.before.saturating_sub(UNANSWERED_LINES_MAX),
+                through: u32::MAX,
+            },
+        });
+        Self {
+            runner,
+            talk: room.id,
+            answer: history.answer,
+            is_rewritten: context.turn.rewrites.is_some(),
+            of: context
+                .account_at(context.turn.asker)
+                .map(|person| context.acquaintance(person)),
+            to_embed,
+            due_summary: None,
+        }
+    }
+
+    /// Call it while the model writes, so that the list is there when the answer is. No answer fails for it.
+    pub(crate) async fn keep_recalled(&self, model: &dyn ChatModel, prompt: &Prompt) {
+        let has_any = prompt
+            .chat
+            .as_ref()
+            .is_some_and(|chat| !chat.memories.relevant.is_empty());
+        let Some(of) = self.of.clone().filter(|_| has_any || self.is_rewritten) else {
+            return;
+        };
+        let mut keys = model.relevant_in_sight(prompt).await;
+        keys.truncate(SHOWN_LINES_MAX);
+        let recall = AnswerRecall { of, keys };
+        let keeping = self.runner.store().keep_recall(
+            self.talk,
+            self.answer,
+            self.runner.clock().now(),
+            &recall,
+        );
+        if let Err(error) = keeping.await {
+            tracing::debug!(%error, "what was recalled for an answer is not kept");
+        }
+    }
+
+    /// Call it when the model has answered.
+    pub(crate) fn answered(&self, runtime: &Arc<WorldRuntime>, prompt: &Prompt) {
+        if let Some(lines) = self.to_embed.clone() {
+            self.runner.past.to_embed.add(lines);
+        }
+        if let Some((summaries, due)) = self.due_summary.clone() {
+            summaries.renew(due, runtime.clone(), prompt.clone());
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! Follows a person's chats with a character.
+
+use super::known_lines::{KnownLines, TalkUpdateNeeded};
+use parlor_model::ConversationId;
+use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
+use parlor_ports::store::Store;
+use std::collections::HashSet;
+
+/// A change is looked for in this many of the latest chats first.
+const LATEST_CHATS: u32 = 8;
+
+impl KnownLines {
+    /// Lists all chats only if the latest ones don't account for the store's totals.
+    pub(super) async fn refresh_chats(
+        &mut self,
+        store: &dyn Store,
+        of: &Acquaintance,
+        current: Option<ConversationId>,
+    ) -> PortResult<()> {
+        let (mut chats, totals) = tokio::try_join!(
+            store.chat_progress(of, LATEST_CHATS, current),
+            store.chat_totals(of)
+        )?;
+        let mut gone = Vec::new();
+        if self.totals_with(&chats) != totals {
+            chats = store.chat_progress(of, u32::MAX, None).await?;
+            let listed: HashSet<_> = chats.iter().map(|chat| chat.id).collect();
+            gone.extend(self.chats.keys().filter(|id| !listed.contains(id)));
+        }
+        chats.retain(|chat| self.chats.get(&chat.id) != Some(chat));
+        let dropped = gone.iter().map(|&talk| TalkUpdateNeeded {
+            range: LineRange {
+                talk,
+                after: 0,
+                through: 0,
+            },
+            branched_from: Vec::new(),
+        });
+        let updates = chats
+            .iter()
+            .map(|chat| self.update_for(chat))
+            .chain(dropped)
+            .collect();
+        self.apply(store, TalkTablesKind::Chats, updates).await?;
+
+        self.totals = self.totals_with(&chats);
+        self.chats
+            .extend(chats.into_iter().map(|chat| (chat.id, chat)));
+        for chat in gone.iter().filter_map(|id| self.chats.remove(id)) {
+            subtract(&mut self.totals, &chat);
+        }
+        Ok(())
+    }
+
+    fn update_for(&self, chat: &ChatProgress) -> TalkUpdateNeeded {
+        let has_only_grown = |known: &&ChatProgress| {
+            known.number == chat.number
+                && known.changes == chat.changes
+                && known.lines <= chat.lines
+        };
+        let known = self.chats.get(&chat.id).filter(has_only_grown);
+        TalkUpdateNeeded {
+            range: LineRange {
+                talk: chat.id,
+                after: known.map_or(0, |known| known.lines),
+                through: chat.lines,
+            },
+            branched_from: chat.branched_from.clone(),
+        }
+    }
+
+    /// What the totals are if these chats, and no others, have changed.
+    fn totals_with(&self, chats: &[ChatProgress]) -> ChatTotals {
+        let mut totals = self.totals;
+        for chat in chats {
+            if let Some(known) = self.chats.get(&chat.id) {
+                subtract(&mut totals, known);
+            }
+            totals.chats += 1;
+            totals.numbers += chat.number;
+            totals.lines += u64::from(chat.lines);
+            totals.changes += u64::from(chat.changes);
+        }
+        totals
+    }
+}
+
+fn subtract(totals: &mut ChatTotals, chat: &ChatProgress) {
+    totals.chats -= 1;
+    totals.numbers -= chat.number;
+    totals.lines -= u64::from(chat.lines);
+    totals.changes -= u64::from(chat.changes);
+}

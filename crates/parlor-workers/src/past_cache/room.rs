@@ -1,0 +1,55 @@
+//! Follows a room. Its index has every line, whoever heard it.
+
+use super::known_lines::{KnownLines, TalkUpdateNeeded};
+use parlor_model::ConversationId;
+use parlor_model::room::{Room, RoomMember};
+use parlor_ports::PortResult;
+use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::store::Store;
+use std::sync::Arc;
+
+impl KnownLines {
+    pub(super) fn has_revision(&self, revision: u32) -> bool {
+        self.room
+            .as_ref()
+            .is_some_and(|room| room.revision >= revision)
+    }
+
+    pub(super) async fn refresh_room(
+        &mut self,
+        store: &dyn Store,
+        id: ConversationId,
+    ) -> PortResult<()> {
+        let Some(room) = store.room(id).await? else {
+            *self = Self::default();
+            return Ok(());
+        };
+        let known = self
+            .room
+            .as_ref()
+            .filter(|known| has_only_grown(known, &room));
+        let update = TalkUpdateNeeded {
+            range: LineRange {
+                talk: id,
+                after: known.map_or(0, |known| known.state.lines),
+                through: room.state.lines,
+            },
+            branched_from: room.state.branched_from.clone(),
+        };
+        self.apply(store, TalkTablesKind::Rooms, vec![update])
+            .await?;
+        self.room = Some(Arc::new(room));
+        Ok(())
+    }
+}
+
+/// Earlier lines change by an edit, when somebody is admitted to them, and when an account is deleted or taken over.
+fn has_only_grown(before: &Room, now: &Room) -> bool {
+    let is_there = |member: &RoomMember| {
+        now.member(member.seat)
+            .is_some_and(|same| same.account == member.account)
+    };
+    before.state.changes == now.state.changes
+        && before.state.admissions == now.state.admissions
+        && before.members.iter().all(is_there)
+}

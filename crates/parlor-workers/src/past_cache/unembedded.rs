@@ -1,0 +1,36 @@
+//! Lines that this process has seen without embeddings.
+
+use parking_lot::Mutex;
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use std::collections::HashMap;
+
+/// What doesn't fit is asked for again when it is next missed.
+const TALKS_MAX: usize = 10_000;
+
+#[derive(Debug, Clone)]
+pub(crate) struct UnembeddedLines {
+    pub(crate) world: Slug,
+    pub(crate) kind: TalkTablesKind,
+    pub(crate) range: LineRange,
+}
+
+#[derive(Default)]
+pub(crate) struct EmbeddingQueue(Mutex<HashMap<ConversationId, UnembeddedLines>>);
+
+impl EmbeddingQueue {
+    pub(crate) fn add(&self, lines: UnembeddedLines) {
+        let mut talks = self.0.lock();
+        if let Some(known) = talks.get_mut(&lines.range.talk) {
+            known.kind = lines.kind;
+            known.range.after = known.range.after.min(lines.range.after);
+            known.range.through = known.range.through.max(lines.range.through);
+        } else if talks.len() < TALKS_MAX {
+            talks.insert(lines.range.talk, lines);
+        }
+    }
+
+    pub(crate) fn take(&self) -> Vec<UnembeddedLines> {
+        std::mem::take(&mut *self.0.lock()).into_values().collect()
+    }
+}
