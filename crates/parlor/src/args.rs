@@ -34,7 +34,7 @@ pub(crate) struct SettingsArgs {
     /// Cache: memory, or redis://..
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) cache: Option<String>,
-    /// Language model of worlds that name none: auto (a key in the environment decides), none (no
+    /// Language model for worlds that don't set one: auto (a key in the environment decides), none (no
     /// model at all), gemini:MODEL, openai:MODEL[@http://host/v1], anthropic:MODEL or ollama:MODEL
     #[arg(long, global = true, value_name = "MODEL")]
     pub(crate) llm: Option<String>,
@@ -45,7 +45,7 @@ pub(crate) struct SettingsArgs {
     /// Pause between lines: 0, 30ms, 1s, ..
     #[arg(long, global = true, value_name = "TIME")]
     pub(crate) pace: Option<String>,
-    /// Seed of the dice
+    /// Random seed: the same seed gives the same conversations
     #[arg(long, global = true, value_name = "NUMBER")]
     pub(crate) seed: Option<u64>,
     /// Port, or address and port, to listen on [default: 127.0.0.1:8000; a role that runs alone: its usual port, or any]
@@ -65,7 +65,7 @@ pub(crate) struct SettingsArgs {
     /// Where a gateway forwards people who chat with characters: HOST:PORT of a chat-ws
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub(crate) chat_addr: Option<String>,
-    /// Who may stop and start roles, replay and drop dead letters over HTTP [default: loopback]
+    /// Who may operate the server over HTTP: connect a model, pause worlds, stop roles, drop dead letters [default: loopback]
     #[arg(long, global = true, value_name = "WHO")]
     pub(crate) ops: Option<OpsSetting>,
     /// Log filter, by level or target (warn, info, parlor_bus=debug, ..)
@@ -79,9 +79,9 @@ pub(crate) struct SettingsArgs {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum LogFormat {
-    /// For people
+    /// Plain text
     Text,
-    /// One JSON object a line
+    /// One JSON object per line
     Json,
 }
 
@@ -99,17 +99,17 @@ pub(crate) enum OpsSetting {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum TranscriptFormat {
-    /// For people
+    /// Plain text
     Text,
-    /// One JSON object a line
+    /// One JSON object per line
     Jsonl,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ExportFormat {
-    /// One JSON object a line
+    /// One JSON object per line
     Jsonl,
-    /// A document
+    /// A Markdown document
     Markdown,
 }
 
@@ -126,7 +126,7 @@ pub(crate) struct UpArgs {
     /// World files, or names of bundled worlds
     #[arg(value_name = "WORLD", default_value = "friends")]
     pub(crate) worlds: Vec<String>,
-    /// Start each role as a process of its own (needs a shared bus and store)
+    /// Start each role as a separate process (needs a shared bus and store)
     #[arg(long)]
     pub(crate) split: bool,
     /// With --split: start N processes that each act for the whole cast, instead of one for each character.
@@ -142,7 +142,7 @@ pub(crate) struct UpArgs {
     /// Start another conversation whenever none is going on, as `start = "always"` in a world file does
     #[arg(long, conflicts_with = "no_start")]
     pub(crate) keep_going: bool,
-    /// In a world with bots: how many to start. Default: what the world says
+    /// In a world with bots: how many to start. Default: as in the world file
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     pub(crate) bots: Option<u32>,
     /// Print no lines, only the banner
@@ -229,7 +229,7 @@ pub(crate) enum RoleName {
     Directory,
     /// Sends what was left in the outbox
     Relay,
-    /// Keeps worlds going
+    /// Starts scheduled conversations and runs
     Jobs,
     /// The WebSocket endpoint for people who chat with characters
     ChatWs,
@@ -309,7 +309,7 @@ pub(crate) struct TimeLapseArgs {
     /// With --hours: how often a character who is free opens a conversation. Default: as the world's bots do, else 1
     #[arg(long, requires = "hours", value_name = "N", value_parser = number_up_to::<3_600>)]
     pub(crate) talks_per_hour: Option<f64>,
-    /// With --hours, in a world with bots: how many. Default: what the world says
+    /// With --hours, in a world with bots: how many. Default: as in the world file
     #[arg(long, requires = "hours", value_name = "N", value_parser = clap::value_parser!(u32).range(2..=1_000_000))]
     pub(crate) bots: Option<u32>,
     /// With --hours: print no lines, only the totals
@@ -334,7 +334,7 @@ pub(crate) struct ReplayArgs {
     /// Stop after this message: its id, or CONVERSATION:ORDER
     #[arg(long, value_name = "MESSAGE")]
     pub(crate) until: Option<String>,
-    /// Replay up to this message and let the characters speak anew from there (--seed, --llm)
+    /// Replay up to this message and generate new lines from there (--seed, --llm)
     #[arg(long, value_name = "MESSAGE", conflicts_with = "until")]
     pub(crate) fork: Option<String>,
     /// Replay the recording and continue where it broke off, in the same file
@@ -356,7 +356,7 @@ pub(crate) struct ServerArgs {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum DeadLetters {
-    /// Show them, oldest first
+    /// List dead letters, oldest first
     List {
         #[command(flatten)]
         which: DeadLetterArgs,
@@ -367,9 +367,9 @@ pub(crate) enum DeadLetters {
         #[arg(long, default_value_t = 100)]
         limit: usize,
     },
-    /// Send them to the inboxes they came from
+    /// Send dead letters back to the inboxes they came from
     Replay(DeadLetterSelection),
-    /// Throw them away
+    /// Delete dead letters
     Drop(DeadLetterSelection),
 }
 

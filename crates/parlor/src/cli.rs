@@ -23,12 +23,12 @@ pub(crate) struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Start a server with everything in it
+    /// Start a server with all roles and the web page
     #[command(
         after_help = "Examples:\n  parlor up\n  parlor up teahouse.toml --pace 0\n  parlor up --split --bus amqp://localhost --store postgres://localhost/parlor"
     )]
     Up(UpArgs),
-    /// Run one role as a process of its own (needs a shared bus and store)
+    /// Run one role as a separate process (needs a shared bus and store)
     #[command(
         after_help = "Examples:\n  parlor run gateway --bus amqp://localhost --store postgres://localhost/parlor\n  parlor run character --world friends --name Ross --bus .. --store ..\n  parlor run relay --bus .. --store .."
     )]
@@ -73,7 +73,7 @@ pub(crate) enum Command {
     New {
         /// Name of the world; the file is NAME.toml
         name: String,
-        /// One character whom people talk with, in place of two who talk to each other
+        /// Write a chat world with one character, instead of two who talk to each other
         #[arg(long)]
         chat: bool,
         /// Replace the file if it exists
@@ -100,7 +100,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor bonds --world friends\n  parlor bonds --world friends --every week --format graphml > friends.graphml"
     )]
     Bonds(commands::bonds::BondsArgs),
-    /// Print the settings in force and where each comes from
+    /// Print the effective settings and where each comes from
     Config {
         /// Print as JSON
         #[arg(long)]
@@ -156,7 +156,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor fault\n  parlor fault broker-away --for 20s\n  parlor fault lose --share 0.5\n  parlor fault off"
     )]
     Fault(commands::fault::FaultArgs),
-    /// Learn about queues: list the lessons, set one up afresh, check it
+    /// Learn about queues: list the lessons, start one, check your work
     #[command(
         after_help = "Examples:\n  parlor lesson\n  parlor lesson 2\n  parlor lesson check 2\n\nRabbitMQ, Kafka and PostgreSQL are those of --bus and --store, else the class's, else those of this machine."
     )]
@@ -206,13 +206,13 @@ pub(crate) enum Command {
     /// Show, import and export character cards
     #[command(subcommand)]
     Card(commands::card::CardCommand),
-    /// Export or import a world and all that belongs to it as one file
+    /// Export or import a world and its files as one archive
     #[command(subcommand)]
     World(commands::world::WorldCommand),
     /// Make dialects out of texts and chats, and try them
     #[command(subcommand)]
     Dialect(commands::dialect::DialectCommand),
-    /// Run an experiment with a simulated crowd: who follows whom, what is posted, what is done about it
+    /// Run an experiment with a simulated crowd, or interview its accounts
     #[command(subcommand)]
     Experiment(commands::experiment::ExperimentCommand),
     /// Print a completion script for a shell

@@ -61,7 +61,7 @@ pub(crate) enum AccountCommand {
         /// The account's username
         username: String,
     },
-    /// Delete an account and all that belongs to it, for good
+    /// Delete an account and all its data permanently
     Remove {
         /// The account's username
         username: String,
