@@ -3,7 +3,7 @@
 use std::path::Path;
 
 /// Each claim of the README, with `#` for its figure, and how its row in the table begins.
-const CLAIMS: [(&str, &str); 3] = [
+const CLAIMS: [(&str, &str); 2] = [
     (
         "stores # messages a second on the embedded default",
         "the Friends on the embedded default: messages/s",
@@ -11,10 +11,6 @@ const CLAIMS: [(&str, &str); 3] = [
     (
         "one process stores # with every line on the broker",
         "one process on RabbitMQ and PostgreSQL, every line on the broker: messages/s",
-    ),
-    (
-        "two workers store # if you let lines skip it",
-        "two workers with chains,",
     ),
 ];
 
