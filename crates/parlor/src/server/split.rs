@@ -46,11 +46,6 @@ pub(crate) fn usual_port(role: &str) -> u16 {
         .map_or(0, |(port, ..)| port)
 }
 
-/// Roles that run at a lower CPU priority, and by how much (as with `nice`), so that people see their own lines at
-/// once however much the characters have to answer.
-const LOW_PRIORITY: [&str; 2] = ["mind", "dispatcher"];
-const NICE: u8 = 10;
-
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
 const APART_MAX: usize = 32;
 
@@ -282,9 +277,6 @@ impl RoleSpawner {
             self.started = n.saturating_add(1);
             at
         });
-        if LOW_PRIORITY.contains(&plan.role) {
-            plan.args.push(format!("--nice={NICE}"));
-        }
         let id = random_id();
         plan.args.insert(0, "run".to_owned());
         plan.args.extend([
