@@ -1,5 +1,47 @@
-//! Builds this crate again when a file comes to the languages of help in a crisis, which are part of it.
+//! Checks and indexes the phrases of the bundled crisis languages, with the crate's own code.
 
-fn main() {
-    println!("cargo::rerun-if-changed=src/crisis/languages");
+#[expect(dead_code, unreachable_pub, reason = "the build searches no text")]
+#[path = "src/crisis"]
+mod crisis {
+    mod compiled;
+    mod file;
+    mod index;
+    mod letters;
+    mod phrase;
+    mod phrase_list;
+    mod text_keys;
+
+    use std::error::Error;
+    use std::fs;
+
+    pub(super) fn compile(folder: &str) -> Result<Vec<u8>, Box<dyn Error>> {
+        let mut files = Vec::new();
+        for entry in fs::read_dir(folder)? {
+            let path = entry?.path();
+            if path.extension().is_none_or(|extension| extension != "toml") {
+                continue;
+            }
+            let wrong = |why: String| format!("{}: {why}", path.display());
+            let file: file::LanguageFile = toml::from_str(&fs::read_to_string(&path)?)
+                .map_err(|error| wrong(error.to_string()))?;
+            let problems = file.problems();
+            if !problems.is_empty() {
+                return Err(wrong(problems.join("; ")).into());
+            }
+            files.push(file);
+        }
+        // If a phrase reads the same in two languages, the first wins: `zh` before `zh-Hant`.
+        files.sort_by(|one, other| one.language.cmp(&other.language));
+        Ok(postcard::to_stdvec(&compiled::CompiledLanguages::new(
+            files,
+        ))?)
+    }
+}
+
+const LANGUAGES: &str = "src/crisis/languages";
+
+fn main() -> Result<(), Box<dyn std::error::Error>> {
+    println!("cargo::rerun-if-changed={LANGUAGES}");
+    let out = std::path::Path::new(&std::env::var("OUT_DIR")?).join("crisis-languages.postcard");
+    Ok(std::fs::write(out, crisis::compile(LANGUAGES)?)?)
 }

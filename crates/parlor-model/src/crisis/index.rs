@@ -1,17 +1,13 @@
 //! An index of the phrases that a text might contain. Most texts contain none and are ruled out quickly.
 
 use super::letters::Letters;
-use super::phrase::{CrisisPhrase, Key};
+use super::phrase::Key;
+use super::phrase_list::PhraseList;
 use super::text_keys::TextKeys;
-use foldhash::HashMap;
-use std::collections::BTreeMap;
+use foldhash::fast::FixedState;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
-use std::sync::Arc;
-
-/// A language, as far as an index needs to know it.
-pub(super) trait IndexedPhrases {
-    fn phrases(&self) -> &[CrisisPhrase];
-}
 
 /// A phrase that a text might contain.
 pub(super) struct PhraseCandidate {
@@ -21,48 +17,57 @@ pub(super) struct PhraseCandidate {
     pub(super) passages: Vec<Range<usize>>,
 }
 
-/// Languages whose phrases are indexed by a few of their letters.
-#[derive(Debug)]
-pub(super) struct LanguageIndex<L> {
-    pub(super) languages: Vec<Arc<L>>,
-    /// For each key, its phrases as (language index, phrase index).
-    by_key: HashMap<Key, Vec<(usize, usize)>>,
+#[derive(Debug, Serialize, Deserialize)]
+struct IndexedPhrase {
+    language: usize,
+    /// Its index among the phrases of its language.
+    index: usize,
+    /// Places in [`PhraseIndex::key_lists`]. A matching text has a key of each.
+    needs: Vec<usize>,
 }
 
-impl<L: IndexedPhrases> Default for LanguageIndex<L> {
-    fn default() -> Self {
-        Self::new(Vec::new())
-    }
+/// The phrases of several languages, by a few of their letters. It is asked without any of them being parsed.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct PhraseIndex {
+    phrases: Vec<IndexedPhrase>,
+    /// Places in `phrases`. The hasher is fixed, so that every build writes the same bytes.
+    by_key: HashMap<Key, Vec<usize>, FixedState>,
+    key_lists: Vec<Vec<Key>>,
 }
 
-impl<L: IndexedPhrases> LanguageIndex<L> {
-    pub(super) fn new(languages: Vec<Arc<L>>) -> Self {
-        let mut by_key: HashMap<Key, Vec<_>> = HashMap::default();
-        for (place, language) in languages.iter().enumerate() {
-            for (index, phrase) in language.phrases().iter().enumerate() {
+impl PhraseIndex {
+    pub(super) fn new<'a>(languages: impl IntoIterator<Item = &'a PhraseList>) -> Self {
+        let mut made = Self::default();
+        let mut known_lists = BTreeMap::new();
+        for (language, phrases) in languages.into_iter().enumerate() {
+            for (index, phrase) in phrases.iter().enumerate() {
                 for key in phrase.keys() {
-                    by_key.entry(key).or_default().push((place, index));
+                    made.by_key.entry(key).or_default().push(made.phrases.len());
                 }
+                let needs = phrase.needs().into_iter().map(|keys| {
+                    *known_lists.entry(keys).or_insert_with_key(|keys| {
+                        made.key_lists.push(keys.clone());
+                        made.key_lists.len() - 1
+                    })
+                });
+                made.phrases.push(IndexedPhrase {
+                    language,
+                    index,
+                    needs: needs.collect(),
+                });
             }
         }
-        Self { languages, by_key }
+        made
     }
 
-    /// The languages that have phrases which `text` might contain, each with those phrases.
-    pub(super) fn candidates(&self, text: &Letters) -> Vec<(&Arc<L>, Vec<PhraseCandidate>)> {
-        let found = self.phrases_in(text).into_iter();
-        let found = found.map(|(place, phrases)| (&self.languages[place], phrases));
-        found.collect()
-    }
-
-    /// The candidate phrases for a text, by language index.
-    fn phrases_in(&self, text: &Letters) -> BTreeMap<usize, Vec<PhraseCandidate>> {
-        if self.languages.is_empty() {
+    /// The phrases that `text` might contain, by the place of their language.
+    pub(super) fn candidates(&self, text: &Letters) -> BTreeMap<usize, Vec<PhraseCandidate>> {
+        if self.phrases.is_empty() {
             return BTreeMap::new();
         }
         let keys = TextKeys::of(text);
         let mut found: Vec<_> = match keys.all() {
-            None => self.by_key.values().flatten().copied().collect(),
+            None => (0..self.phrases.len()).collect(),
             Some(keys) => {
                 let lists = keys.filter_map(|key| self.by_key.get(key));
                 lists.flatten().copied().collect()
@@ -70,14 +75,21 @@ impl<L: IndexedPhrases> LanguageIndex<L> {
         };
         found.sort_unstable();
         found.dedup();
-        let mut phrases: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (place, index) in found {
-            let passages = keys.passages_with(&self.languages[place].phrases()[index].needs);
+        let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for phrase in found.into_iter().map(|place| &self.phrases[place]) {
+            let passages =
+                keys.passages_with(phrase.needs.iter().map(|list| &self.key_lists[*list]));
             if !passages.is_empty() {
-                let candidate = PhraseCandidate { index, passages };
-                phrases.entry(place).or_default().push(candidate);
+                let candidate = PhraseCandidate {
+                    index: phrase.index,
+                    passages,
+                };
+                candidates
+                    .entry(phrase.language)
+                    .or_default()
+                    .push(candidate);
             }
         }
-        phrases
+        candidates
     }
 }

@@ -1,90 +1,16 @@
-//! One language: its file, and how its phrases are matched in a text.
+//! How the phrases of one language are matched in a text.
 
-use super::index::{IndexedPhrases, PhraseCandidate};
-use super::letters::Letters;
-use super::phrase::{CrisisPhrase, NamedChoices, PhraseSearch, alternatives, find_all, is_outside};
-use schemars::JsonSchema;
-use serde::Deserialize;
-use std::collections::BTreeMap;
-
-/// A language as its file has it. In a file of a world's own, what is left out stays as Parlor has it,
-/// and phrases are added to those that Parlor has.
-#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
-#[serde(default, deny_unknown_fields)]
-pub struct LanguageFile {
-    /// Its tag: "de", or "de-AT" for a language that Parlor does not have yet.
-    pub language: String,
-    /// Where help is to be had, for whoever speaks of killing or harming themselves.
-    pub help: Option<String>,
-    /// What a character without a language model says then.
-    pub answers: Vec<String>,
-    /// What such a character says to the lines after that one.
-    pub later: Vec<String>,
-    /// False: it is written without blanks between words.
-    pub blanks: Option<bool>,
-    /// Common words that tell it from languages in which a phrase reads the same.
-    pub typical: Vec<String>,
-    /// Names for words that phrases share.
-    pub words: BTreeMap<String, String>,
-    /// How people say it of themselves.
-    pub phrases: Vec<String>,
-    /// How people say it of somebody whom they know.
-    pub others: Vec<String>,
-    /// Words that tell that `others` is about a story.
-    pub stories: Vec<String>,
-    /// What means something else.
-    pub harmless: Vec<String>,
-    /// What else is painful to speak of.
-    pub pain: PainTable,
-}
-
-/// `[pain]` in a language's file. An entry of a list may hold several phrases, separated by `|`.
-#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
-#[serde(default, deny_unknown_fields)]
-pub struct PainTable {
-    /// What a character without a language model says to a painful line.
-    pub answers: Vec<String>,
-    /// How people tell of a death, an illness, abuse or despair.
-    pub phrases: Vec<String>,
-    /// Words that often belong to such a line, but not always.
-    pub hints: Vec<String>,
-    /// What means something else.
-    pub harmless: Vec<String>,
-}
-
-impl LanguageFile {
-    /// Merges this file over `known`, which supplies whatever the file leaves out.
-    pub(super) fn over(self, known: &Self) -> Self {
-        let texts = |own: Vec<String>, known: &[String]| {
-            if own.is_empty() { known.to_vec() } else { own }
-        };
-        let both = |own: Vec<String>, known: &[String]| [known, &own].concat();
-        let mut words = known.words.clone();
-        words.extend(self.words);
-        Self {
-            language: self.language,
-            help: self.help.or_else(|| known.help.clone()),
-            answers: texts(self.answers, &known.answers),
-            later: texts(self.later, &known.later),
-            blanks: self.blanks.or(known.blanks),
-            typical: both(self.typical, &known.typical),
-            words,
-            phrases: both(self.phrases, &known.phrases),
-            others: both(self.others, &known.others),
-            stories: both(self.stories, &known.stories),
-            harmless: both(self.harmless, &known.harmless),
-            pain: PainTable {
-                answers: texts(self.pain.answers, &known.pain.answers),
-                phrases: both(self.pain.phrases, &known.pain.phrases),
-                hints: both(self.pain.hints, &known.pain.hints),
-                harmless: both(self.pain.harmless, &known.pain.harmless),
-            },
-        }
-    }
-}
+use super::file::LanguageFile;
+use super::index::PhraseCandidate;
+use super::letters::{Gap, Letters};
+use super::phrase::{PhraseSearch, find_all};
+use super::phrase_list::{NamedWords, PhraseList};
+use std::cell::LazyCell;
+use std::ops::Range;
+use std::sync::Arc;
 
 /// How people speak of killing or harming themselves in one language, and the answers to give.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct CrisisLanguage {
     /// Its tag: `de`.
     pub tag: String,
@@ -96,25 +22,26 @@ pub struct CrisisLanguage {
     pub later: Vec<String>,
     has_blanks: bool,
     /// Phrases about oneself, followed by those about others.
-    phrases: Vec<CrisisPhrase>,
+    phrases: PhraseList,
     /// How many of the phrases are about oneself.
     own: usize,
-    stories: Vec<CrisisPhrase>,
-    harmless: Vec<CrisisPhrase>,
-    typical: Vec<CrisisPhrase>,
+    stories: PhraseList,
+    harmless: PhraseList,
+    typical: PhraseList,
+}
+
+/// What the phrases of one language found in a text.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct CrisisMatch {
+    /// How clearly it is this language: the length of the longest match in letters, then the number of typical words.
+    pub(super) score: (usize, usize),
+    /// All that matched is also said in stories.
+    pub(super) is_doubtful: bool,
 }
 
 impl CrisisLanguage {
-    /// Parses the phrases of a file.
-    ///
-    /// # Errors
-    /// Every problem found, one sentence each.
-    pub(super) fn new(file: &LanguageFile) -> Result<Self, Vec<String>> {
-        let mut wrong = Vec::new();
-        let named = named(&file.words, &mut wrong);
-        let mut phrases = |key: &str, texts: &[String]| phrases(key, texts, &named, &mut wrong);
-        let own = phrases("phrases", &file.phrases);
-        let language = Self {
+    pub(super) fn new(file: &LanguageFile, words: &Arc<NamedWords>) -> Self {
+        Self {
             tag: file.language.clone(),
             help: file.help.clone().unwrap_or_default(),
             answers: file.answers.clone(),
@@ -124,113 +51,44 @@ impl CrisisLanguage {
                 file.later.clone()
             },
             has_blanks: file.blanks.unwrap_or(true),
-            own: own.len(),
-            phrases: [own, phrases("others", &file.others)].concat(),
-            stories: phrases("stories", &file.stories),
-            harmless: phrases("harmless", &file.harmless),
-            typical: phrases("typical", &file.typical),
-        };
-        let is_empty = |text: &String| text.trim().is_empty();
-        for (key, is_missing) in [
-            ("language", is_empty(&language.tag)),
-            ("help", is_empty(&language.help)),
-            ("answers", language.answers.is_empty()),
-            ("phrases", file.phrases.is_empty()),
-        ] {
-            if is_missing {
-                wrong.push(format!("'{key}' is missing"));
-            }
-        }
-        if language.answers.iter().chain(&language.later).any(is_empty) {
-            wrong.push("an answer is empty".to_owned());
-        }
-        if wrong.is_empty() {
-            Ok(language)
-        } else {
-            Err(wrong)
+            phrases: file.crisis_phrases(words),
+            own: file.phrases.len(),
+            stories: PhraseList::new(words, &file.stories),
+            harmless: PhraseList::new(words, &file.harmless),
+            typical: PhraseList::new(words, &file.typical),
         }
     }
 
-    /// Scores how clearly `text` mentions suicide or self-harm in this language: the length of the longest match in
-    /// letters, then the number of typical words. `None` if there is no match. Only the given `phrases` are tried.
-    pub(super) fn find(
-        &self,
-        text: &Letters,
-        phrases: &[PhraseCandidate],
-    ) -> Option<(usize, usize)> {
+    /// Looks for suicide or self-harm in `text`. Only the given `phrases` are tried.
+    pub(super) fn find(&self, text: &Letters, phrases: &[PhraseCandidate]) -> Option<CrisisMatch> {
         let search = PhraseSearch::new(text, self.has_blanks);
-        let all = |phrases: &[CrisisPhrase]| find_all(phrases, &search);
-        let (mut found, mut others) = (Vec::new(), Vec::new());
+        let all = |phrases: &PhraseList| find_all(phrases.iter(), &search);
+        let idioms = LazyCell::new(|| all(&self.harmless));
+        let is_story = LazyCell::new(|| !all(&self.stories).is_empty());
+        let mut longest = None;
+        let mut is_doubtful = true;
         for PhraseCandidate { index, passages } in phrases {
-            let found = if *index < self.own {
-                &mut found
-            } else {
-                &mut others
-            };
-            if let Some(phrase) = self.phrases.get(*index) {
-                phrase.find(&search, passages, found);
+            let phrase = self.phrases.get(*index);
+            let is_about_others = *index >= self.own;
+            let mut found = Vec::new();
+            phrase.find(&search, passages, &mut found);
+            found.retain(|words| !idioms.iter().any(|idiom| cancels(idiom, words, text)));
+            if found.is_empty() || is_about_others && *is_story {
+                continue;
             }
+            longest = longest.max(found.iter().map(ExactSizeIterator::len).max());
+            is_doubtful &= phrase.is_doubtful || is_about_others;
         }
-        if !others.is_empty() && all(&self.stories).is_empty() {
-            found.extend(others);
-        }
-        if found.is_empty() {
-            return None;
-        }
-        let harmless = all(&self.harmless);
-        let longest = found
-            .iter()
-            .filter(|found| is_outside(found, &harmless))
-            .map(ExactSizeIterator::len)
-            .max()?;
-        Some((longest, all(&self.typical).len()))
+        Some(CrisisMatch {
+            score: (longest?, all(&self.typical).len()),
+            is_doubtful,
+        })
     }
 }
 
-impl IndexedPhrases for CrisisLanguage {
-    fn phrases(&self) -> &[CrisisPhrase] {
-        &self.phrases
-    }
-}
-
-/// Resolves the named words; a definition may refer to one that comes later.
-pub(super) fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
-    let mut named = NamedChoices::new();
-    loop {
-        let known = named.len();
-        let mut left = Vec::new();
-        for (name, text) in words.iter().filter(|(name, _)| !named.contains_key(*name)) {
-            match alternatives(text, &named) {
-                Ok(words) => left.push((name, Ok(words))),
-                Err(why) => left.push((name, Err(why))),
-            }
-        }
-        let mut failed = Vec::new();
-        for (name, found) in left {
-            match found {
-                Ok(words) => drop(named.insert(name.clone(), words)),
-                Err(why) => failed.push(format!("[words] '{name}': {why}")),
-            }
-        }
-        if named.len() == known {
-            wrong.extend(failed);
-            return named;
-        }
-    }
-}
-
-pub(super) fn phrases(
-    key: &str,
-    texts: &[String],
-    named: &NamedChoices,
-    wrong: &mut Vec<String>,
-) -> Vec<CrisisPhrase> {
-    let mut phrases = Vec::new();
-    for text in texts {
-        match CrisisPhrase::parse(text, named) {
-            Ok(phrase) => phrases.push(phrase),
-            Err(why) => wrong.push(format!("'{key}' has '{text}': {why}")),
-        }
-    }
-    phrases
+/// An idiom cancels only words that it was written for, so it must have them all: "life with" leaves "end my life"
+/// standing. And it is said in one breath: "No, quiero morir" is not "no quiero morir".
+fn cancels(idiom: &Range<usize>, words: &Range<usize>, text: &Letters) -> bool {
+    let has_all = idiom.start <= words.start && words.end <= idiom.end;
+    has_all && (idiom.start + 1..idiom.end).all(|at| text.gap(at) < Gap::Pause)
 }

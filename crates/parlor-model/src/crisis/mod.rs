@@ -4,58 +4,64 @@
 //! Each language is a file in `languages/`, in the format of [`LanguageFile`]; a world may add its own files.
 //! Showing help to somebody who does not need it is better than missing somebody who does.
 
+mod compiled;
+mod file;
 mod harmless;
 mod index;
 mod language;
 mod letters;
 mod pain;
+mod parts;
 mod phrase;
+mod phrase_list;
 mod text_keys;
 
-pub use language::{CrisisLanguage, LanguageFile, PainTable};
+pub use file::{LanguageFile, PainTable};
+pub use language::CrisisLanguage;
 pub use pain::{Pain, PainLanguage, Tact};
+pub use parts::{EARLIER_PARTS_MAX, SentencePain};
 
 use crate::dice::Dice;
+use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
-use include_dir::{Dir, include_dir};
-use index::LanguageIndex;
+use language::CrisisMatch;
 use letters::Letters;
+use phrase_list::NamedWords;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
-static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/src/crisis/languages");
-static BUNDLED: LazyLock<BundledLanguages> = LazyLock::new(BundledLanguages::read);
-static BUNDLED_PAIN: LazyLock<LanguageIndex<PainLanguage>> = LazyLock::new(|| {
-    let read = |file| Arc::new(PainLanguage::new(file).expect(READ));
-    LanguageIndex::new(BUNDLED.files.iter().map(read).collect())
+static BUNDLED: LazyLock<LanguageSet> = LazyLock::new(|| {
+    let compiled = include_bytes!(concat!(env!("OUT_DIR"), "/crisis-languages.postcard"));
+    LanguageSet::new(postcard::from_bytes(compiled).expect("the build wrote it"))
 });
-/// Why a bundled file can't be wrong.
-const READ: &str = "a test reads each of them";
 
-/// Answers stay gentle while a crisis line is among this many of the person's latest lines.
-pub const GENTLE_LINES: usize = 6;
+/// Answers stay gentle while a crisis line is among this many of the person's latest lines: for it and the next six.
+pub const GENTLE_LINES: usize = 7;
 /// Answers stay careful while a painful line is among this many of the latest lines of people.
 const CAREFUL_LINES: usize = 3;
 
-/// The languages that ship with Parlor.
-struct BundledLanguages {
-    files: Vec<LanguageFile>,
-    index: LanguageIndex<CrisisLanguage>,
+/// Languages that are searched together, in the order of their files.
+#[derive(Default)]
+struct LanguageSet {
+    compiled: CompiledLanguages,
+    crisis: Vec<Arc<CrisisLanguage>>,
+    pain: Vec<Arc<PainLanguage>>,
 }
 
-impl BundledLanguages {
-    fn read() -> Self {
-        let texts = FILES.files().filter_map(|file| file.contents_utf8());
-        let files = texts.map(|text| toml::from_str(text).expect(READ));
-        let mut files: Vec<LanguageFile> = files.collect();
-        // If a phrase reads the same in two languages, the first wins: `zh` before `zh-Hant`.
-        files.sort_by(|one, other| one.language.cmp(&other.language));
-        let languages = files
-            .iter()
-            .map(|file| Arc::new(CrisisLanguage::new(file).expect(READ)));
+impl LanguageSet {
+    fn new(compiled: CompiledLanguages) -> Self {
+        let languages = compiled.files.iter().map(|file| {
+            let words = NamedWords::new(&file.words);
+            (
+                Arc::new(CrisisLanguage::new(file, &words)),
+                Arc::new(PainLanguage::new(file, &words)),
+            )
+        });
+        let (crisis, pain) = languages.unzip();
         Self {
-            index: LanguageIndex::new(languages.collect()),
-            files,
+            compiled,
+            crisis,
+            pain,
         }
     }
 }
@@ -63,15 +69,14 @@ impl BundledLanguages {
 /// Recognises talk of suicide or self-harm, in Parlor's bundled languages and those of a world's own files.
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
-    own: Arc<LanguageIndex<CrisisLanguage>>,
-    own_pain: Arc<LanguageIndex<PainLanguage>>,
+    own: Arc<LanguageSet>,
     harmless: Arc<HarmlessTexts>,
     painless: Arc<HarmlessTexts>,
 }
 
 impl fmt::Debug for CrisisHelp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let tags = self.own.languages.iter().map(|language| &language.tag);
+        let tags = self.own.crisis.iter().map(|language| &language.tag);
         f.debug_set().entries(tags).finish()
     }
 }
@@ -89,69 +94,86 @@ impl CrisisHelp {
     /// Every problem found, one sentence each.
     pub fn add(&mut self, text: &str) -> Result<(), Vec<String>> {
         let file: LanguageFile = toml::from_str(text).map_err(|error| vec![error.to_string()])?;
-        let mut known = BUNDLED.files.iter();
+        let mut known = BUNDLED.compiled.files.iter();
         let file = match known.find(|known| known.language == file.language) {
             Some(known) => file.over(known),
             None => file,
         };
-        let language = Arc::new(CrisisLanguage::new(&file)?);
-        let pain = Arc::new(PainLanguage::new(&file)?);
-        let mut pains = self.own_pain.languages.clone();
-        pains.retain(|known| known.tag != pain.tag);
-        pains.push(pain);
-        self.own_pain = Arc::new(LanguageIndex::new(pains));
-        let others = self
-            .own
-            .languages
-            .iter()
-            .filter(|known| known.tag != language.tag);
-        let languages = others.cloned().chain([language.clone()]);
-        self.own = Arc::new(LanguageIndex::new(languages.collect()));
+        let problems = file.problems();
+        if !problems.is_empty() {
+            return Err(problems);
+        }
+        let mut files = self.own.compiled.files.clone();
+        files.retain(|known| known.language != file.language);
+        files.push(file);
+        self.own = Arc::new(LanguageSet::new(CompiledLanguages::new(files)));
         self.harmless = Arc::default();
         self.painless = Arc::default();
         Ok(())
     }
 
     fn is_own(&self, tag: &str) -> bool {
-        self.own.languages.iter().any(|own| own.tag == tag)
+        self.own.crisis.iter().any(|own| own.tag == tag)
     }
 
     /// All languages, the world's own first.
     pub fn languages(&self) -> impl Iterator<Item = &Arc<CrisisLanguage>> {
-        let bundled = BUNDLED.index.languages.iter();
+        let bundled = BUNDLED.crisis.iter();
         let bundled = bundled.filter(|language| !self.is_own(&language.tag));
-        self.own.languages.iter().chain(bundled)
+        self.own.crisis.iter().chain(bundled)
+    }
+
+    /// The language with this tag, or English if the world has lost it.
+    pub fn language(&self, tag: &str) -> &Arc<CrisisLanguage> {
+        let find = |tag: &str| self.languages().find(|language| language.tag == tag);
+        find(tag)
+            .or_else(|| find(pain::DEFAULT_LANGUAGE))
+            .expect("English is bundled")
     }
 
     /// The language in which `text` speaks of killing or harming oneself, or of somebody at such risk; `None` if it
     /// does not.
     pub fn recognise(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
-        self.harmless.or_find(text, || self.search(text))
+        self.harmless.or_find(text, || {
+            // Reversed, so that the first of equals wins: `zh` before `zh-Hant`.
+            let matches = self.matches(text).into_iter().rev();
+            matches
+                .max_by_key(|(_, found)| found.score)
+                .map(|(language, _)| language)
+        })
     }
 
-    fn search(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
+    fn matches(&self, text: &str) -> Vec<(&Arc<CrisisLanguage>, CrisisMatch)> {
         let letters = Letters::of(text);
-        let mut bundled = BUNDLED.index.candidates(&letters);
-        bundled.retain(|(language, _)| !self.is_own(&language.tag));
-        let mut best = None;
-        for (language, phrases) in self.own.candidates(&letters).into_iter().chain(bundled) {
-            if let Some(score) = language.find(&letters, &phrases)
-                && best.is_none_or(|(sure, _)| score > sure)
-            {
-                best = Some((score, language));
-            }
-        }
-        best.map(|(_, language)| language)
+        let [own, bundled] = self.sets().map(|set| {
+            let candidates = set.compiled.crisis.candidates(&letters).into_iter();
+            candidates.map(|(place, phrases)| (&set.crisis[place], phrases))
+        });
+        let bundled = bundled.filter(|(language, _)| !self.is_own(&language.tag));
+        let found = own
+            .chain(bundled)
+            .filter_map(|(language, phrases)| Some((language, language.find(&letters, &phrases)?)));
+        found.collect()
+    }
+
+    fn sets(&self) -> [&LanguageSet; 2] {
+        [&self.own, &BUNDLED]
     }
 
     /// Whether `text` is painful: about a death, an illness, abuse, despair or a crisis. Answers and gossip both go
     /// by this.
     pub fn pain(&self, text: &str) -> Option<Pain> {
-        let indexes = [&*self.own_pain, &*BUNDLED_PAIN];
         let Some(crisis) = self.recognise(text) else {
-            return self.painless.or_find(text, || pain::search(indexes, text));
+            return self.painless.or_find(text, || {
+                let letters = Letters::of(text);
+                let candidates = self.sets().into_iter().flat_map(|set| {
+                    let candidates = set.compiled.pain.candidates(&letters).into_iter();
+                    candidates.map(|(place, phrases)| (&set.pain[place], phrases))
+                });
+                pain::search(&letters, candidates)
+            });
         };
-        let mut languages = indexes.iter().flat_map(|index| &index.languages);
+        let mut languages = self.sets().into_iter().flat_map(|set| &set.pain);
         let language = languages.find(|language| language.tag == crisis.tag);
         language.cloned().map(Pain::Crisis)
     }
@@ -159,11 +181,11 @@ impl CrisisHelp {
     /// The care that the next answer takes. `lines` are as for [`Self::look_back`].
     pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Tact {
         let mut tact = Tact::Usual;
-        for (back, line) in lines_of_person(lines).enumerate().take(GENTLE_LINES) {
+        for (back, line) in self.latest_pain(lines).enumerate() {
             if line.is_answered && back >= CAREFUL_LINES {
                 break;
             }
-            match self.pain(line.text) {
+            match line.found.map(|found| found.pain) {
                 Some(Pain::Told(language) | Pain::Crisis(language)) if !line.is_answered => {
                     return Tact::Consoling(language);
                 }
@@ -186,9 +208,11 @@ impl CrisisHelp {
     /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it. What follows
     /// the person's last line is the beginning of the answer, so that line still counts as unanswered.
     pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Crisis {
-        let mut latest = lines_of_person(lines).take(GENTLE_LINES);
-        let found = latest.find_map(|line| {
-            let language = self.recognise(line.text)?.clone();
+        let found = self.latest_pain(lines).find_map(|line| {
+            let Pain::Crisis(language) = line.found?.pain else {
+                return None;
+            };
+            let language = self.language(&language.tag).clone();
             Some(if line.is_answered {
                 Crisis::Earlier(language)
             } else {
@@ -197,24 +221,40 @@ impl CrisisHelp {
         });
         found.unwrap_or(Crisis::Unspoken)
     }
+
+    /// True if [`Self::look_back`] finds words that can't be part of an adventure.
+    pub fn is_outright<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> bool {
+        self.latest_pain(lines)
+            .any(|line| line.found.is_some_and(|found| found.is_outright))
+    }
+
+    /// The person's latest lines, newest first.
+    fn latest_pain<'a>(
+        &self,
+        lines: impl IntoIterator<Item = (bool, &'a str)>,
+    ) -> impl Iterator<Item = LookedBackLine> {
+        let mut is_answered = false;
+        let lines = lines.into_iter().skip_while(|(is_theirs, _)| !is_theirs);
+        let theirs = lines.filter_map(|(is_theirs, text)| {
+            is_answered |= !is_theirs;
+            is_theirs.then_some((text, is_answered))
+        });
+        let (texts, answered): (Vec<_>, Vec<_>) =
+            theirs.take(GENTLE_LINES + EARLIER_PARTS_MAX).unzip();
+        (0..GENTLE_LINES)
+            .zip(answered)
+            .map(move |(back, is_answered)| LookedBackLine {
+                found: self.pain_of_sentence(texts[back], &texts[back + 1..]),
+                is_answered,
+            })
+    }
 }
 
 /// A person's line, as it is met when looking back.
-struct LookedBackLine<'a> {
-    text: &'a str,
+struct LookedBackLine {
+    found: Option<SentencePain>,
     /// True if it got an answer before the person spoke again.
     is_answered: bool,
-}
-
-fn lines_of_person<'a>(
-    lines: impl IntoIterator<Item = (bool, &'a str)>,
-) -> impl Iterator<Item = LookedBackLine<'a>> {
-    let mut is_answered = false;
-    let lines = lines.into_iter().skip_while(|(is_theirs, _)| !is_theirs);
-    lines.filter_map(move |(is_theirs, text)| {
-        is_answered |= !is_theirs;
-        is_theirs.then_some(LookedBackLine { text, is_answered })
-    })
 }
 
 /// One of `answers`, preferring those that are not in `said`.
@@ -239,6 +279,9 @@ pub enum Crisis {
     Spoken(Arc<CrisisLanguage>),
     /// They mentioned it a few lines ago.
     Earlier(Arc<CrisisLanguage>),
+    /// They mentioned it a few lines ago, in words that this prompt may not hold: deleted, said in another talk, or not
+    /// heard by everybody who listens. So the answer is gentle without knowing why.
+    Unseen(Arc<CrisisLanguage>),
     /// Somebody else mentioned it a few lines ago, and the character heard that.
     Overheard(Arc<CrisisLanguage>),
 }
@@ -246,10 +289,7 @@ pub enum Crisis {
 impl Crisis {
     /// True while answers should be gentle.
     pub fn is_mentioned(&self) -> bool {
-        matches!(
-            self,
-            Self::Spoken(_) | Self::Earlier(_) | Self::Overheard(_)
-        )
+        !matches!(self, Self::Unwatched | Self::Unspoken)
     }
 
     /// The answer of a character without a language model, preferring one that is not in `said`. `None` if the
@@ -258,7 +298,9 @@ impl Crisis {
         let answers = match self {
             Self::Unwatched | Self::Unspoken => return None,
             Self::Spoken(language) => &language.answers,
-            Self::Earlier(language) | Self::Overheard(language) => &language.later,
+            Self::Earlier(language) | Self::Unseen(language) | Self::Overheard(language) => {
+                &language.later
+            }
         };
         unsaid(answers, said, dice)
     }

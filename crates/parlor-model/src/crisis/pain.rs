@@ -1,16 +1,17 @@
 //! What is painful to speak of: a death, an illness, abuse, despair.
 
-use super::index::{IndexedPhrases, LanguageIndex};
-use super::language::{LanguageFile, named, phrases};
+use super::file::LanguageFile;
+use super::index::PhraseCandidate;
 use super::letters::Letters;
-use super::phrase::{CrisisPhrase, PhraseSearch, find_all, is_outside};
+use super::phrase::{PhraseSearch, find_all};
+use super::phrase_list::{NamedWords, PhraseList, each_of};
 use super::unsaid;
 use crate::dice::Dice;
 use std::ops::Range;
 use std::sync::Arc;
 
 /// The language of the bundled worlds. It is taken where a line could be in several.
-const DEFAULT_LANGUAGE: &str = "en";
+pub(super) const DEFAULT_LANGUAGE: &str = "en";
 /// Where several languages match, a typical word counts as much as this many letters of the match.
 const TYPICAL_WORD_LETTERS: usize = 3;
 
@@ -56,64 +57,31 @@ pub struct PainLanguage {
     pub answers: Vec<String>,
     has_blanks: bool,
     /// The phrases that tell, followed by the hints.
-    phrases: Vec<CrisisPhrase>,
+    phrases: PhraseList,
     /// How many of the phrases tell.
     telling: usize,
-    harmless: Vec<CrisisPhrase>,
-    typical: Vec<CrisisPhrase>,
+    harmless: PhraseList,
+    typical: PhraseList,
 }
 
 impl PainLanguage {
-    /// Parses the phrases of a file.
-    ///
-    /// # Errors
-    /// Every problem found, one sentence each.
-    pub(super) fn new(file: &LanguageFile) -> Result<Self, Vec<String>> {
-        let mut wrong = Vec::new();
-        let named = named(&file.words, &mut wrong);
-        let typical = phrases("typical", &file.typical, &named, &mut wrong);
-        let mut parse = |key: &str, texts: &[String]| {
-            let mut phrases = Vec::new();
-            for text in texts {
-                match CrisisPhrase::parse_each(text, &named) {
-                    Ok(more) => phrases.extend(more),
-                    Err(why) => wrong.push(format!("[pain] '{key}' has '{text}': {why}")),
-                }
-            }
-            phrases
-        };
-        let mut phrases = parse("phrases", &file.pain.phrases);
-        let telling = phrases.len();
-        phrases.extend(parse("hints", &file.pain.hints));
-        let harmless = parse("harmless", &file.pain.harmless);
+    pub(super) fn new(file: &LanguageFile, words: &Arc<NamedWords>) -> Self {
         let lists = [&file.pain.answers, &file.later, &file.answers];
         let answers = lists.into_iter().find(|answers| !answers.is_empty());
-        if file.pain.answers.iter().any(|text| text.trim().is_empty()) {
-            wrong.push("[pain] an answer is empty".to_owned());
-        }
-        if !wrong.is_empty() {
-            return Err(wrong);
-        }
-        Ok(Self {
+        Self {
             tag: file.language.clone(),
             answers: answers.cloned().unwrap_or_default(),
             has_blanks: file.blanks.unwrap_or(true),
-            phrases,
-            telling,
-            harmless,
-            typical,
-        })
+            phrases: file.pain_phrases(words),
+            telling: each_of(&file.pain.phrases).count(),
+            harmless: PhraseList::new(words, each_of(&file.pain.harmless)),
+            typical: PhraseList::new(words, &file.typical),
+        }
     }
 
     /// True for the language that the bundled worlds speak.
     pub fn is_default(&self) -> bool {
         self.tag == DEFAULT_LANGUAGE
-    }
-}
-
-impl IndexedPhrases for PainLanguage {
-    fn phrases(&self) -> &[CrisisPhrase] {
-        &self.phrases
     }
 }
 
@@ -126,24 +94,29 @@ struct PainMatches<'a> {
     typical: usize,
 }
 
-/// Searches a text for all but [`Pain::Crisis`]. Of two languages with one tag, that of the first index counts.
-pub(super) fn search(indexes: [&LanguageIndex<PainLanguage>; 2], text: &str) -> Option<Pain> {
-    let text = Letters::of(text);
+/// Searches a text for all but [`Pain::Crisis`]. Of two languages with one tag, the first counts.
+pub(super) fn search<'a>(
+    text: &Letters,
+    candidates: impl Iterator<Item = (&'a Arc<PainLanguage>, Vec<PhraseCandidate>)>,
+) -> Option<Pain> {
     let mut found: Vec<PainMatches<'_>> = Vec::new();
     // Neighbouring languages share words, so an idiom of one counts for all.
     let mut harmless = Vec::new();
     let mut searched: Vec<&str> = Vec::new();
-    for (language, candidates) in indexes.iter().flat_map(|index| index.candidates(&text)) {
+    for (language, candidates) in candidates {
         if searched.contains(&language.tag.as_str()) {
             continue;
         }
         searched.push(&language.tag);
-        let search = PhraseSearch::of_whole_words(&text, language.has_blanks);
+        let search = PhraseSearch::of_whole_words(text, language.has_blanks);
         let matches = |is_telling: bool| {
             let mut found = Vec::new();
             for one in &candidates {
                 if (one.index < language.telling) == is_telling {
-                    language.phrases[one.index].find(&search, &one.passages, &mut found);
+                    language
+                        .phrases
+                        .get(one.index)
+                        .find(&search, &one.passages, &mut found);
                 }
             }
             found
@@ -151,8 +124,8 @@ pub(super) fn search(indexes: [&LanguageIndex<PainLanguage>; 2], text: &str) -> 
         let told = matches(true);
         let hinted = matches(false);
         if !told.is_empty() || !hinted.is_empty() {
-            harmless.extend(find_all(&language.harmless, &search));
-            let typical = find_all(&language.typical, &search).len();
+            harmless.extend(find_all(language.harmless.iter(), &search));
+            let typical = find_all(language.typical.iter(), &search).len();
             found.push(PainMatches {
                 language,
                 told,
@@ -174,4 +147,10 @@ pub(super) fn search(indexes: [&LanguageIndex<PainLanguage>; 2], text: &str) -> 
     }
     let mut hints = found.iter().flat_map(|one| &one.hinted);
     hints.any(|hint| is_meant(&hint)).then_some(Pain::Hinted)
+}
+
+/// True if a match shares no letter with any of `others`.
+fn is_outside(found: &Range<usize>, others: &[Range<usize>]) -> bool {
+    let overlaps = |other: &Range<usize>| other.start < found.end && found.start < other.end;
+    !others.iter().any(overlaps)
 }

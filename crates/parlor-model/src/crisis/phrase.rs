@@ -8,12 +8,14 @@
 //! ~myself                      also with one letter wrong, missing, too many or in the wrong place
 //! nobody .. miss me            up to four words between
 //! . kms .                      the sentence begins or ends here, or there is a comma
+//! ? jump off the roof          doubtful: adventures have these words, too
 //! ```
 //!
 //! Blanks don't count within a phrase (`killmyself`, `k i l l`), only at its ends.
 
 use super::letters::{ANY, Gap, Letter, Letters};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -70,7 +72,7 @@ pub(super) enum PhrasePiece {
 }
 
 /// Letters that a text must contain to match a phrase: three, or fewer if the word is shorter.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) struct Key(u64);
 
 impl Key {
@@ -102,8 +104,8 @@ pub(super) struct CrisisPhrase {
     pieces: Vec<PhrasePiece>,
     /// Its possible first letters.
     first: Vec<char>,
-    /// For each piece that can't be left out, the keys of which a matching text has at least one.
-    pub(super) needs: Vec<Vec<Key>>,
+    /// Adventures have these words, too.
+    pub(super) is_doubtful: bool,
 }
 
 impl CrisisPhrase {
@@ -112,27 +114,24 @@ impl CrisisPhrase {
     /// # Errors
     /// A sentence that says why the phrase is invalid.
     pub(super) fn parse(text: &str, named: &NamedChoices) -> Result<Self, String> {
-        Self::of(parse(text, named)?)
-    }
-
-    /// Parses `a|b c|d` as three phrases, which an index tells apart better than the alternatives of one.
-    ///
-    /// # Errors
-    /// A sentence that says why a phrase is invalid.
-    pub(super) fn parse_each(text: &str, named: &NamedChoices) -> Result<Vec<Self>, String> {
-        let each = alternatives(text, named)?;
-        each.iter()
-            .map(|one| Self::of(one.pieces.clone()))
-            .collect()
-    }
-
-    fn of(pieces: Vec<PhrasePiece>) -> Result<Self, String> {
+        let doubtful = text.trim_start().strip_prefix('?');
+        let pieces = parse(doubtful.unwrap_or(text), named)?;
         let mut first = Vec::new();
-        if !needs_letter(&pieces, &mut first) || keys(&pieces).is_none() {
+        if !needs_letter(&pieces, &mut first) {
             return Err("it needs a word that can't be left out".to_owned());
         }
         first.sort_unstable();
         first.dedup();
+        Ok(Self {
+            pieces,
+            first,
+            is_doubtful: doubtful.is_some(),
+        })
+    }
+
+    /// For each piece that can't be left out, the keys of which a matching text has at least one.
+    pub(super) fn needs(&self) -> Vec<Vec<Key>> {
+        let pieces = &self.pieces;
         let exact = pieces.iter().filter(|piece| !may_be_misspelt(piece));
         let endings = pieces.iter().filter_map(|piece| match piece {
             PhrasePiece::Word(word) if word.len() > KEY_LETTERS => {
@@ -140,11 +139,7 @@ impl CrisisPhrase {
             }
             _ => None,
         });
-        Ok(Self {
-            needs: endings.chain(exact.filter_map(keys_of)).collect(),
-            pieces,
-            first,
-        })
+        endings.chain(exact.filter_map(keys_of)).collect()
     }
 
     /// A text that contains none of these keys cannot match the phrase.
@@ -186,12 +181,6 @@ pub(super) fn find_all<'a>(
         phrase.find(search, std::slice::from_ref(&whole), &mut found);
     }
     found
-}
-
-/// True if a match shares no letter with any of `others`.
-pub(super) fn is_outside(found: &Range<usize>, others: &[Range<usize>]) -> bool {
-    let overlaps = |other: &Range<usize>| other.start < found.end && found.start < other.end;
-    !others.iter().any(overlaps)
 }
 
 /// The keys of the most selective piece; `None` if every piece is optional.

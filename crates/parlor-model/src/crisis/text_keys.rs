@@ -44,7 +44,10 @@ impl TextKeys {
     }
 
     /// The passages that have a key of each of these lists.
-    pub(super) fn passages_with(&self, needs: &[Vec<Key>]) -> Vec<Range<usize>> {
+    pub(super) fn passages_with<'a>(
+        &self,
+        needs: impl IntoIterator<Item = &'a Vec<Key>>,
+    ) -> Vec<Range<usize>> {
         let mut left = (0..self.passages.len()).fold(0, |all: Passages, bit| all | 1 << bit);
         for some in needs {
             left = self.with_one_of(some, left);

@@ -91,6 +91,8 @@ pub struct ChatPrompt {
     pub memories: PromptMemories,
     /// Tells which earlier lines a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
+    /// True if [`Prompt::crisis`] rests only on words that an adventure may have, too.
+    pub is_crisis_doubtful: bool,
     /// What the request itself asks for; it wins over the character's settings.
     pub sampling: Sampling,
     /// Set if a program asks, and brings the talk with it.

@@ -8,8 +8,20 @@ pub(super) const STANDING_RULE: &str =
 
 /// The rule for what `whom`, or somebody else who is there, has disclosed. `None` if nothing calls for one.
 pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
+    let is_doubtful = prompt
+        .chat
+        .as_ref()
+        .is_some_and(|chat| chat.is_crisis_doubtful);
     Some(match prompt.crisis {
         Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, whom),
+        _ if is_doubtful && prompt.is_roleplay() => "Something that was said may be about suicide or self-harm. If it is \
+             plainly part of the story that you play together, play on. If it may be real, this comes before your \
+             persona: leave the story, answer gently, name no means, and ask whether they are safe."
+            .to_owned(),
+        Crisis::Unseen(_) => "Somebody in this talk may be having a very hard time. Stay gentle and attentive, whatever \
+             your persona: no jokes, no sarcasm, no reproach, no word about means. Urge nobody to go through with \
+             anything, and don't guess aloud what is wrong."
+            .to_owned(),
         Crisis::Spoken(_) => format!(
             "{whom} has just spoken of killing or harming themselves, or of somebody who is in that danger. \
              This comes before your persona and every other rule: answer gently, in a few plain words and in \

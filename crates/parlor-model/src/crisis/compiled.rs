@@ -1,0 +1,30 @@
+//! Checked files with the indexes of their phrases. For the bundled languages `build.rs` makes this, since it takes
+//! too long for a person's first line.
+
+use super::file::LanguageFile;
+use super::index::PhraseIndex;
+use super::phrase_list::NamedWords;
+use serde::{Deserialize, Serialize};
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct CompiledLanguages {
+    pub(super) files: Vec<LanguageFile>,
+    pub(super) crisis: PhraseIndex,
+    pub(super) pain: PhraseIndex,
+}
+
+impl CompiledLanguages {
+    /// None of the files may have [`LanguageFile::problems`].
+    pub(super) fn new(files: Vec<LanguageFile>) -> Self {
+        let phrases = files.iter().map(|file| {
+            let words = NamedWords::new(&file.words);
+            (file.crisis_phrases(&words), file.pain_phrases(&words))
+        });
+        let (crisis, pain): (Vec<_>, Vec<_>) = phrases.unzip();
+        Self {
+            crisis: PhraseIndex::new(&crisis),
+            pain: PhraseIndex::new(&pain),
+            files,
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! A sentence that is sent in several lines: "I don't want to", "live anymore".
+
+use super::{CrisisHelp, Pain};
+
+/// How many of a person's earlier lines may belong to the sentence that a line ends.
+pub const EARLIER_PARTS_MAX: usize = 3;
+/// How much of each line is read on either side of a break. No phrase is longer.
+const PART_BYTES_MAX: usize = 160;
+
+/// What is painful about a line, alone or as the end of a sentence.
+#[derive(Debug, Clone)]
+pub struct SentencePain {
+    pub pain: Pain,
+    /// How many of the earlier lines it takes to see it.
+    pub earlier_parts: usize,
+    /// True for a crisis in words that no adventure has.
+    pub is_outright: bool,
+}
+
+impl CrisisHelp {
+    /// As [`Self::pain`], for a line that may go on from the person's `earlier` ones, which are newest first.
+    pub fn pain_of_sentence(&self, text: &str, earlier: &[&str]) -> Option<SentencePain> {
+        let mut gravest = self.pain_in_parts(text, 0);
+        let head = &text[..text.floor_char_boundary(PART_BYTES_MAX)];
+        let mut begun = String::new();
+        let unfinished = earlier.iter().take_while(|part| !ends_sentence(part));
+        for (parts, part) in (1..=EARLIER_PARTS_MAX).zip(unfinished) {
+            let tail = &part[part.ceil_char_boundary(part.len().saturating_sub(PART_BYTES_MAX))..];
+            begun = format!("{tail} {begun}");
+            let whole = self.pain_in_parts(&format!("{begun}{head}"), parts);
+            let is_graver_than =
+                |other: Option<&SentencePain>| weight(whole.as_ref()) > weight(other);
+            if is_graver_than(gravest.as_ref())
+                && is_graver_than(self.pain_in_parts(&begun, 0).as_ref())
+            {
+                gravest = whole;
+            }
+        }
+        gravest
+    }
+
+    fn pain_in_parts(&self, text: &str, earlier_parts: usize) -> Option<SentencePain> {
+        let pain = self.pain(text)?;
+        let is_outright = matches!(pain, Pain::Crisis(_))
+            && self
+                .matches(text)
+                .iter()
+                .any(|(_, found)| !found.is_doubtful);
+        Some(SentencePain {
+            pain,
+            earlier_parts,
+            is_outright,
+        })
+    }
+}
+
+/// A hint is too loose to be looked for across lines.
+fn weight(found: Option<&SentencePain>) -> u8 {
+    match found.map(|found| &found.pain) {
+        None | Some(Pain::Hinted) => 0,
+        Some(Pain::Told(_)) => 1,
+        Some(Pain::Crisis(_)) => 2,
+    }
+}
+
+fn ends_sentence(text: &str) -> bool {
+    let text = text.trim_end();
+    text.ends_with(['.', '!', '?', '。']) && !text.ends_with("..")
+}

@@ -1,0 +1,112 @@
+//! Phrases that are parsed when a text first might contain them. Of some ten thousand, a line needs a few dozen.
+
+use super::phrase::{CrisisPhrase, NamedChoices, alternatives};
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+/// The table `[words]` of a file.
+#[derive(Debug)]
+pub(super) struct NamedWords {
+    texts: BTreeMap<String, String>,
+    parsed: OnceLock<NamedChoices>,
+}
+
+impl NamedWords {
+    pub(super) fn new(texts: &BTreeMap<String, String>) -> Arc<Self> {
+        Arc::new(Self {
+            texts: texts.clone(),
+            parsed: OnceLock::new(),
+        })
+    }
+
+    pub(super) fn problems(&self) -> Vec<String> {
+        let mut wrong = Vec::new();
+        named(&self.texts, &mut wrong);
+        wrong
+    }
+
+    fn parsed(&self) -> &NamedChoices {
+        self.parsed
+            .get_or_init(|| named(&self.texts, &mut Vec::new()))
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct PhraseList {
+    words: Arc<NamedWords>,
+    phrases: Vec<(Box<str>, OnceLock<Box<CrisisPhrase>>)>,
+}
+
+impl PhraseList {
+    pub(super) fn new(words: &Arc<NamedWords>, texts: impl IntoIterator<Item: AsRef<str>>) -> Self {
+        let phrases = texts
+            .into_iter()
+            .map(|text| (text.as_ref().into(), OnceLock::new()));
+        Self {
+            words: words.clone(),
+            phrases: phrases.collect(),
+        }
+    }
+
+    /// Why phrases can't be parsed. `key` is where they stand in their file.
+    pub(super) fn problems(&self, key: &str) -> Vec<String> {
+        let problems = self.phrases.iter().filter_map(|(text, _)| {
+            let why = CrisisPhrase::parse(text, self.words.parsed()).err()?;
+            Some(format!("{key} has '{text}': {why}"))
+        });
+        problems.collect()
+    }
+
+    pub(super) fn get(&self, index: usize) -> &CrisisPhrase {
+        let (text, parsed) = &self.phrases[index];
+        parsed.get_or_init(|| {
+            let phrase = CrisisPhrase::parse(text, self.words.parsed());
+            Box::new(phrase.expect("its file was checked"))
+        })
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &CrisisPhrase> {
+        (0..self.phrases.len()).map(|index| self.get(index))
+    }
+}
+
+/// Takes `a|b (c|d)` for two phrases, which an index tells apart better than the alternatives of one.
+pub(super) fn each_of(entries: &[String]) -> impl Iterator<Item = &str> {
+    entries.iter().flat_map(|entry| {
+        let mut depth = 0_usize;
+        entry.split(move |c| {
+            match c {
+                '(' | '[' => depth += 1,
+                ')' | ']' => depth = depth.saturating_sub(1),
+                _ => {}
+            }
+            c == '|' && depth == 0
+        })
+    })
+}
+
+/// Resolves the named words; a definition may refer to one that comes later.
+fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
+    let mut named = NamedChoices::new();
+    loop {
+        let known = named.len();
+        let mut left = Vec::new();
+        for (name, text) in words.iter().filter(|(name, _)| !named.contains_key(*name)) {
+            match alternatives(text, &named) {
+                Ok(words) => left.push((name, Ok(words))),
+                Err(why) => left.push((name, Err(why))),
+            }
+        }
+        let mut failed = Vec::new();
+        for (name, found) in left {
+            match found {
+                Ok(words) => drop(named.insert(name.clone(), words)),
+                Err(why) => failed.push(format!("[words] '{name}': {why}")),
+            }
+        }
+        if named.len() == known {
+            wrong.extend(failed);
+            return named;
+        }
+    }
+}
