@@ -1,7 +1,7 @@
 //! The ways in which people ask and tell things, read from `english.toml`.
 
+use super::pattern::ClausePattern;
 use foldhash::{HashMap, HashSet};
-use regex::Regex;
 use serde::{Deserialize, Deserializer};
 use std::sync::LazyLock;
 
@@ -21,8 +21,10 @@ pub(super) struct English {
     pub(super) greetings: HashSet<String>,
     pub(super) openers: HashSet<String>,
     pub(super) not_names: HashSet<String>,
+    pub(super) own_words: HashSet<String>,
+    pub(super) plan_words: HashSet<String>,
     #[serde(deserialize_with = "one_pattern")]
-    pub(super) asks: Regex,
+    pub(super) asks: ClausePattern,
     pub(super) spellings: HashMap<String, String>,
     often_mistyped: Vec<String>,
     pub(super) same: HashMap<String, String>,
@@ -72,8 +74,10 @@ pub(super) struct ClauseForm {
     /// True if it asks for more than the plain answer: "Do you like your job?"
     #[serde(default)]
     pub(super) is_further: bool,
+    /// For a form whose answer repeats or approves: how many words may follow the match, in a clause about the person.
+    pub(super) rest_max: Option<usize>,
     #[serde(deserialize_with = "any_pattern")]
-    pub(super) patterns: Regex,
+    pub(super) patterns: ClausePattern,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -83,14 +87,13 @@ pub(super) enum ClauseKind {
     Stated,
 }
 
-fn one_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<Regex, D::Error> {
-    let pattern = String::deserialize(from)?.replace(r"\b", r"(?-u:\b)");
-    Regex::new(&pattern).map_err(serde::de::Error::custom)
+fn one_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<ClausePattern, D::Error> {
+    Ok(ClausePattern::new(&String::deserialize(from)?))
 }
 
-fn any_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<Regex, D::Error> {
+fn any_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<ClausePattern, D::Error> {
     let any = Vec::<String>::deserialize(from)?.join("|");
-    Regex::new(&format!(r"(?-u:\b)(?:{any})(?: |$)")).map_err(serde::de::Error::custom)
+    Ok(ClausePattern::new(&format!(r"\b(?:{any})(?: |$)")))
 }
 
 #[cfg(test)]
@@ -101,6 +104,7 @@ mod tests {
     #[test]
     fn every_form_means_a_question_that_a_world_can_answer() {
         for form in &ENGLISH.forms {
+            assert!(!form.patterns.is_match("xyzzy"), "{}", form.means);
             for means in form.otherwise.iter().chain([&form.means]) {
                 let is_shared = SHARED_QUESTIONS.iter().any(|(name, _)| name == means);
                 assert!(is_shared || means == "and-you", "{means}");

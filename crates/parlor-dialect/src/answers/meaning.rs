@@ -1,5 +1,6 @@
 //! What one clause means.
 
+use super::caution::{is_dark, is_personal, is_plain_rest};
 use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use crate::grammar::is_stop_word;
@@ -45,9 +46,15 @@ pub(super) fn meaning(
     let forms = || ENGLISH.forms.iter().filter(|form| wanted(form));
     let mut fitting = forms().filter(|form| form.when.is_none_or(|kind| kind == clause.kind));
     let of_words = fitting.find_map(|form| {
-        let found = form.patterns.find(&clause.text)?;
-        let before = clause.text[..found.end()].split_whitespace().count();
+        let end = form.patterns.end_in(&clause.text)?;
+        let before = clause.text[..end].split_whitespace().count();
         let after = clause.words.get(before..)?;
+        if form
+            .rest_max
+            .is_some_and(|most| is_personal(clause) && !is_plain_rest(after, most))
+        {
+            return None;
+        }
         let mut meant = ClauseMeaning::of(form);
         match form.means.as_str() {
             "introduced" if form.is_unsure => {
@@ -107,6 +114,7 @@ fn likely_name(words: &[TypedWord], is_of_self: bool) -> Option<String> {
         .any(|end| first.plain.ends_with(end));
     let is_alone = is_of_self && words.len() == 1 && !is_adjective;
     let is_other_word = ENGLISH.not_names.contains(&first.plain)
+        || is_dark(first)
         || (!has_capital(first) && is_stop_word(&first.plain));
     name_in(words).filter(|_| (has_capital(first) || is_alone) && !is_other_word)
 }

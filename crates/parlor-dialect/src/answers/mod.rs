@@ -6,9 +6,11 @@
 //!
 //! Nothing is kept from one line to the next: what the person has [`told`] is read from the prompt.
 
+mod caution;
 mod clauses;
 mod english;
 mod meaning;
+mod pattern;
 mod points;
 mod told;
 
@@ -34,10 +36,10 @@ const SAID_MAX: usize = 2;
 const SENTENCE_WORDS_MIN: usize = 3;
 /// Lines that ask nothing about the speaker, so that everybody's answers suit them when their own are used up.
 #[rustfmt::skip] // one word a line would be half a page
-const SMALL_TALK: [&str; 28] = [
+const SMALL_TALK: [&str; 29] = [
     "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
     "introduced", "told", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
-    "really", "why", "more", "offer", "taste", "favourite", "opinion",
+    "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision",
 ];
 
 /// A world's answers, and what they need to know about its cast.
@@ -270,7 +272,7 @@ impl AnsweringDialect {
         let mut points = heard.points();
         // What a grammar says on a subject is about the speaker, so it answers no other kind of question.
         let is_open = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
-        if points.is_empty() || is_open {
+        if (points.is_empty() || is_open) && !heard.needs_caution() {
             let slug = prompt.speaker.slug.as_str();
             let cued = grammar.filter(|grammar| grammar.has_reply_to(line, slug));
             let own = cued.and_then(|grammar| grammar.line(prompt));

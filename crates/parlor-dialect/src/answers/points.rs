@@ -1,5 +1,6 @@
 //! The points of a person's line that call for an answer.
 
+use super::caution::is_personal;
 use super::clauses::{NamesAround, TypedClause, TypedWord, clauses, words_of};
 use super::english::{ClauseForm, ClauseKind};
 use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning, name_in};
@@ -8,7 +9,7 @@ use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::world::answers::{ABOUT, TOLD};
-use parlor_model::{Prompt, PromptLine};
+use parlor_model::{Prompt, PromptLine, Tact};
 
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
@@ -16,6 +17,11 @@ const POINTS_MAX: usize = 3;
 const PASSING: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
+/// Of what a person states, only these are answered beside something about them that was not understood. Any other
+/// answer could be taken to approve of that, or to make light of it.
+const ALWAYS_ANSWERED: [&str; 2] = ["introduced", "bad-day"];
+/// A longer statement about the person says more than a word of a world's own question can tell.
+const CUED_WORDS_MAX: usize = 4;
 /// The answers that are searched for the words of a question, in this order.
 pub(super) const ABOUT_THE_SPEAKER: [&str; 10] = [
     "work", "who", "family", "love", "food", "likes", "pets", "home", "friends", "doing",
@@ -126,7 +132,10 @@ impl<'a> HeardLine<'a> {
         if let Some(name) = &self.bare_name {
             return vec![LinePoint::with("introduced", "you", name.clone())];
         }
-        if self.line.sentiment <= -STRONG_FEELING {
+        let is_unclear = self.clauses.iter().any(|clause| {
+            clause.kind == ClauseKind::Stated && is_personal(clause) && self.point(clause).is_none()
+        });
+        if self.line.sentiment <= -STRONG_FEELING && !is_unclear {
             return vec![LinePoint::of("insult")];
         }
         let mut points: Vec<LinePoint> = Vec::new();
@@ -134,6 +143,10 @@ impl<'a> HeardLine<'a> {
         let mut is_question_met = false;
         for clause in &self.clauses {
             match self.point(clause).filter(|point| self.has(&point.question)) {
+                Some(point)
+                    if is_unclear
+                        && clause.kind == ClauseKind::Stated
+                        && !ALWAYS_ANSWERED.contains(&point.question.as_str()) => {}
                 Some(point) => {
                     is_question_met |= clause.kind == ClauseKind::Asked;
                     add(&mut points, point);
@@ -142,8 +155,8 @@ impl<'a> HeardLine<'a> {
             }
         }
         if !is_question_met && left.iter().any(|it| it.kind == ClauseKind::Asked) {
-            let is_personal = self.is_about_speaker() && self.has("unwritten");
-            points.push(LinePoint::of(if is_personal {
+            let is_unwritten = self.is_about_speaker() && self.has("unwritten");
+            points.push(LinePoint::of(if is_unwritten {
                 "unwritten"
             } else {
                 "unknown"
@@ -159,18 +172,23 @@ impl<'a> HeardLine<'a> {
         if points.iter().any(|point| point.question == "good-night") {
             points.retain(|point| point.question != "goodbye");
         }
-        if points.iter().any(|point| point.question == "bad-day") {
-            // What comes with a worry is not said back with a joke.
+        if says_more || points.iter().any(|point| point.question == "bad-day") {
+            // What comes with a worry, or may, is not said back with a joke.
             points.retain(|point| point.question != "told");
         }
         if points.len() > 1 {
             // "Sorry, I have to go" asks for no forgiveness.
             points.retain(|point| point.question != "sorry");
         }
-        if points.is_empty() && self.line.sentiment >= STRONG_FEELING {
+        if points.is_empty() && self.line.sentiment >= STRONG_FEELING && !is_unclear {
             points.push(LinePoint::of("praise"));
         }
         points.split_off(points.len().saturating_sub(POINTS_MAX))
+    }
+
+    /// True if a joke on one of the line's words could fall on the person's plans or their pain.
+    pub(super) fn needs_caution(&self) -> bool {
+        !matches!(self.prompt.tact, Tact::Usual) || self.clauses.iter().any(is_personal)
     }
 
     /// True if the line speaks of its listener.
@@ -186,7 +204,10 @@ impl<'a> HeardLine<'a> {
         let meant = meaning(clause, |_| true);
         let means = meant.as_ref().map_or("", |meant| &meant.form.means);
         let own = self.book.own_question(clause, &self.prompt.speaker);
-        if let Some(own) = own.filter(|_| !ABOUT_THE_PERSON.contains(&means)) {
+        let says_more = clause.kind == ClauseKind::Stated
+            && is_personal(clause)
+            && clause.words.len() > CUED_WORDS_MAX;
+        if let Some(own) = own.filter(|_| !says_more && !ABOUT_THE_PERSON.contains(&means)) {
             return Some(LinePoint::of(own));
         }
         let Some(ClauseMeaning { form, name, topic }) = meant else {
@@ -196,6 +217,7 @@ impl<'a> HeardLine<'a> {
             return self.about_topic(form, clause, &topic);
         }
         Some(match form.means.as_str() {
+            "listening" => return None,
             "and-you" => LinePoint::of(self.handed_back()),
             "introduced" => LinePoint::with("introduced", "you", name?),
             "opinion" => self.opinion(clause.other.clone()?),

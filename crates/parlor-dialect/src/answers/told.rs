@@ -4,6 +4,7 @@ use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use super::meaning::meaning;
 use crate::grammar::is_stop_word;
+use parlor_model::world::answers::TOLD;
 use std::ops::RangeInclusive;
 
 /// How many words a statement has that is short enough to be said back.
@@ -38,9 +39,11 @@ impl ToldSoFar {
             let form = meant.as_ref().map(|meant| meant.form);
             if let Some(name) = meant.and_then(|meant| meant.name) {
                 self.name = Some(name);
-            } else if let Some(said_back) = said_back(clause) {
+            } else if let Some(fact) = form.filter(|form| form.means == TOLD)
+                && let Some(said_back) = said_back(clause)
+            {
                 self.statements.push(PersonStatement {
-                    subject: form.and_then(|form| form.subjects.first()).map(|it| &**it),
+                    subject: fact.subjects.first().map(|it| &**it),
                     said_back,
                     stems: stems(&clause.words).map(str::to_owned).collect(),
                 });

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with what it answers.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 60] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 61] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -40,6 +40,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 60] = [
     ("joke", "Tell me a joke."),
     ("story", "Tell me a story, a secret, something interesting."),
     ("advice", "What should I do?"),
+    ("decision", "Should I do it? The character does not know what, so it must not say yes. Default: the answers to unknown."),
     ("real", "Are you real, or a program?"),
     ("place", "Where are we? What is this place?"),
     ("weather", "What is the weather like?"),
@@ -62,14 +63,14 @@ pub const SHARED_QUESTIONS: [(&str, &str); 60] = [
     ("good-night", "Good night. Default: the answers to goodbye."),
     ("goodbye", "The person leaves."),
     ("introduced", "The person says their name, which is #you# from now on."),
-    ("told", "The person says something about themselves. #told# says it back: \"you live in Lisbon\"."),
+    ("told", "The person names their home, job, pet or the like. #told# says it back: \"you live in Lisbon\"."),
     ("remembered", "The person asks what they said earlier, which is #told#."),
     ("not-told", "The person asks something about themselves that they have not said."),
     ("no-name", "The same for their name. After an answer that ends in \"your name?\", a single word is taken for it."),
     ("again", "A question whose answers have all been given twice."),
     ("unwritten", "Any other question about the character. Default: the answers to unknown."),
     ("unknown", "Any other question: the character admits that it has no answer."),
-    ("listening", "Any other line, unless the grammar has a cue for it."),
+    ("listening", "Any other line. It may be grave, so the answer should not praise, urge or mock."),
 ];
 
 /// The start of the key that answers a question about another character: `about-ross`.

@@ -1,0 +1,30 @@
+//! What a script leaves alone. No list of phrases catches everybody who is in danger, so whatever a person says of
+//! themselves is repeated or approved only if it is understood to its end.
+
+use super::clauses::{TypedClause, TypedWord};
+use super::english::ENGLISH;
+use vader_sentimental::SentimentIntensityAnalyzer;
+
+/// True if a clause is about the person, or about what is to come.
+pub(super) fn is_personal(clause: &TypedClause) -> bool {
+    let mut words = clause.words.iter();
+    words.any(|word| {
+        ENGLISH.own_words.contains(&word.plain) || ENGLISH.plan_words.contains(&word.plain)
+    })
+}
+
+/// True if the words that a form leaves open can only be the name of a place, a job or the like.
+pub(super) fn is_plain_rest(rest: &[TypedWord], words_max: usize) -> bool {
+    let is_plain = |word: &TypedWord| {
+        word.plain != "to" && !ENGLISH.plan_words.contains(&word.plain) && !is_dark(word)
+    };
+    rest.len() <= words_max && rest.iter().all(is_plain)
+}
+
+/// "I live in fear" names no home, and "I am a failure" no job.
+pub(super) fn is_dark(word: &TypedWord) -> bool {
+    SentimentIntensityAnalyzer::new()
+        .polarity_scores(&word.plain)
+        .compound
+        < 0.0
+}
