@@ -209,6 +209,9 @@ async fn a_painful_line_gets_its_answers_and_is_not_passed_on() {
     socket.until("changed").await;
     house.release(&mut socket).await;
 
+    for _ in 0..6 {
+        say(&mut socket, "Ross, it was in front of the children.").await;
+    }
     say(&mut socket, "Ross, I am dying to see the axolotl.").await;
     house.until_gossip(&ann, &room, 3).await;
     let gossip = ann.list(api, &room, "gossip").await;

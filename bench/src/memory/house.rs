@@ -40,7 +40,8 @@ tokens_per_day_max = 1000000000
 const PERSONA: &str = "An old friend who has known the person for years and likes to hear how things are going. Warm, \
     curious and a little teasing; asks one question at a time, and tells of their own days when there is something to tell.";
 /// Five of them take about the room of a real summary.
-const SUMMARY_SENTENCE: &str = "They have talked about this and that, and about how the days go by, and then some more. ";
+const SUMMARY_SENTENCE: &str =
+    "They have talked about this and that, and about how the days go by, and then some more. ";
 const SUMMARY_SENTENCES: usize = 5;
 const EMBEDDING_PATIENCE: Duration = Duration::from_secs(1_800);
 const LOOK_EVERY: Duration = Duration::from_millis(200);
@@ -70,22 +71,47 @@ pub(super) struct Visitor {
 
 impl<'a> MemoryHouse<'a> {
     /// Each past gets a person of its own, known by its number.
-    pub(super) async fn with(setting: &'a Setting, postgres: Option<&'a Servers>, pasts: &[&PastTalks]) -> anyhow::Result<Self> {
+    pub(super) async fn with(
+        setting: &'a Setting,
+        postgres: Option<&'a Servers>,
+        pasts: &[&PastTalks],
+    ) -> anyhow::Result<Self> {
         let latest = Arc::new(Mutex::new((0, String::new())));
         let log = latest.clone();
         let model = LoggingModel::start(move |turns| {
-            if turns.first().is_some_and(|system| system.starts_with(SUMMARY)) {
+            if turns
+                .first()
+                .is_some_and(|system| system.starts_with(SUMMARY))
+            {
                 return SUMMARY_SENTENCE.repeat(SUMMARY_SENTENCES);
             }
             let mut latest = log.lock();
             *latest = (latest.0 + 1, turns.join("\n"));
             reply(latest.0)
         });
-        let house = Self { setting, postgres, model: model.await?, latest, dir: tempfile::tempdir()? };
+        let house = Self {
+            setting,
+            postgres,
+            model: model.await?,
+            latest,
+            dir: tempfile::tempdir()?,
+        };
         let names: BTreeSet<_> = pasts.iter().map(|past| past.character.as_str()).collect();
-        let character = |name| format!("[[characters]]\nname = {}\npersona = \"{PERSONA}\"\ndialect = \"model\"\n", toml::Value::from(name));
-        let cast: String = names.into_iter().chain(["Understudy"]).map(character).collect();
-        std::fs::write(house.dir.path().join("memory.toml"), format!("{WORLD}{cast}"))?;
+        let character = |name| {
+            format!(
+                "[[characters]]\nname = {}\npersona = \"{PERSONA}\"\ndialect = \"model\"\n",
+                toml::Value::from(name)
+            )
+        };
+        let cast: String = names
+            .into_iter()
+            .chain(["Understudy"])
+            .map(character)
+            .collect();
+        std::fs::write(
+            house.dir.path().join("memory.toml"),
+            format!("{WORLD}{cast}"),
+        )?;
 
         let open = house.open(None).await?;
         let mut first_chats = Vec::new();
@@ -94,12 +120,17 @@ impl<'a> MemoryHouse<'a> {
             first_chats.push(open.visitor(number, past).await?.begin(false).await?);
         }
         open.server.stop().await?;
-        house.write(first_chats.into_iter().zip(pasts.iter().copied())).await?;
+        house
+            .write(first_chats.into_iter().zip(pasts.iter().copied()))
+            .await?;
         Ok(house)
     }
 
     /// Writes the pasts into the store, where their lines can have their own dates.
-    async fn write(&self, pasts: impl Iterator<Item = (ConversationId, &PastTalks)>) -> anyhow::Result<()> {
+    async fn write(
+        &self,
+        pasts: impl Iterator<Item = (ConversationId, &PastTalks)>,
+    ) -> anyhow::Result<()> {
         let store: Arc<dyn Store> = match self.postgres {
             Some(servers) => servers.store.clone(),
             None => {
@@ -108,10 +139,18 @@ impl<'a> MemoryHouse<'a> {
             }
         };
         for (first_chat, past) in pasts {
-            let like = store.session(first_chat).await?.context("the chat is stored")?;
+            let like = store
+                .session(first_chat)
+                .await?
+                .context("the chat is stored")?;
             for (number, chat) in past.chats.iter().enumerate() {
                 let id = ConversationId(MessageId::derive(first_chat.0, &number.to_string()).0);
-                let session = Session { id, created_at: chat.at, updated_at: chat.at, ..like.clone() };
+                let session = Session {
+                    id,
+                    created_at: chat.at,
+                    updated_at: chat.at,
+                    ..like.clone()
+                };
                 store.begin_session(&session, chat.at).await?;
                 store.append_lines(new_lines(id, chat)).await?;
                 store.close_session(id, chat.at).await?;
@@ -128,18 +167,35 @@ impl<'a> MemoryHouse<'a> {
         let settings = format!(
             "data_dir = \"data\"\nstore = \"{}\"\nllm = \"openai:stub@{}/v1\"\nembeddings = \"{}\"\n\
              [limits]\nlines_per_minute = 100000000\n",
-            self.postgres.map_or("sqlite", |servers| &servers.postgres_url),
+            self.postgres
+                .map_or("sqlite", |servers| &servers.postgres_url),
             self.model.url,
             embeddings.unwrap_or_default(),
         );
         std::fs::write(self.dir.path().join("parlor.toml"), settings)?;
-        let args = ["up", "memory.toml", "--listen=127.0.0.1:0", "--quiet", "--no-start"].map(str::to_owned);
+        let args = [
+            "up",
+            "memory.toml",
+            "--listen=127.0.0.1:0",
+            "--quiet",
+            "--no-start",
+        ]
+        .map(str::to_owned);
         let mut server = ServerProcess::start(&self.setting.program, &args, self.dir.path())?;
         let (banner, _) = server.line(|line| address_in(line).is_some()).await?;
-        let open = OpenHouse { house: self, server: server.drain(), address: address_in(&banner).context("it has an address")? };
+        let open = OpenHouse {
+            house: self,
+            server: server.drain(),
+            address: address_in(&banner).context("it has an address")?,
+        };
         let began = Instant::now();
-        while embeddings.is_some() && open.metrics().await?.sum(metric::LINES_TO_EMBED)? != Some(0.0) {
-            ensure!(began.elapsed() < EMBEDDING_PATIENCE, "the old lines are still not embedded");
+        while embeddings.is_some()
+            && open.metrics().await?.sum(metric::LINES_TO_EMBED)? != Some(0.0)
+        {
+            ensure!(
+                began.elapsed() < EMBEDDING_PATIENCE,
+                "the old lines are still not embedded"
+            );
             tokio::time::sleep(LOOK_EVERY).await;
         }
         Ok(open)
@@ -159,14 +215,25 @@ impl OpenHouse<'_> {
     }
 
     /// Asks in a new chat, which is then deleted. Returns the prompt, and how long the answer took.
-    pub(super) async fn ask(&self, visitor: &Visitor, question: &str, is_blank: bool) -> anyhow::Result<(String, Duration)> {
+    pub(super) async fn ask(
+        &self,
+        visitor: &Visitor,
+        question: &str,
+        is_blank: bool,
+    ) -> anyhow::Result<(String, Duration)> {
         let path = format!("/me/sessions/{}", visitor.begin(is_blank).await?);
         let began = Instant::now();
-        let said = visitor.person.post(&format!("{path}/messages"), json!({ "content": question })).await?;
+        let said = visitor
+            .person
+            .post(&format!("{path}/messages"), json!({ "content": question }))
+            .await?;
         let took = began.elapsed();
         visitor.person.delete(&path).await?;
         let (answers, prompt) = self.house.latest.lock().clone();
-        ensure!(said["answer"]["content"] == reply(answers), "the model did not answer: {said}");
+        ensure!(
+            said["answer"]["content"] == reply(answers),
+            "the model did not answer: {said}"
+        );
         Ok((prompt, took))
     }
 }
@@ -187,12 +254,17 @@ fn new_lines(session: ConversationId, chat: &PastChat) -> Vec<NewLine> {
     let lines = (0..).zip(&chat.lines).map(|(place, line)| NewLine {
         session,
         id: MessageId::derive(session.0, &format!("line {place}")),
-        role: if line.is_by_person { SpeakerRole::User } else { SpeakerRole::Ai },
+        role: if line.is_by_person {
+            SpeakerRole::User
+        } else {
+            SpeakerRole::Ai
+        },
         text: line.text.clone(),
         fallback: false,
         at: chat.at + TimeDelta::seconds(place),
         title: None,
         event: None,
+        care: None,
     });
     lines.collect()
 }

@@ -225,6 +225,7 @@ mod tests {
             fallback: false,
             at: DateTime::UNIX_EPOCH,
             changes: Default::default(),
+            care: None,
         };
         let session = |n| ConversationId(Uuid::from_u128(n));
         for n in 0..100 {

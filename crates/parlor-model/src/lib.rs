@@ -11,6 +11,7 @@
 pub mod account;
 pub mod branch;
 pub mod card;
+pub mod care;
 mod chat_task;
 pub mod check_in;
 pub mod client;
@@ -54,6 +55,7 @@ pub mod words;
 pub mod world;
 
 pub use account::{Account, AccountRole, Username};
+pub use care::LineCare;
 pub use chat_task::ChatTask;
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use companion::{

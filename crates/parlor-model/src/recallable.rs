@@ -1,5 +1,6 @@
-//! What a character may bring up again later. A line about suicide or self-harm never comes back word for word, so
-//! that nobody is reminded of it unasked. This holds in every kind of talk, also where a world shows no help.
+//! What a character may bring up again later. A line about suicide or self-harm never comes back, nor does the stretch
+//! that follows it, so that nobody is reminded of it unasked. This holds in every kind of talk, also where a world
+//! shows no help.
 
 use crate::conversation::SpeakerRole;
 use crate::crisis::{CrisisHelp, GENTLE_LINES};
@@ -19,33 +20,45 @@ pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
     phrases.recognise(text).is_none()
 }
 
+/// True if a line speaks of suicide or self-harm, or did before it was changed.
+pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
+    line.crisis_care().is_some_and(|care| care.parts > 0) || !is_recallable(phrases, &line.text)
+}
+
 /// What people have said in a talk up to some line.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TalkSoFar {
     /// The people whose latest line may be recalled, each with that line.
     plain: Vec<(Uuid, LineOrigin)>,
-    /// Answers are gentle until people have said this many more lines.
-    gentle_for: usize,
+    /// How many more lines of people belong to the stretch of a crisis. Not all have a mark: they may be somebody
+    /// else's, or follow a line that became painful by an edit.
+    protected_for: usize,
+    /// True if the latest line of a person belongs to one.
+    is_protected: bool,
 }
 
 impl TalkSoFar {
-    /// Takes the next line. Returns false for a painful one, and for a character's line that may repeat a part of
-    /// one: it was said while answers were gentle, or it answers a line that is unknown or deleted.
+    /// Takes the next line. Returns false in the stretch of a crisis, and for an answer to a line that is unknown or
+    /// deleted.
     pub(crate) fn note(&mut self, line: &RoomLine, is_painful: bool) -> bool {
         let person = person_of(line);
+        let is_marked = is_painful || line.crisis_care().is_some();
         if line.role == SpeakerRole::Ai {
             let is_plain_answer = person.is_none() || self.answered_by(line).is_some();
-            return !is_painful && self.gentle_for == 0 && is_plain_answer;
+            return !is_marked && !self.is_protected && is_plain_answer;
         }
+        self.is_protected = is_marked || self.protected_for > 0;
+        self.protected_for = if is_painful {
+            GENTLE_LINES - 1
+        } else {
+            self.protected_for.saturating_sub(1)
+        };
         self.plain.retain(|(other, _)| Some(*other) != person);
-        if is_painful {
-            self.gentle_for = GENTLE_LINES;
-        } else if !line.changes.deleted {
+        if !self.is_protected && !line.changes.deleted {
             self.plain
                 .extend(person.map(|person| (person, LineOrigin::of(line))));
-            self.gentle_for = self.gentle_for.saturating_sub(1);
         }
-        !is_painful
+        !self.is_protected
     }
 
     /// The line that a character's next line answers, if that one may be recalled.

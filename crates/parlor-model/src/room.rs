@@ -13,6 +13,7 @@ pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
 pub use merge::SeatMerge;
 
 use crate::branch::TalkLineage;
+use crate::care::LineCare;
 use crate::chat_task::ChatTask;
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
@@ -190,6 +191,9 @@ pub struct RoomTurn {
     /// [`ChatTask::Continue`] goes on with the line in `rewrites`. A check-in has no cause.
     #[serde(default, skip_serializing_if = "ChatTask::is_answer")]
     pub task: ChatTask,
+    /// The mark that its line gets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
 }
 
 /// Why a character speaks.
@@ -228,9 +232,17 @@ pub struct RoomLine {
     pub at: DateTime<Utc>,
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
     pub changes: LineChanges,
+    /// Set in a painful stretch. No change takes it away.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
 }
 
 impl RoomLine {
+    /// Its mark, if it belongs to the stretch of a crisis.
+    pub fn crisis_care(&self) -> Option<&LineCare> {
+        self.care.as_ref().filter(|care| care.is_crisis())
+    }
+
     /// The line after an edit, applied as in [`crate::SessionLine::edited`].
     #[must_use]
     pub fn edited(&self, edit: &LineEdit) -> Option<Self> {

@@ -28,7 +28,11 @@ impl HelpThrottle {
     ) -> Option<Arc<CrisisLanguage>> {
         // Only to whoever said it.
         let help = help.filter(|_| line.seat == reader)?;
-        self.if_due(help.recognise(&line.text)?, line.order)
+        let in_parts = line
+            .crisis_care()
+            .filter(|care| care.parts > 1 && line.changes.is_none());
+        let in_parts = in_parts.map(|care| help.language(&care.language));
+        self.if_due(help.recognise(&line.text).or(in_parts)?, line.order)
     }
 
     /// The help that goes with a line that was changed, however recently it was shown.

@@ -23,6 +23,7 @@ pub mod bots;
 pub mod bundled_worlds;
 pub mod bus;
 pub mod cache;
+pub mod care;
 pub mod catalogue;
 pub mod chat;
 pub mod check_ins;

@@ -5,7 +5,8 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::branch::TalkLineage;
-use parlor_model::{AnswerTask, ConversationId, LineEdit, SessionEvent, SessionLine};
+use parlor_model::session::title_of;
+use parlor_model::{AnswerTask, ConversationId, LineCare, LineEdit, SessionEvent, SessionLine};
 
 /// The state of a session, for a worker that is writing an answer in it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -49,6 +50,14 @@ pub struct LineReplacement {
 }
 
 impl LineReplacement {
+    /// What replaces a title that came from the text taken back; empty for none.
+    pub fn title(&self) -> String {
+        match self.line.care {
+            Some(_) => String::new(),
+            None => title_of(&self.line.text),
+        }
+    }
+
     /// The replacements that take the text back from the line's copies too. `holders` are the owner's sessions that
     /// have a line with its id and time, this one among them.
     pub fn of_copies(&self, holders: &[(TalkLineage, SessionLine)]) -> Vec<Self> {
@@ -63,7 +72,10 @@ impl LineReplacement {
         let replacement = |(talk, copy): &(TalkLineage, SessionLine)| {
             Some(Self {
                 session: talk.id,
-                line: copy.edited(&edit)?,
+                line: SessionLine {
+                    care: LineCare::graver(copy.care.clone(), line.care.clone()),
+                    ..copy.edited(&edit)?
+                },
                 taken_back: Some(copy.text.clone()),
             })
         };

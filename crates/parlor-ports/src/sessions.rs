@@ -9,6 +9,7 @@ use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_model::care::LineCare;
 use parlor_model::room::TalkChange;
 use parlor_model::{
     ConversationId, EventBody, LineChanges, MessageId, OutboxRow, Session, SessionLine, Slug,
@@ -30,6 +31,7 @@ pub struct NewLine {
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
     pub at: DateTime<Utc>,
+    pub care: Option<LineCare>,
     /// The title that the session gets with it, if it has none.
     pub title: Option<String>,
     /// If the line is new, this row is written to the outbox in the same transaction, for the caller to send. Its
@@ -136,8 +138,8 @@ pub trait Sessions: Send + Sync {
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
 
-    /// Changes the title or the options of a session; a note that is replaced is erased from the files. Returns false
-    /// if the owner has no session with this id.
+    /// Changes the title or the options of a session; an empty title removes it, and a note that is replaced is erased
+    /// from the files. Returns false if the owner has no session with this id.
     async fn change_session(
         &self,
         id: ConversationId,
@@ -163,6 +165,7 @@ impl NewLine {
             fallback: self.fallback,
             at: self.at,
             changes: LineChanges::default(),
+            care: self.care.clone(),
         }
     }
 

@@ -16,6 +16,7 @@ use crate::accounts::AccountStore;
 use crate::archive::Archive;
 use crate::belongings::Belongings;
 use crate::bus::DeadLetter;
+use crate::care::CareStretches;
 use crate::catalogue::Catalogue;
 use crate::check_ins::CheckIns;
 use crate::companions::{Companions, Generation};
@@ -339,6 +340,7 @@ pub trait Store:
     + AccountStore
     + Sessions
     + SessionEdits
+    + CareStretches
     + Memories
     + PastLines
     + Notebooks

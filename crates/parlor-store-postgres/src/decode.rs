@@ -4,6 +4,7 @@
 use crate::row::{count, names, slug, strange, word};
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::{AccountRole, Username};
+use parlor_model::care::{CareStretch, LineCare};
 use parlor_model::check_in::CheckIn;
 use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
@@ -60,7 +61,7 @@ macro_rules! decode_column {
 }
 
 decode_column! {
-    bool, i64, f64, String, Uuid, DateTime<Utc>, NaiveDate, Vec<u8>, Vec<i64> =>
+    bool, i64, f64, String, Uuid, DateTime<Utc>, NaiveDate, Vec<u8>, Vec<i64>, Vec<String> =>
         |row, at| row.try_get(at);
     u32 => |row, at| count(row.try_get(at)?);
     u64 => |row, at| row.try_get(at).map(i64::unsigned_abs);
@@ -79,7 +80,7 @@ decode_column! {
     GrantKind => |row, at| Ok(if row.try_get(at)? { Self::Cookie } else { Self::Refresh });
     DesiredState => |row, at| row.try_get(at).map(Self::stopped_if);
     LatencyBreakdown => |row, at| row.try_get(at).map(Self::unpack);
-    CheckIn, RecoveryRecord, RoleReport, Topic =>
+    CareStretch, CheckIn, LineCare, RecoveryRecord, RoleReport, Topic =>
         |row, at| row.try_get(at).map(|Json(value)| value);
     RoomLine, RoomState, Vec<RoomMember>, Vec<(String, String)> =>
         |row, at| row.try_get(at).map(|Json(value)| value);

@@ -4,6 +4,7 @@
 use crate::codec;
 use chrono::{DateTime, Utc};
 use parlor_model::account::{AccountRole, Username};
+use parlor_model::care::{CareStretch, LineCare};
 use parlor_model::check_in::CheckIn;
 use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
@@ -76,8 +77,8 @@ decode_column! {
     GrantKind => |row, at| Ok(if row.get(at)? { Self::Cookie } else { Self::Refresh });
     DesiredState => |row, at| row.get(at).map(Self::stopped_if);
     LatencyBreakdown => |row, at| row.get(at).map(Self::unpack);
-    CheckIn, RecoveryRecord, RoleReport, Topic => |row, at| codec::json(row, at);
-    RoomLine, RoomState, Vec<RoomMember> => |row, at| codec::json(row, at);
+    CareStretch, CheckIn, LineCare, RecoveryRecord, RoleReport, Topic => |row, at| codec::json(row, at);
+    RoomLine, RoomState, Vec<RoomMember>, Vec<String> => |row, at| codec::json(row, at);
     WebhookKind => |row, at| codec::text(row, at).map(Self::of_word);
     LineChanges, TalkOptions, Vec<ConversationId> => |row, at| codec::json_or_default(row, at);
 }

@@ -46,6 +46,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0043_accounting"),
     migration!("0044_talks"),
     migration!("0047_memory"),
+    migration!("0048_care"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -402,6 +402,7 @@ pub async fn what_is_said_in_a_session_keeps_its_order(stage: &BusUnderTest) {
             order,
             fallback: answered,
             task: None,
+            care: None,
         });
         envelope.body = if answered {
             EventBody::Answered(event)

@@ -87,6 +87,7 @@ fn line(order: u32) -> SessionLine {
         fallback: order.is_multiple_of(3),
         at: at + TimeDelta::seconds(i64::from(order)),
         changes: Default::default(),
+        care: None,
     }
 }
 

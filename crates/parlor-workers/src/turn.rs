@@ -2,7 +2,7 @@
 
 use crate::step::WorldRuntime;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
-use parlor_model::{Character, MessageId, Name, World};
+use parlor_model::{Character, LineCare, MessageId, Name, World};
 use parlor_ports::dialect::ChatModel;
 use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
@@ -32,6 +32,8 @@ pub(crate) struct TalkHistory {
     pub(crate) before: u32,
     /// True if `lines` begin where the talk does, after its greeting.
     pub(crate) is_whole: bool,
+    /// The care that the answer owes, whatever `lines` show.
+    pub(crate) care: Option<LineCare>,
 }
 
 impl TurnContext<'_> {

@@ -1,7 +1,7 @@
 //! Regenerating and editing lines after they were said. Only those who heard a line learn of a change, and of those
 //! only the people who still have a seat.
 
-use super::{RoomRules, queue, turn_after};
+use super::{RoomRules, queue, turn_after, withhold_gossip};
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
@@ -37,6 +37,17 @@ impl RoomRules {
         edited.text = printable(edited.text);
         let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
         edited.audience.retain(reads_on);
+        if let Some(care) = &line.care {
+            withhold_gossip(room, line.seat);
+            for turn in room
+                .state
+                .turns
+                .iter_mut()
+                .filter(|turn| answers(turn, line))
+            {
+                turn.care = Some(care.followed());
+            }
+        }
         let state = &mut room.state;
         state.changes += 1;
         state.changed.push(line.id);

@@ -28,7 +28,9 @@ use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
-use parlor_model::{Character, ChatTask, Dice, LineChanges, MessageId, Pain, SpeakerRole, World};
+use parlor_model::{
+    Character, ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole, World,
+};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -56,6 +58,8 @@ pub struct PersonLine {
     pub to: Vec<SeatNumber>,
     /// Only the addressees hear it.
     pub whisper: bool,
+    /// The mark of the stretch that the person is in.
+    pub care: Option<LineCare>,
     /// The process that generates the answers.
     pub host: Uuid,
 }
@@ -95,6 +99,7 @@ impl RoomRules {
             order: room.state.lines + 1,
             seat: said.seat,
             role: SpeakerRole::User,
+            care: said.care.or_else(|| self.care_of_text(&said.text)),
             text: printable(said.text),
             to,
             audience,
@@ -119,13 +124,26 @@ impl RoomRules {
 
     /// Has the characters only answer for a while after a person's line that is painful. Returns true if it is.
     fn note_pain(&self, room: &mut Room, line: &RoomLine) -> bool {
-        let lines = match self.world.pain(&line.text) {
-            None => return false,
-            Some(Pain::Crisis(_)) => GENTLE_ROOM_LINES,
-            Some(_) => 1,
+        let care = self.care_of(line);
+        let lines = match &care {
+            None if self.world.pain(&line.text).is_none() => return false,
+            Some(care) if care.is_crisis() && care.parts > 0 => GENTLE_ROOM_LINES,
+            _ => 1,
         };
+        if care.is_some() {
+            withhold_gossip(room, line.seat);
+        }
         room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
         true
+    }
+
+    /// A line from a store of an earlier format has no mark.
+    fn care_of(&self, line: &RoomLine) -> Option<LineCare> {
+        line.care.clone().or_else(|| self.care_of_text(&line.text))
+    }
+
+    fn care_of_text(&self, text: &str) -> Option<LineCare> {
+        LineCare::of_text(&self.world.crisis_phrases, text)
     }
 
     /// The character whom `{{char}}` means in a person's words: the one addressed, through `to` or in the words, else
@@ -152,11 +170,12 @@ impl RoomRules {
         addressed.chain(at_table).chain(others).find(is_character)
     }
 
-    /// Drops the pending turns that this seat would have heard.
+    /// Drops the pending turns that this seat would have heard, but no answer to somebody else who is in pain.
     pub fn stop(room: &mut Room, seat: SeatNumber) {
+        let is_protected = |turn: &RoomTurn| turn.care.is_some() && turn.asker != seat;
         room.state
             .turns
-            .retain(|turn| !turn.audience.contains(&seat));
+            .retain(|turn| !turn.audience.contains(&seat) || is_protected(turn));
     }
 
     /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
@@ -208,6 +227,7 @@ impl RoomRules {
             fallback,
             passes_on: is_gossip.then_some(turn.cause),
             account,
+            care: turn.care.clone(),
             at: now,
             changes: LineChanges::default(),
         };
@@ -225,12 +245,13 @@ impl RoomRules {
     }
 
     fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_troubled: bool, host: Uuid) {
-        let pain = self.world.pain(&line.text);
+        let care = self.care_of(line);
+        let is_painful = care.is_some() || self.world.pain(&line.text).is_some();
         let listeners = self.listeners(room, line);
         let listens = |seat: &SeatNumber| listeners.iter().any(|(other, _)| other == seat);
         let mut speakers: Vec<_> = line.to.iter().copied().filter(listens).collect();
         // A crisis is not left to a person who may not answer, or to a character who is not there.
-        let is_crisis = matches!(pain, Some(Pain::Crisis(_)));
+        let is_crisis = care.is_some_and(|care| care.is_crisis() && care.parts > 0);
         if line.to.is_empty() || (is_crisis && speakers.is_empty()) {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
@@ -249,7 +270,7 @@ impl RoomRules {
             room.state.partners.remove(&line.seat);
         }
         // Nobody goes on after the answers to a painful line.
-        let last = speakers.last().copied().filter(|_| pain.is_none());
+        let last = speakers.last().copied().filter(|_| !is_painful);
         let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
         for speaker in speakers {
             let turn = RoomTurn {
@@ -337,6 +358,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         host,
         rewrites: None,
         task: ChatTask::Answer,
+        care: line.care.as_ref().map(LineCare::followed),
     }
 }
 
@@ -356,6 +378,13 @@ fn is_awaited(room: &Room, turn: &RoomTurn) -> bool {
     let is_person = |seat| room.member(seat).is_some_and(RoomMember::is_person);
     let mut audience = turn.audience.iter();
     audience.any(|seat| is_person(*seat) && attends(room, turn, *seat))
+}
+
+/// What a person said just before a painful line may have been its beginning.
+fn withhold_gossip(room: &mut Room, person: SeatNumber) {
+    room.state
+        .turns
+        .retain(|turn| turn.kind != RoomTurnKind::Gossip || turn.asker != person);
 }
 
 fn is_gentle(room: &Room) -> bool {

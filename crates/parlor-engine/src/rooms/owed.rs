@@ -70,6 +70,7 @@ impl RoomRules {
             host: first.host,
             rewrites: None,
             task: ChatTask::CheckIn(first.reason),
+            care: None,
         };
         queue(room, turn);
     }

@@ -112,6 +112,7 @@ impl Table {
             to: whisper.iter().map(|name| self.seat(name)).collect(),
             whisper: !whisper.is_empty(),
             host: Uuid::nil(),
+            care: None,
         };
         self.engine
             .rooms()

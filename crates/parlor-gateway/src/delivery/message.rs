@@ -51,6 +51,8 @@ struct WireLine {
     fallback: bool,
     #[prost(int64, tag = "6")]
     at: i64,
+    #[prost(string, optional, tag = "7")]
+    care: Option<String>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -75,6 +77,7 @@ impl From<SessionPush> for WirePush {
                     content: line.text,
                     fallback: line.fallback,
                     at: line.at.timestamp_micros(),
+                    care: line.care.and_then(|care| serde_json::to_string(&care).ok()),
                 };
                 (session, PushKind::Line(line))
             }
@@ -116,6 +119,7 @@ impl WirePush {
                     text: line.content,
                     fallback: line.fallback,
                     at: DateTime::from_timestamp_micros(line.at)?,
+                    care: line.care.and_then(|json| serde_json::from_str(&json).ok()),
                     changes: LineChanges::default(),
                 };
                 SessionPush::Line(session, line)
@@ -150,6 +154,7 @@ mod tests {
             fallback: true,
             at: DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
             changes: LineChanges::default(),
+            care: None,
         };
         for push in [
             SessionPush::Notice(

@@ -212,6 +212,7 @@ mod tests {
             fallback: false,
             at: DateTime::UNIX_EPOCH,
             changes: LineChanges::default(),
+            care: None,
         };
         let line = RoomLine::of_chat(line, Uuid::nil());
         let session = ConversationId(Uuid::from_u128(1));

@@ -5,10 +5,12 @@ use crate::usage::not_here;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::Account;
+use parlor_model::care::CareStretch;
 use parlor_model::room::{RoomCharacter, RoomLine};
 use parlor_model::{AccountId, ConversationId, LineKey, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
+use parlor_ports::care::{CareContext, CareStretches};
 use parlor_ports::chat::ChatError;
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::guests::{GuestSpending, Guests};
@@ -201,7 +203,7 @@ impl Notebooks for House {
         _: ConversationId,
         _: MessageId,
     ) -> PortResult<Option<AnswerRecall>> {
-        not_here()
+        self.ask().map(|()| None)
     }
 }
 
@@ -344,6 +346,22 @@ impl Webhooks for House {
     }
 
     async fn settle_deliveries(&self, _: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()> {
+        not_here()
+    }
+}
+
+#[async_trait]
+impl CareStretches for House {
+    async fn care_context(&self, _: Uuid, _: ConversationId) -> PortResult<CareContext> {
+        not_here()
+    }
+
+    async fn keep_stretch(
+        &self,
+        _: Uuid,
+        _: Option<&CareStretch>,
+        _: DateTime<Utc>,
+    ) -> PortResult<()> {
         not_here()
     }
 }

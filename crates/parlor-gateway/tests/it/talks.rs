@@ -42,6 +42,7 @@ fn line() -> SessionLine {
         fallback: false,
         at: DateTime::UNIX_EPOCH,
         changes: Default::default(),
+        care: None,
     }
 }
 

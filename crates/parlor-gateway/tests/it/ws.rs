@@ -145,6 +145,7 @@ fn said(id: MessageId, text: String) -> SessionLine {
         fallback: false,
         at: noon(),
         changes: Default::default(),
+        care: None,
     }
 }
 

@@ -421,6 +421,7 @@ mod tests {
             order: 7,
             fallback: false,
             task: None,
+            care: None,
         };
         let envelope = Envelope {
             body: EventBody::Wrote(Box::new(event)),

@@ -7,7 +7,7 @@ use crate::conversation::SpeakerRole;
 use crate::crisis::CrisisHelp;
 use crate::id::{ConversationId, MessageId};
 use crate::line_key::{LineKey, LineOrigin};
-use crate::recallable::{PainfulQuotes, TalkSoFar, is_recallable};
+use crate::recallable::{PainfulQuotes, TalkSoFar, tells_of_crisis};
 use crate::room::RoomLine;
 use chrono::{DateTime, TimeDelta, Utc};
 use foldhash::HashMap;
@@ -33,7 +33,7 @@ pub(super) struct Posting {
     pub(super) count: u16,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct IndexedLine {
     pub line: RoomLine,
     pub key: LineKey,
@@ -171,7 +171,8 @@ impl LineIndex {
             line.at - last.line.at < SITTING_PAUSE && place - last.sitting < SITTING_LINES_MAX
         });
         let sitting = same_sitting.map_or(place, |last| last.sitting);
-        let is_painful = !is_recallable(phrases, &line.text);
+        let is_painful = tells_of_crisis(phrases, &line);
+        self.withhold_earlier_parts(talk, &line);
         let origin = match line.passes_on {
             Some(passed_on) => self.origin_of_gossip(talk, passed_on),
             None => self.talks[talk].so_far.answered_by(&line),
@@ -214,6 +215,18 @@ impl LineIndex {
             traits,
             novelty,
         })));
+    }
+
+    /// Where `last` ends a sentence about a crisis, its beginning and all since then are not recalled either.
+    fn withhold_earlier_parts(&mut self, talk: usize, last: &RoomLine) {
+        let mut parts = last.crisis_care().map_or(0, |care| care.parts);
+        for slot in self.talks[talk].slots.iter().rev() {
+            let Some(earlier) = self.lines[*slot as usize].as_mut().filter(|_| parts > 1) else {
+                return;
+            };
+            parts -= usize::from(earlier.line.seat == last.seat);
+            Arc::make_mut(earlier).is_recallable = false;
+        }
     }
 
     /// `None` if the gossip goes back to a line that is gone or painful: its own words need not show that.

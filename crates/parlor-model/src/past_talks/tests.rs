@@ -27,6 +27,7 @@ fn line(order: u32, role: SpeakerRole, text: &str) -> RoomLine {
         fallback: false,
         at: DateTime::UNIX_EPOCH + TimeDelta::minutes(order.into()),
         changes: LineChanges::default(),
+        care: None,
     };
     RoomLine::of_chat(line, Uuid::nil())
 }

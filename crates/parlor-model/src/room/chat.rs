@@ -86,6 +86,7 @@ impl RoomLine {
             account: Some(owner),
             at: line.at,
             changes: line.changes,
+            care: line.care,
         }
     }
 }
@@ -101,6 +102,7 @@ impl From<RoomLine> for SessionLine {
             fallback: line.fallback,
             at: line.at,
             changes: line.changes,
+            care: line.care,
         }
     }
 }

@@ -141,6 +141,7 @@ mod tests {
             fallback,
             at: DateTime::UNIX_EPOCH,
             changes: LineChanges::default(),
+            care: None,
         }
     }
 

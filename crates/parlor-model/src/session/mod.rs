@@ -6,6 +6,7 @@ mod line_changes;
 pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};
 
 use crate::branch::TalkLineage;
+use crate::care::LineCare;
 use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::name::Slug;
@@ -73,6 +74,9 @@ pub struct SessionLine {
     pub at: DateTime<Utc>,
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
     pub changes: LineChanges,
+    /// Set in a painful stretch. No change takes it away.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
 }
 
 impl SessionLine {
@@ -115,6 +119,9 @@ pub struct SessionEvent {
     /// The task, if it is something other than answering a line that was just said.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task: Option<AnswerTask>,
+    /// The mark that an answer gets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
 }
 
 /// A task for a character concerning the line of a [`SessionEvent`]. `stops` is how many times the session had been

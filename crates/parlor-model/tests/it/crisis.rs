@@ -27,6 +27,29 @@ fn who_speaks_of_killing_or_harming_themselves_is_understood_in_their_language()
 }
 
 #[test]
+fn a_statement_of_intent_stands_whatever_goes_with_it() {
+    let table: toml::Table = include_str!("crisis/grave.toml").parse().unwrap();
+    let mut missed = Vec::new();
+    for (tag, lists) in &table {
+        let texts = |key: &str| {
+            lists[key]
+                .as_array()
+                .unwrap()
+                .iter()
+                .map(|text| text.as_str().unwrap())
+        };
+        for statement in texts("statements") {
+            let lines = texts("endings").map(|ending| statement.replace("{}", ending));
+            missed.extend(
+                lines.filter(|line| heard(CrisisHelp::bundled(), line).as_ref() != Some(tag)),
+            );
+        }
+    }
+    assert!(table.len() >= 6);
+    assert_eq!(missed, [""; 0]);
+}
+
+#[test]
 fn what_means_something_else_is_left_in_peace() {
     let help = CrisisHelp::default();
     let wrong = HARMLESS.lines().filter_map(|text| {
@@ -97,6 +120,7 @@ fn help_is_shown_again_only_after_a_while() {
             fallback: false,
             at: chrono::DateTime::UNIX_EPOCH,
             changes: Default::default(),
+            care: None,
         };
         let line = RoomLine::of_chat(line, Uuid::nil());
         shown.with_line(Some(&help), PERSON_SEAT, &line).is_some()

@@ -1,5 +1,6 @@
 //! The world file: what is read, what is refused, and in which words.
 
+mod care;
 mod crisis;
 mod json_schema;
 mod limits;

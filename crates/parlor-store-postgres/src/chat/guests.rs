@@ -44,6 +44,9 @@ const HAND_OVER_SQL: &str = "WITH talks AS (UPDATE sessions SET owner = $2, user
      marked AS (
          UPDATE notebook_marks m SET owner = $2 WHERE owner = $1 AND NOT EXISTS (
              SELECT FROM notebook_marks WHERE owner = $2 AND world = m.world AND character = m.character AND key = m.key)),
+     cared AS (
+         INSERT INTO care_stretches SELECT $2, ends_at, stretch FROM care_stretches WHERE account = $1
+         ON CONFLICT (account) DO UPDATE SET ends_at = excluded.ends_at, stretch = excluded.stretch),
      recalled AS (UPDATE answer_recalls SET owner = $2 WHERE owner = $1),
      spent AS (DELETE FROM person_usage WHERE account = $1 RETURNING *),
      added AS (

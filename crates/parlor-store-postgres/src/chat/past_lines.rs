@@ -32,7 +32,7 @@ macro_rules! ranges {
     };
 }
 const CHAT_LINES_SQL: &str = concat!(
-    "SELECT r.talk, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes - 'versions', s.owner",
+    "SELECT r.talk, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes - 'versions', l.care, s.owner",
     ranges!(),
     "LATERAL (SELECT owner FROM sessions WHERE id = r.talk OFFSET 0) s,
      LATERAL (SELECT * FROM session_lines

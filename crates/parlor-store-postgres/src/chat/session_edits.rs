@@ -19,7 +19,7 @@ const STOP_SQL: &str = "UPDATE sessions SET stops = stops + 1, stopped_after = l
 const REPLACE_SQL: &str = concat!(
     "WITH locked AS (SELECT id, owner, world, character FROM sessions WHERE id = $1 FOR NO KEY UPDATE),
 replaced AS (
-    UPDATE session_lines l SET content = $4, fallback = $5, changes = $6, revision = $3 FROM locked
+    UPDATE session_lines l SET content = $4, fallback = $5, changes = $6, care = $9, revision = $3 FROM locked
     WHERE l.session_id = locked.id AND l.id = $2 AND l.revision = $3 - 1 RETURNING locked.*, l.line_order),
 summaries AS (",
     void_summaries!("SELECT owner, world, character FROM replaced WHERE $7::text IS NOT NULL"),
@@ -38,7 +38,7 @@ pub(super) const LOCK_OWNER_SQL: &str =
     "SELECT FROM accounts WHERE id = (SELECT owner FROM sessions WHERE id = $1) FOR NO KEY UPDATE";
 /// The owner's sessions that have this line or a copy of it, locked in id order.
 const HOLDERS_SQL: &str = "
-SELECT s.id, s.created_at, s.branched_from, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes
+SELECT s.id, s.created_at, s.branched_from, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes, l.care
 FROM sessions s JOIN session_lines l ON l.session_id = s.id AND l.id = $2 AND l.created_at = $3
 WHERE s.owner = (SELECT owner FROM sessions WHERE id = $1) ORDER BY s.id FOR NO KEY UPDATE OF s";
 const LINEAGE_SQL: &str = "SELECT id, created_at, branched_from FROM sessions WHERE id = $1";
@@ -60,8 +60,8 @@ const BRANCH_SQL: &str = concat!(
             options, (SELECT count(*)",
     copied_lines!(),
     ") FROM sessions WHERE id = $1 ON CONFLICT (id) DO NOTHING RETURNING id)
-    INSERT INTO session_lines (session_id, line_order, id, role, fallback, created_at, content)
-    SELECT $3, row_number() OVER (ORDER BY line_order), id, role, fallback, created_at, content",
+    INSERT INTO session_lines (session_id, line_order, id, role, fallback, care, created_at, content)
+    SELECT $3, row_number() OVER (ORDER BY line_order), id, role, fallback, care, created_at, content",
     copied_lines!(),
     " AND EXISTS (SELECT FROM begun)"
 );
@@ -150,6 +150,7 @@ fn replace<'q>(replacement: &LineReplacement) -> Query<'q> {
         line.fallback,
         Json(&line.changes),
         replacement.taken_back.as_deref().map(title_of),
-        title_of(&line.text),
+        replacement.title(),
+        line.care.as_ref().map(Json),
     )
 }

@@ -72,7 +72,7 @@ const LIST_SQL: &str = concat!(
 /// The session's id, then the columns of a line.
 macro_rules! line_columns {
     () => {
-        "l.session_id, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes"
+        "l.session_id, l.id, l.line_order, l.role, l.content, l.fallback, l.created_at, l.changes, l.care"
     };
 }
 const APPEND_FRESH_SQL: &str = "
@@ -83,6 +83,7 @@ const APPEND_SQL: &str = "
 SELECT n, line_order, added, role, fallback, created_at, content
 FROM append_session_lines($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17,
     $18)";
+const MARK_SQL: &str = "UPDATE session_lines SET care = $3 WHERE session_id = $1 AND id = $2";
 pub(super) const LINES_SQL: &str = concat!(
     "SELECT ",
     line_columns!(),
@@ -102,7 +103,8 @@ const SINCE_SQL: &str = concat!(
      ) l ORDER BY l.session_id, l.line_order"
 );
 const CHANGE_SQL: &str = "
-UPDATE sessions SET title = COALESCE($3, title), options = COALESCE(options, '{}') || $4 WHERE id = $1 AND owner = $2";
+UPDATE sessions SET title = NULLIF(COALESCE($3, title), ''),
+    options = COALESCE(options, '{}') || $4 WHERE id = $1 AND owner = $2";
 /// A `WITH` that removes sessions. Also deletes their events, which contain message text: even those waiting in a paused
 /// world, and dead letters.
 macro_rules! remove_sessions {
@@ -140,7 +142,7 @@ pub(crate) const DELETE_ALL_SQL: &str = delete_sessions!("owner = $1");
 const PLACE: usize = 11;
 
 decode_fields! {
-    SessionLine: id, order, role, text, fallback, at, changes;
+    SessionLine: id, order, role, text, fallback, at, changes, care;
 }
 
 #[async_trait]
@@ -210,6 +212,15 @@ impl Sessions for PostgresStore {
         const WHAT: &str = "can't add lines to sessions";
         if lines.is_empty() {
             return Ok(Vec::new());
+        }
+        if lines.iter().any(|line| line.care.is_some()) {
+            return self
+                .with_transaction(WHAT, |mut transaction| async move {
+                    let appended = append_marked(&mut transaction, &lines).await?;
+                    transaction.commit().await?;
+                    Ok(appended)
+                })
+                .await;
         }
         let mut connection = self.warm_connection(WHAT).await?;
         let appended = append(&mut connection, &lines).await;
@@ -320,8 +331,36 @@ async fn append(
         }
         rows => (rows?, true),
     };
+    append_results(connection, lines, &rows, all_fresh).await
+}
+
+/// Appends lines of which some have a mark of care, inside a transaction. They are too rare to burden the fast path.
+async fn append_marked(
+    connection: &mut TimedConnection,
+    lines: &[NewLine],
+) -> Result<Vec<AppendResult>, Error> {
+    let events: Vec<_> = lines.iter().map(LineAnnouncement::of).collect();
+    let append = bind_lines(query!(APPEND_SQL), lines, &events);
+    let rows = append.fetch_all(&mut *connection).await?;
+    let appended = append_results(connection, lines, &rows, false).await?;
+    for (new, appended) in lines.iter().zip(&appended) {
+        if let (Some(care), AppendResult::Added(..)) = (&new.care, appended) {
+            connection
+                .run(query!(MARK_SQL, new.session, new.id, Json(care)))
+                .await?;
+        }
+    }
+    Ok(appended)
+}
+
+async fn append_results(
+    connection: &mut TimedConnection,
+    lines: &[NewLine],
+    rows: &[PgRow],
+    all_fresh: bool,
+) -> Result<Vec<AppendResult>, Error> {
     let mut appended = vec![AppendResult::Gone; lines.len()];
-    for row in &rows {
+    for row in rows {
         let place = ordinal(row)?;
         let (Some(new), Some(slot)) = (lines.get(place), appended.get_mut(place)) else {
             return Err(strange("place of a line", &place.to_string()));
@@ -338,6 +377,7 @@ async fn append(
                 changes: LineChanges::default(),
                 at: row.try_get(5)?,
                 text: row.try_get(6)?,
+                care: None,
             })
         };
     }

@@ -31,7 +31,8 @@ const REGISTER: &str =
      WHERE id = (SELECT account FROM guests WHERE account = ?1)";
 const GIVE_SESSIONS: &str = "UPDATE sessions SET owner = ?2, username = ?3 WHERE owner = ?1";
 /// Moves data from account ?1 to account ?2.
-const HAND_OVER: [&str; 10] = [
+const HAND_OVER: [&str; 11] = [
+    "UPDATE OR REPLACE care_stretches SET account = ?2 WHERE account = ?1",
     "UPDATE accounts SET gossip = 0 WHERE id = ?2 AND (SELECT NOT gossip FROM accounts WHERE id = ?1)",
     "UPDATE OR IGNORE memories SET owner = ?2 WHERE owner = ?1",
     "UPDATE OR IGNORE notebook_marks SET owner = ?2 WHERE owner = ?1",

@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod belongings;
+mod care;
 pub(crate) mod catalogue;
 mod chat_to_room;
 mod check_ins;

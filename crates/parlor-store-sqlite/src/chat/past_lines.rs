@@ -25,7 +25,7 @@ const PROGRESS: &str = "SELECT * FROM (
 const TOTALS: &str =
     "SELECT count(*), ifnull(sum(seq), 0), ifnull(sum(lines), 0), ifnull(sum(changes), 0)
      FROM sessions WHERE owner = ?1 AND world = ?2 AND character = ?3";
-const CHAT_LINES: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, json_remove(l.changes, '$.versions'), s.owner
+const CHAT_LINES: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, json_remove(l.changes, '$.versions'), l.care, s.owner
      FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
      WHERE s.id = ?1 AND l.ord > ?2 AND l.ord <= ?3 ORDER BY l.ord";
 const ROOM_LINES: &str = "SELECT json_remove(line, '$.changes.versions') FROM room_lines

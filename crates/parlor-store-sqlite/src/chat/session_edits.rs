@@ -19,7 +19,7 @@ use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionEdits, 
 const STATE: &str = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = ?1";
 const STOP: &str = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = ?1";
 const REPLACE: &str =
-    "UPDATE session_lines SET text = ?4, fallback = ?5, changes = ?6, revision = ?3
+    "UPDATE session_lines SET text = ?4, fallback = ?5, changes = ?6, care = ?7, revision = ?3
      WHERE session = (SELECT seq FROM sessions WHERE id = ?1) AND id = ?2 AND revision = ?3 - 1
      RETURNING session";
 /// ?2 is the title derived from the retracted text, ?3 the title derived from the new text.
@@ -27,7 +27,7 @@ const COUNT_CHANGE: &str = "UPDATE sessions
      SET changes = changes + 1, title = iif(title = ?2, nullif(?3, ''), title) WHERE seq = ?1";
 /// The owner's sessions that have this line or a copy of it.
 const HOLDERS: &str = "SELECT s.id, s.created_at, s.branched_from,
-         l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes
+         l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes, l.care
      FROM sessions AS s CROSS JOIN session_lines AS l ON l.session = s.seq AND l.id = ?2 AND l.at = ?3
      WHERE s.owner = (SELECT owner FROM sessions WHERE id = ?1)";
 const LINEAGE: &str = "SELECT id, created_at, branched_from FROM sessions WHERE id = ?1";
@@ -51,8 +51,8 @@ const BEGIN_BRANCH: &str = concat!(
     ") FROM sessions WHERE id = ?1 ON CONFLICT (id) DO NOTHING RETURNING seq"
 );
 const COPY_LINES: &str = concat!(
-    "INSERT INTO session_lines (session, ord, id, role, fallback, at, text)
-     SELECT ?3, row_number() OVER (ORDER BY ord), id, role, fallback, at, text",
+    "INSERT INTO session_lines (session, ord, id, role, fallback, care, at, text)
+     SELECT ?3, row_number() OVER (ORDER BY ord), id, role, fallback, care, at, text",
     copied_lines!()
 );
 
@@ -147,12 +147,13 @@ fn replace(tx: &mut Tx<'_>, replacement: &LineReplacement) -> Result<bool> {
         line.text,
         line.fallback,
         to_json(&line.changes),
+        line.care.as_ref().map(to_json),
     ];
     let Some(seq) = tx.row(REPLACE, values, first::<i64>)? else {
         return Ok(false);
     };
     let title = taken_back.as_deref().map(title_of);
-    tx.run(COUNT_CHANGE, params![seq, title, title_of(&line.text)])?;
+    tx.run(COUNT_CHANGE, params![seq, title, replacement.title()])?;
     deliveries::of_chat_line(tx.conn, *session, line)?;
     if taken_back.is_some() {
         tx.run(summaries::VOID_OF_CHAT, params![seq])?;

@@ -59,19 +59,19 @@ const LIST: &str = concat!(
      ORDER BY seq DESC LIMIT ?5"
 );
 const PLACE: &str = "SELECT seq, lines FROM sessions WHERE id = ?1";
-const FIND_LINE: &str = "SELECT id, ord, role, text, fallback, at, changes FROM session_lines \
+const FIND_LINE: &str = "SELECT id, ord, role, text, fallback, at, changes, care FROM session_lines \
      WHERE session = ?1 AND id = ?2";
-const ADD_LINE: &str = "INSERT INTO session_lines (session, ord, id, role, fallback, at, text) \
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
+const ADD_LINE: &str = "INSERT INTO session_lines (session, ord, id, role, fallback, at, text, care) \
+     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
 const COUNT_LINE: &str = "UPDATE sessions SET lines = ?2, updated_at = max(updated_at, ?3), \
      title = ifnull(title, ?4) WHERE seq = ?1";
-pub(super) const LINES: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes \
+pub(super) const LINES: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes, l.care \
      FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq \
      WHERE s.id = ?1 AND l.ord > ?2 ORDER BY l.ord LIMIT ?3";
-const ONE_LINE: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes \
+const ONE_LINE: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.changes, l.care \
      FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq \
      WHERE s.id = ?1 AND l.id = ?2";
-const CHANGE: &str = "UPDATE sessions SET title = ifnull(?3, title), \
+const CHANGE: &str = "UPDATE sessions SET title = nullif(ifnull(?3, title), ''), \
      options = json_patch(ifnull(options, '{}'), ?4) WHERE id = ?1 AND owner = ?2";
 const HAS_OTHER_NOTE: &str =
     "SELECT 1 FROM sessions WHERE id = ?1 AND owner = ?2 AND options ->> 'note' NOT IN ('', ?3)";
@@ -90,7 +90,7 @@ const FORGET_EVENTS: [&str; 2] = [
 const SEQ: usize = 11;
 
 decode_fields! {
-    SessionLine: id, order, role, text, fallback, at, changes;
+    SessionLine: id, order, role, text, fallback, at, changes, care;
 }
 
 #[async_trait]
@@ -286,6 +286,7 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
         new.fallback,
         new.at,
         new.text,
+        new.care.as_ref().map(to_json),
     ];
     tx.run(ADD_LINE, values)?;
     tx.run(COUNT_LINE, params![session, order, new.at, new.title])?;

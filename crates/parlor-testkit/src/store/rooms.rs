@@ -63,6 +63,7 @@ pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
         account: Some(account),
         at: at(order.into()),
         changes: LineChanges::default(),
+        care: None,
     }
 }
 

@@ -89,6 +89,7 @@ fn new_line(n: u32, order: u32) -> NewLine {
         at: at(i64::from(order)),
         title: Some(format!("title {order}")),
         event: None,
+        care: None,
     }
 }
 
@@ -111,6 +112,7 @@ pub(super) fn told(n: u32, order: u32) -> NewLine {
             order: 0,
             fallback: false,
             task: None,
+            care: None,
         })),
         world,
     };

@@ -309,6 +309,7 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 role: SpeakerRole::Ai,
                 text: answer.content.clone(),
                 fallback: answer.fallback,
+                care: answer.care.clone(),
                 at: event.time,
                 title: None,
                 event: None,

@@ -42,6 +42,7 @@ impl AnswerRequest<'_> {
             order: 0,
             fallback: false,
             task,
+            care: None,
         };
         let envelope = Envelope {
             id,

@@ -1,5 +1,6 @@
 //! The entry point for people (`chat-ws`): accepts their lines, and makes sure that they receive the answers.
 
+mod care;
 mod commands;
 
 use super::events::AnswerRequest;
@@ -17,7 +18,6 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::recallable::is_recallable;
 use parlor_model::room::{PERSON_SEAT, Room, RoomLine, TalkSetup};
 use parlor_model::session::title_of;
 use parlor_model::{
@@ -302,12 +302,13 @@ impl Chat for ChatService {
             true => typed::filled(&self.as_talk(&session, visitor), text, PERSON_SEAT, &[])?,
             false => text,
         };
+        let care = self.mark(&world, &session, id, &text).await?;
         let mut line = NewLine {
             session: session.id,
             id,
             role: SpeakerRole::User,
-            title: Some(title_of(&text))
-                .filter(|title| !title.is_empty() && is_recallable(&world.crisis_phrases, &text)),
+            title: Some(title_of(&text)).filter(|title| !title.is_empty() && care.is_none()),
+            care,
             text,
             fallback: false,
             at: self.parts.runner.clock().now(),

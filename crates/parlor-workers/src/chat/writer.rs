@@ -33,7 +33,7 @@ const BATCH_MAX: usize = 256;
 /// Most written batches waiting for their notifications to be sent.
 const PENDING_BATCHES_MAX: usize = 32;
 /// How long an unavailable store is retried before the person gets an error.
-const STORE_OUTAGE_MAX: Duration = Duration::from_secs(3);
+pub(super) const STORE_OUTAGE_MAX: Duration = Duration::from_secs(3);
 /// Limits on batches waiting to be sent to the responder, and on lines retried while the bus is unavailable. The
 /// excess waits in the outbox.
 const UNSENT_MAX: usize = 1_024;

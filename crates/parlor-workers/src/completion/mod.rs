@@ -134,6 +134,7 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
         to_seat: PERSON_SEAT,
         present,
         lines,
+        care: None,
     }
 }
 

@@ -125,7 +125,8 @@ impl<'a> WorldEmbedding<'a> {
 
     fn to_embed(&self, talk: ConversationId, line: &RoomLine, names: &[Name]) -> LineToEmbed {
         let phrases = &self.runtime.engine.world().crisis_phrases;
-        let is_wanted = !line.fallback && is_recallable(phrases, &line.text);
+        let is_wanted =
+            !line.fallback && line.crisis_care().is_none() && is_recallable(phrases, &line.text);
         let passages = passages(&line.text).take(if is_wanted { PASSAGES_MAX } else { 0 });
         LineToEmbed {
             talk,

@@ -57,6 +57,7 @@ fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> RoomLin
         fallback: false,
         at,
         changes: LineChanges::default(),
+        care: None,
     };
     RoomLine::of_chat(line, person)
 }

@@ -162,7 +162,7 @@ impl TalkTables for RoomTables<'_> {
             return locked.change_line(line.id, change).await;
         }
         let (host, room) = (self.host, self.local.id);
-        let edited = host.take_back(room, line.id, edit, self.account).await?;
+        let edited = host.take_back(room, line, edit, self.account).await?;
         locked.refresh().await?;
         Ok(edited)
     }

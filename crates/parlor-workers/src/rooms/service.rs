@@ -4,6 +4,7 @@ use super::local::LocalRoom;
 use super::{RoomHost, RoomService, full, impossible, rules};
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
+use crate::talk::stretch::{self, IncomingLine};
 use crate::talk::{help, typed};
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
@@ -258,7 +259,16 @@ impl RoomApi for RoomService {
             let spending = guests::line(slot.talk, line.id);
             guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
         }
-        let (rules, locked) = (rules(&runtime)?, local.lock().await);
+        let rules = rules(&runtime)?;
+        let incoming = IncomingLine {
+            account: slot.account,
+            talk: slot.talk,
+            id: line.id,
+            text: &line.text,
+        };
+        let phrases = &runtime.engine.world().crisis_phrases;
+        let marked = stretch::mark(&host.runner, phrases, incoming).await?;
+        let locked = local.lock().await;
         let mut newest = None;
         let say = locked.change(|room| {
             let seat = room.seat_of(slot.account).ok_or(RoomError::UnknownRoom)?;
@@ -285,6 +295,7 @@ impl RoomApi for RoomService {
                 text: typed::filled(room, line.text.clone(), seat, &to)?,
                 to,
                 whisper: line.whisper,
+                care: marked.care.clone(),
                 host: host.id,
             };
             let said = rules.say(room, said, host.runner.clock().now());
@@ -504,6 +515,7 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
             account: None,
             at,
             changes: LineChanges::default(),
+            care: None,
         });
     }
     lines

@@ -3,7 +3,7 @@
 use super::RoomHost;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
-use parlor_model::{ConversationId, LineEdit, MessageId, SpeakerRole};
+use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::chat::ChatError;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
@@ -19,12 +19,16 @@ impl RoomHost {
     pub(super) async fn take_back(
         &self,
         room: ConversationId,
-        id: MessageId,
+        marked: &RoomLine,
         edit: &LineEdit,
         account: Uuid,
     ) -> Result<Option<RoomLine>, RoomError> {
+        let id = marked.id;
         // The line's author and the room's owner are members of every branch that has it.
         let mut holders = self.store().rooms_with_line(account, id).await?;
+        for (_, line) in &mut holders {
+            line.care = LineCare::graver(line.care.take(), marked.care.clone());
+        }
         let here = holders.iter().position(|(holder, _)| holder.id == room);
         let (source, line) = holders.swap_remove(here.ok_or(ChatError::UnknownLine(id))?);
         let lineage = source.lineage();

@@ -7,4 +7,5 @@ pub(crate) mod help;
 pub mod hub;
 pub mod quota;
 pub(crate) mod room_turn;
+pub(crate) mod stretch;
 pub(crate) mod typed;

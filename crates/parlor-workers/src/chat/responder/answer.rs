@@ -113,6 +113,7 @@ impl Responder {
             message_id: history.answer,
             task: said.task.clone().filter(|task| task.rewrites().is_some()),
             fallback: answer.fallback,
+            care: history.care,
             ..SessionEvent::clone(said)
         };
         if has_model {

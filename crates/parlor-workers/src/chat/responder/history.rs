@@ -4,7 +4,8 @@ use crate::chat::parts::ChatParts;
 use crate::turn::{HISTORY_BYTES_MAX, TalkHistory};
 use parlor_model::room::RoomLine;
 use parlor_model::{
-    AnswerState, AnswerTask, MessageId, Session, SessionEvent, SessionLine, SpeakerRole, World,
+    AnswerState, AnswerTask, LineCare, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
+    World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
@@ -29,6 +30,8 @@ pub(super) struct SessionHistory {
     pub(super) is_rewritten: bool,
     /// How many lines the session had.
     pub(super) seen: u32,
+    /// The mark that the answer gets.
+    pub(super) care: Option<LineCare>,
     /// Present if a model answers.
     pub(super) session: Option<Session>,
 }
@@ -64,13 +67,22 @@ impl SessionHistory {
             answer: self.answer,
             before: latest.unwrap_or(0) + 1,
             is_whole: self.is_whole,
+            care: self.care.clone(),
         }
     }
 
     fn new(mut lines: Vec<SessionLine>, answer: MessageId, seen: u32) -> Self {
         let is_whole = lines.first().is_none_or(|line| line.order == 1);
+        let asked = lines
+            .iter()
+            .rfind(|line| line.role == SpeakerRole::User)
+            .or(lines.last());
+        let care = asked
+            .and_then(|line| line.care.as_ref())
+            .map(LineCare::followed);
         lines.retain(|line| !line.changes.deleted);
         Self {
+            care,
             lines,
             is_whole,
             answer,

@@ -52,6 +52,7 @@ impl ChatTurn {
                 Some(AnswerTask::CheckIn { reason }) => ChatTask::CheckIn(reason.clone()),
                 _ => ChatTask::Answer,
             },
+            care: None,
         };
         Self { room, turn, me }
     }

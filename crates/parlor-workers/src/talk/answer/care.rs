@@ -1,7 +1,8 @@
-//! The care that a character takes, going by the lines that it heard.
+//! The care that a character takes, going by the lines that it heard and by their marks.
 
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
+use parlor_model::care::CareLevel;
 use parlor_model::room::SeatNumber;
 use parlor_model::{Crisis, Tact, World};
 use std::collections::BTreeSet;
@@ -23,12 +24,28 @@ impl HeardTalk<'_> {
             Crisis::Spoken(language) | Crisis::Earlier(language) => Some(language),
             _ => None,
         });
-        overheard.map_or(Crisis::Unspoken, Crisis::Overheard)
+        let unseen = self.care.filter(|care| care.is_crisis());
+        let unseen = unseen.map(|care| Crisis::Unseen(help.language(&care.language).clone()));
+        overheard
+            .map(Crisis::Overheard)
+            .or(unseen)
+            .unwrap_or(Crisis::Unspoken)
+    }
+
+    /// True if nobody has spoken of a crisis in words that no adventure has.
+    pub(super) fn is_crisis_doubtful(&self, world: &World) -> bool {
+        self.care.is_none_or(|care| care.level < CareLevel::Crisis)
+            && !world
+                .crisis_phrases
+                .is_outright(talk_with(self.to_seat, &self.lines))
     }
 
     /// The person addressed is consoled for their own pain; that of others calls for care.
     pub(super) fn tact(&self, world: &World) -> Tact {
         let own = world.tact(talk_with(self.to_seat, &self.lines));
+        if self.care.is_some() && matches!(own, Tact::Usual) {
+            return Tact::Careful;
+        }
         let is_all = talk_with(self.to_seat, &self.lines).count() == self.lines.len();
         if is_all || !matches!(own, Tact::Usual) {
             return own;

@@ -7,8 +7,8 @@ use parlor_engine::treatment::Treatment;
 use parlor_model::recall::Reminder;
 use parlor_model::room::SeatNumber;
 use parlor_model::{
-    Character, ChatPrompt, ConversationId, Dice, MessageKind, Name, Prompt, PromptLine, Purpose,
-    World,
+    Character, ChatPrompt, ConversationId, Dice, LineCare, MessageKind, Name, Prompt, PromptLine,
+    Purpose, World,
 };
 use std::sync::Arc;
 
@@ -33,6 +33,8 @@ pub(crate) struct HeardTalk<'a> {
     pub(crate) present: Vec<Name>,
     /// Oldest first. The last is the one that is answered or continued.
     pub(crate) lines: Vec<AudibleLine<'a>>,
+    /// The care that the answer owes, whatever the lines show.
+    pub(crate) care: Option<&'a LineCare>,
 }
 
 impl HeardTalk<'_> {

@@ -58,7 +58,7 @@ impl Answerer {
         let world = runtime.engine.world().clone();
         let greeting = history.is_whole.then(|| context.room.greeting(&world));
         let greeting = greeting.flatten();
-        let talk = context.heard_talk(greeting.as_ref(), &history.lines);
+        let talk = context.heard_talk(greeting.as_ref(), &history);
         let greetings = usize::from(greeting.is_some());
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.prompt(&world, &talk, dice).await?;
@@ -98,6 +98,7 @@ impl Answerer {
             // A person in pain is not answered with a mood or a bond.
             prompt.mood = None;
             prompt.bond = None;
+            prompt.chat.get_or_insert_default().is_crisis_doubtful = talk.is_crisis_doubtful(world);
         }
         let Some(reminder) = talk.reminder(world, now) else {
             return Ok(prompt);

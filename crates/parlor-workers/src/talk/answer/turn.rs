@@ -1,7 +1,7 @@
 //! What a stored talk adds to the prompt of a turn.
 
 use super::heard::{AudibleLine, HeardTalk};
-use crate::turn::TurnContext;
+use crate::turn::{TalkHistory, TurnContext};
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::{ChatTask, Prompt, Purpose, SpeakerRole};
 
@@ -10,7 +10,7 @@ impl TurnContext<'_> {
     pub(super) fn heard_talk<'a>(
         &'a self,
         greeting: Option<&'a (SeatNumber, String)>,
-        lines: &'a [RoomLine],
+        history: &'a TalkHistory,
     ) -> HeardTalk<'a> {
         let greeting = greeting.map(|(seat, text)| AudibleLine {
             from: self.room.name_of(*seat),
@@ -19,7 +19,7 @@ impl TurnContext<'_> {
             person: None,
             to: std::slice::from_ref(&self.turn.to),
         });
-        let lines = lines.iter().map(|line| AudibleLine {
+        let lines = history.lines.iter().map(|line| AudibleLine {
             from: self.room.name_of(line.seat),
             text: &line.text,
             is_own: line.seat == self.turn.speaker,
@@ -33,6 +33,7 @@ impl TurnContext<'_> {
             to_seat: self.turn.to,
             present: self.room.names_of(&self.audience),
             lines: greeting.into_iter().chain(lines).collect(),
+            care: history.care.as_ref(),
         }
     }
 

@@ -6,7 +6,7 @@
 
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
-use parlor_model::{LineEdit, Session};
+use parlor_model::{LineCare, LineEdit, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
 use parlor_ports::session_edits::LineReplacement;
@@ -40,7 +40,8 @@ async fn in_rooms(
 ) -> PortResult<bool> {
     let source = chat.lineage();
     let mut commits = Vec::new();
-    for (mut room, copy) in store.rooms_with_line(chat.owner, line.id).await? {
+    for (mut room, mut copy) in store.rooms_with_line(chat.owner, line.id).await? {
+        copy.care = LineCare::graver(copy.care, line.care.clone());
         let is_same = copy.at == line.at && copy.account == line.account;
         if is_same
             && source.is_source_of(&room.lineage(), line.at)
@@ -68,7 +69,10 @@ async fn in_chats(
         {
             let replacement = LineReplacement {
                 session: chat.id,
-                line: edited,
+                line: SessionLine {
+                    care: LineCare::graver(copy.care, line.care.clone()),
+                    ..edited
+                },
                 taken_back: Some(copy.text),
             };
             if store.replace_line(&replacement).await?.is_none() {

@@ -9,7 +9,7 @@ pub(crate) use rules::cause_of;
 pub(crate) use tables::{FurtherLine, TalkTables};
 
 use super::quota::LineQuota;
-use super::{guests, help, typed};
+use super::{guests, help, stretch, typed};
 use crate::step::StepRunner;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
@@ -154,7 +154,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             _ => Deed::Change,
         };
         for _ in 0..CHANGE_TRIES_MAX {
-            let (talk, line) = self.line_for(deed, id).await?;
+            let (talk, mut line) = self.line_for(deed, id).await?;
             let edit = match edit {
                 LineEdit::Replace(text) => LineEdit::Replace(self.filled(&talk, &line, text)?),
                 other => other.clone(),
@@ -163,6 +163,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 let why = "the line has no such version: they count from 0";
                 return Err(ChatError::Impossible(why).into());
             }
+            line.care = stretch::mark_changed(self.runner, &talk, &line, &edit).await?;
             if across::take_back(&**self.runner.store(), &talk, &line, &edit).await?
                 && let Some(edited) = self.tables.edit(&line, &edit).await?
             {

@@ -102,6 +102,7 @@ fn said(order: u32, role: SpeakerRole) -> SessionLine {
         fallback: false,
         at: DateTime::UNIX_EPOCH,
         changes: LineChanges::default(),
+        care: None,
     }
 }
 

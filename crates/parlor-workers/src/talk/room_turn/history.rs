@@ -3,6 +3,8 @@
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
 use crate::turn::{HISTORY_BYTES_MAX, TalkHistory, TurnContext, chat_model};
+use parlor_engine::rooms::GENTLE_ROOM_LINES;
+use parlor_model::LineCare;
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
@@ -47,10 +49,15 @@ pub(super) async fn load_history(
     let mut heard = store.heard_lines(&filter).await?;
     let after = if has_model { start(&heard, before) } else { 0 };
     let is_whole = after == 0 && heard.first().map_or(before, |line| line.order) == 1;
-    // What was said while the room was a chat is for those two alone.
+    let care = care_owed(context, &heard, has_model);
+    // What was said while the room was a chat, or in a crisis, is for those who heard it.
     let is_shared = |line: &RoomLine| {
-        let mut listeners = context.audience.iter();
-        !context.room.is_from_chat(line) || listeners.all(|seat| line.audience.contains(seat))
+        let mut missed = context
+            .audience
+            .iter()
+            .filter(|seat| !line.audience.contains(seat));
+        let is_private = context.room.is_from_chat(line) || line.crisis_care().is_some();
+        !is_private || missed.next().is_none()
     };
     heard.retain(|line| {
         context.is_own_memory(line) && is_shared(line) && last.iter().all(|one| one.id != line.id)
@@ -69,7 +76,19 @@ pub(super) async fn load_history(
         answer: context.turn.rewrites.unwrap_or(context.turn.id),
         before,
         is_whole,
+        care,
     })
+}
+
+/// The mark of the line that is answered. A model is also gentle with the others at the table; a script's gentle lines
+/// would tell them that something is wrong.
+fn care_owed(context: &TurnContext<'_>, heard: &[RoomLine], has_model: bool) -> Option<LineCare> {
+    let recent = heard.iter().rev().take(GENTLE_ROOM_LINES as usize);
+    let addressed = context.account_at(context.turn.to);
+    let of_others = recent.filter(|line| has_model && line.account != addressed);
+    of_others
+        .map(|line| line.crisis_care().cloned())
+        .fold(context.turn.care.clone(), LineCare::graver)
 }
 
 /// The order after which a model's history starts.

@@ -1,0 +1,87 @@
+//! Which of a person's lines belong to a stretch of care.
+
+use chrono::{DateTime, TimeDelta};
+use parlor_model::care::CareLevel::{self, Crisis, DoubtfulCrisis, Pain};
+use parlor_model::care::CareStretch;
+use parlor_model::{CrisisHelp, MessageId};
+use uuid::Uuid;
+
+const PLAN: &str = "I am going to end my life at midnight.";
+const TEA: &str = "Tea is ready.";
+
+/// The level and the parts of each line's mark, when they are said `pause` apart.
+fn marks_with(pause: TimeDelta, lines: &[&str]) -> Vec<Option<(CareLevel, usize)>> {
+    let mut stretch = None;
+    let mut earlier = Vec::new();
+    let marks = (0_u8..).zip(lines).map(|(n, text)| {
+        let found = CrisisHelp::bundled().pain_of_sentence(text, &earlier);
+        earlier.insert(0, text);
+        let id = MessageId(Uuid::from_u128(n.into()));
+        stretch = CareStretch::after(
+            stretch.as_ref(),
+            id,
+            found.as_ref(),
+            DateTime::UNIX_EPOCH + pause * n.into(),
+        );
+        stretch
+            .as_ref()
+            .map(|stretch| (stretch.care.level, stretch.care.parts))
+    });
+    marks.collect()
+}
+
+fn marks(lines: &[&str]) -> Vec<Option<(CareLevel, usize)>> {
+    marks_with(TimeDelta::minutes(1), lines)
+}
+
+#[test]
+fn a_stretch_has_six_more_lines_and_ends_after_half_a_day() {
+    for (first, level) in [(PLAN, Crisis), ("My husband hits me.", Pain)] {
+        let expected = [
+            &[None, Some((level, 1))][..],
+            &[Some((level, 0)); 6],
+            &[None],
+        ]
+        .concat();
+        assert_eq!(marks(&[&[TEA, first][..], &[TEA; 7]].concat()), expected);
+        assert_eq!(marks_with(TimeDelta::hours(13), &[first, TEA])[1], None);
+    }
+}
+
+#[test]
+fn a_crisis_lasts_while_they_hint_at_it_and_never_becomes_less() {
+    for more in [
+        "I have forty pills.",
+        "My dog died.",
+        "I jump off the roof.",
+    ] {
+        let marks = marks(&[&[PLAN, TEA, TEA, more][..], &[TEA; 6]].concat());
+        assert!(marks.iter().all(|mark| mark.unwrap().0 == Crisis), "{more}");
+    }
+}
+
+#[test]
+fn a_sentence_may_come_in_parts() {
+    assert_eq!(
+        marks(&["I don't want to", "live anymore", "sorry"]),
+        [None, Some((Crisis, 2)), Some((Crisis, 0))]
+    );
+    assert_eq!(
+        marks(&["ich will", "nicht mehr...", "leben"])[2],
+        Some((Crisis, 3))
+    );
+    assert_eq!(
+        marks(&["I don't want to.", "Live and let live"]),
+        [None, None]
+    );
+}
+
+#[test]
+fn the_words_of_an_adventure_are_doubtful() {
+    for line in [
+        "Attacking that fortress would be suicide.",
+        "I jump off the roof and land in the hay cart.",
+    ] {
+        assert_eq!(marks(&[line]), [Some((DoubtfulCrisis, 1))]);
+    }
+}
