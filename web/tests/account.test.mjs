@@ -58,7 +58,7 @@ test('a new password signs every other browser out at once, and this one stays',
   const sheet = page.getByRole('main');
   await until('both browsers', async () => (await sheet.getByText('Chrome on Linux').count()) === 2);
   const next = 'three dry umbrellas';
-  await sheet.getByLabel('Your password now').fill(PASSWORD);
+  await sheet.getByLabel('Current password').fill(PASSWORD);
   await sheet.getByLabel('The new password').fill(next);
   await sheet.getByRole('button', { name: 'Change it' }).click();
   await sheet.getByText('Changed.').waitFor();

@@ -264,7 +264,7 @@ test('a talk is given another title, all that is kept is saved, and the account 
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();
   await goTo(page, 'You');
   const saving = page.waitForEvent('download');
-  await page.getByRole('link', { name: 'Save it all' }).click();
+  await page.getByRole('link', { name: 'Download your data' }).click();
   const saved = await saving;
   assert.equal(saved.suggestedFilename(), 'parlor-export.json');
   const kept = JSON.stringify(JSON.parse(await readFile(await saved.path(), 'utf8')));
@@ -297,7 +297,7 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await sheet.getByLabel('A character card (PNG or JSON)').setInputFiles({ name: 'ada.png', mimeType: 'image/png', buffer: card(name, [120, 160, 90]) });
   await sheet.getByText('Read from ada.png').waitFor();
   assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), name);
-  await sheet.getByRole('button', { name: 'Make them' }).click();
+  await sheet.getByRole('button', { name: 'Create character' }).click();
   await sheet.waitFor({ state: 'detached' });
   await sitDown(page, name);
   await page.getByText('Yours is the green one.').waitFor();
@@ -338,8 +338,8 @@ test('whoever has the address of an unlisted character meets them, and finds not
   await sheet.getByLabel('Name', { exact: true }).fill(name);
   await sheet.getByLabel('Who they are, and how they talk').fill('{{char}} keeps bees.');
   await sheet.getByLabel('What they say first').fill('Mind the bees, {{user}}.');
-  await sheet.getByLabel('Whoever has the address').check();
-  await sheet.getByRole('button', { name: 'Make them' }).click();
+  await sheet.getByLabel('Anyone with the link').check();
+  await sheet.getByRole('button', { name: 'Create character' }).click();
   await sheet.waitFor({ state: 'detached' });
   await goTo(page, 'You');
   await page.getByRole('button', { name: `Copy the address of ${name}` }).click();

@@ -49,7 +49,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   await press(page, 'Make a character');
   await page.getByLabel('Name', { exact: true }).fill('Orla');
   await page.getByLabel('Who they are, and how they talk').fill('An innkeeper.');
-  await press(page, 'Make them');
+  await press(page, 'Create character');
   await sitDown(page, 'Orla');
   replies.push('*She sets down the glass.* You are late.\n\nEat.', 'The kitchen is closed.', 'But there is bread.');
   await say(page, 'Good evening.');
@@ -65,7 +65,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   await doWithLast(page, 'Edit');
   await page.getByLabel('The words of this line').fill('Welcome.');
   assert.deepEqual(await faultsOf(page, 'line-editor'), []);
-  await press(page, 'Keep these words');
+  await press(page, 'Save changes');
   await page.getByText('Welcome.').waitFor();
 
   replies.push('Once there was a miller who had three daughters and a mill by the river, '.repeat(4));

@@ -61,10 +61,10 @@ test('an invitation names its host and characters, and asks a guest for a name',
   const link = await host.getByLabel('Invitation link').inputValue();
 
   const guest = await visit(browser, `${link.slice(0, -4)}zzzz`, PHONE);
-  await guest.getByRole('heading', { name: 'This invitation is no longer good' }).waitFor();
+  await guest.getByRole('heading', { name: 'This invitation is no longer valid' }).waitFor();
   await guest.goto(link);
   await guest.getByText(`${host.called} keeps a seat for you at a table with the AI characters Ross and Rachel.`).waitFor();
-  await guest.getByLabel('What shall they call you?').fill('Nora');
+  await guest.getByLabel('What should they call you?').fill('Nora');
   assert.deepEqual(await faultsOf(guest, 'invitation'), []);
   await press(guest, 'Take the seat as a guest');
   await host.getByRole('list', { name: 'At the table' }).getByText('Nora', { exact: true }).waitFor();
@@ -74,7 +74,7 @@ test('an invitation names its host and characters, and asks a guest for a name',
 test('a guest is asked for a name, may talk without one, and has it at once in the open talk', async () => {
   const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
   await press(page, 'Talk with Ross');
-  const question = page.getByLabel('What shall they call you?');
+  const question = page.getByLabel('What should they call you?');
   await question.waitFor();
   await page.locator('#words:focus').waitFor();
   await say(page, 'Hello, Ross.');

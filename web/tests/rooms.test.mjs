@@ -37,6 +37,7 @@ test('two people share a room, and each gets only what they were there to hear',
   await press(ann, 'Sit down together');
   await ann.getByRole('heading', { level: 1, name: '<b>Kitchen</b>' }).waitFor();
   const link = await ann.getByLabel('Invitation link').inputValue();
+  await ann.getByText('This link works only on this computer.').waitFor();
   const bob = await visit(browser, link, PHONE);
   await press(bob, 'I am new here');
   await signUp(bob, 'bob', 'Bob');
@@ -78,7 +79,7 @@ test('two people share a room, and each gets only what they were there to hear',
   await said(ann, 'into the dark').getByRole('button', { name: 'More' }).click();
   await said(ann, 'into the dark').getByRole('button', { name: 'Edit' }).click();
   await ann.getByLabel('The words of this line').fill('Bob, into the light.');
-  await press(ann, 'Keep these words');
+  await press(ann, 'Save changes');
   await said(ann, 'into the light').waitFor();
   await said(ann, 'cellar').getByRole('button', { name: 'More' }).click();
   await said(ann, 'cellar').getByRole('button', { name: 'Who knows this?' }).click();
@@ -90,7 +91,7 @@ test('two people share a room, and each gets only what they were there to hear',
   await press(ann, 'Remove');
   await bob.getByRole('heading', { name: 'You have no seat at this table' }).waitFor();
   await bob.goto(link);
-  await bob.getByRole('heading', { name: 'This invitation is no longer good' }).waitFor();
+  await bob.getByRole('heading', { name: 'This invitation is no longer valid' }).waitFor();
   // The browser complains of each attempt to reach the server that was killed.
   assert.deepEqual([...ann.faults, ...bob.faults].filter((fault) => !fault.startsWith('WebSocket connection')), []);
   await Promise.all([ann, bob].map((page) => page.context().close()));

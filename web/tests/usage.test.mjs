@@ -48,5 +48,5 @@ test('the operator sees what a world for people costs, and others are told that 
 
   const far = await visit(browser, `${server.url}/ops`, { extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.9' } });
   await usage(far).getByText('hidden from you').waitFor();
-  assert.doesNotMatch(await usage(far).innerText(), /No model was asked|wren/);
+  assert.doesNotMatch(await usage(far).innerText(), /No model was called|wren/);
 });

@@ -34,7 +34,7 @@ it('the menu has nothing that the server lacks', () => {
 
 it('a visitor reads no setting, route or command', () => {
   const told = (status: number, detail: string): string => plainly(new Refusal('any', status, detail));
-  expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('This is for those who are signed in.');
+  expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('Sign in to see this.');
   expect(told(409, 'nobody is there: parlor run bot')).toBe('That is not possible here.');
   expect(told(422, 'nobody talks with themselves')).toBe('Nobody talks with themselves.');
 });

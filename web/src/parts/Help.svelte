@@ -1,4 +1,55 @@
 <script lang="ts"></script>
 
-<p>The manual comes with Parlor’s source, in the folder <code>docs</code>; begin with <code>README.md</code>.</p>
-<p>For programs, the <a href="/docs/">API reference</a> lists all that this server answers.</p>
+<div class="help">
+  <details>
+    <summary>How do I talk with a character?</summary>
+    <p>Choose somebody under Talks, or press <em>Join in</em> while you watch a conversation. Send an empty line to let them continue.</p>
+  </details>
+  <details>
+    <summary>Why do the answers sound canned?</summary>
+    <p>
+      Without a language model, characters speak from a script. Whoever runs the server can open this page on the server’s own machine and
+      connect one in a world’s About tab: Ollama, LM Studio, llama.cpp, OpenAI, Anthropic or Gemini. For OpenRouter, choose the other server
+      with OpenAI’s API, and enter <code>https://openrouter.ai/api/v1</code>.
+    </p>
+  </details>
+  <details>
+    <summary>How do I add my own character?</summary>
+    <p>Sign in, open You, and make one there. Describe them, or choose a card in PNG or JSON format.</p>
+  </details>
+  <details>
+    <summary>How does my phone or a friend get in?</summary>
+    <p>
+      By default only the server’s own machine can reach it. On a network that you trust, start it with
+      <code>parlor up --listen 0.0.0.0:8000</code> and open that machine’s network address, such as <code>http://192.168.1.20:8000</code>.
+      Everybody on the network can then use it, unencrypted. Over the internet, use a VPN.
+    </p>
+  </details>
+  <details>
+    <summary>Who can read what I write?</summary>
+    <p>
+      Those who are in the talk when you write it, whoever runs the server, and the provider of its language model. Under You, you can download
+      or delete everything that is stored about you.
+    </p>
+  </details>
+  <details>
+    <summary>I forgot my password</summary>
+    <p>Whoever runs the server can set a new one with <code>parlor account password USERNAME</code>.</p>
+  </details>
+  <details>
+    <summary>Something doesn’t work</summary>
+    <p>On the server, <code>parlor doctor</code> says what is wrong and how to fix it. <code>parlor --help</code> lists all commands.</p>
+  </details>
+</div>
+<p>For programs, the <a href="/docs/">API reference</a> lists every route of this server.</p>
+
+<style>
+  summary {
+    padding-block: var(--s2);
+    cursor: pointer;
+  }
+  .help p {
+    margin-block-end: var(--s2);
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -45,7 +45,7 @@
       urgent
       level={as === 'page' ? 1 : 2}
       title={as === 'sheet' ? 'This can’t be opened' : 'This page can’t be loaded'}
-      text={isStillAway ? 'The server is still away. Try again in a moment.' : 'The server can’t be reached, or it was updated since this page was opened.'}
+      text={isStillAway ? 'The server is still unreachable. Try again in a moment.' : 'The server can’t be reached, or it was updated since this page was opened.'}
       action="Load again"
       onaction={reload}
     />

@@ -48,11 +48,11 @@
     <ul>{#each customs as custom (custom)}<li>{custom}</li>{/each}</ul>
   {/if}
 
-  <h2>Who finds their words</h2>
+  <h2>Who writes their lines</h2>
   <p>
     Nobody here is a person.
     {#if world.model}
-      A language model speaks for them ({world.model}). Where it is not asked or does not answer, a scripted line stands in.
+      A language model speaks for them ({world.model}). Conversations that start because you are watching are scripted by default, and so are lines that the model fails to write.
     {:else}
       Their lines are put together from a script, without a language model: they keep their manner, and understand little.
     {/if}
@@ -64,7 +64,7 @@
 
   {#if world.mayOperate}
     <section aria-labelledby="running">
-      <h2 id="running">For you, who run this house</h2>
+      <h2 id="running">Operator controls</h2>
       <div class="controls">
         <Pace {world} onfailure={(text) => (failure = text)} />
         <span class="pause">{world.paused ? 'Paused' : 'Running'} <PauseButton {world} isHeld={false} onfailure={(text) => (failure = text)} /></span>

@@ -79,7 +79,7 @@
           <p class="soft waiting" role="status">Asking …</p>
         {:else if guests.length === 0}
           {#if filter.name !== '' || filter.after !== ''}
-            <Notice title="Nobody is called so" text="Names are found by how they begin." action="Show all" onaction={() => { typed = ''; find(''); }} />
+            <Notice title="No bot has that name" text="Type the beginning of a name." action="Show all" onaction={() => { typed = ''; find(''); }} />
           {:else}
             <Notice title="Nobody is there" text="Bots appear here as soon as they come in." action="About this world" onaction={() => router.go(to.about(name))} />
           {/if}

@@ -30,7 +30,7 @@
     {#each all as world (world.name)}<li><WorldWindow {world} isWide={!isHome} /></li>{/each}
   </ul>
   <MoreWorlds />
-  {#if all.some(({ mayOperate }) => mayOperate)}<p class="soft foot">You run this house: <a href={to.ops()}>Operations</a></p>{/if}
+  {#if all.some(({ mayOperate }) => mayOperate)}<p class="soft foot">You run this server: <a href={to.ops()}>Operations</a></p>{/if}
 </div>
 
 <style>

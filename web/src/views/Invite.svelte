@@ -61,7 +61,7 @@
     <Notice
       level={1}
       urgent
-      title="This invitation is no longer good"
+      title="This invitation is no longer valid"
       text="It was revoked or replaced, or the link is not complete. Ask whoever sent it for a new one, or begin a talk of your own."
       action="Your talks"
       onaction={toTalks}

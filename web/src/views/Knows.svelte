@@ -27,7 +27,7 @@
     if (knowledge === null) return 'Asking around …';
     if (knowledge.lines.length === 0) return 'Nobody knows it: no line has all of these words. Try fewer, or others.';
     const found = `${plural(knowledge.lines.length, 'line')}, known to ${knowledge.witnesses.length}.`;
-    return knowledge.complete ? found : `${found} There are more than can be shown: name more words.`;
+    return knowledge.complete ? found : `${found} There are more than can be shown: add more words.`;
   });
 
   // Don't search on every keystroke: an administrator's searches are logged.

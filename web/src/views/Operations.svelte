@@ -38,7 +38,7 @@
   <div class="head">
     <h1 use:heading>Operations</h1>
     <p class="soft state" role="status">
-      {#if desk.lost}Figures stand still: {desk.lost}{:else if desk.at}Figures are new every {plural(desk.everySeconds, 'second')}{/if}
+      {#if desk.lost}Not updating: {desk.lost}{:else if desk.at}Updates every {plural(desk.everySeconds, 'second')}{/if}
     </p>
     <ConnectButton hasModel={worlds.all?.some(({ model }) => model !== null) ?? false} />
   </div>

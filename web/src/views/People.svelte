@@ -41,7 +41,7 @@
   {:else}
     {#if cast.length >= SEARCHED_FROM || typed !== ''}
       <div class="tools">
-        <SearchBox label="Find by name or liking" bind:value={typed} asTyped onfind={(q) => router.ask({ q })} />
+        <SearchBox label="Find by name or interest" bind:value={typed} asTyped onfind={(q) => router.ask({ q })} />
         <label><input type="checkbox" bind:checked={isByName} /> From A to Z</label>
         <p class="soft figure" role="status">{plural(found.length, 'character')}</p>
       </div>
@@ -59,7 +59,7 @@
         </li>
       {/each}
     </ul>
-    {#if found.length === 0}<Notice title="Nobody fits" text="No name or liking has these letters." action="Show all" onaction={() => { typed = ''; router.ask({}); }} />{/if}
+    {#if found.length === 0}<Notice title="Nobody matches" text="No name or interest contains that." action="Show all" onaction={() => { typed = ''; router.ask({}); }} />{/if}
     {#if found.length > most}<button type="button" class="button more" onclick={() => (most += PAGE)}>Show more</button>{/if}
   {/if}
 </div>

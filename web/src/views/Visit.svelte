@@ -34,7 +34,7 @@
 
 {#if worlds.all === null}
   {#if worlds.error}
-    <Notice level={1} urgent title="The house can’t be reached" text="The server does not answer. This page opens by itself once it is back." action="Try again" onaction={() => worlds.load()} />
+    <Notice level={1} urgent title="The server can’t be reached" text="The server does not answer. This page opens by itself once it is back." action="Try again" onaction={() => worlds.load()} />
   {:else}
     <p class="soft waiting" role="status">Opening the door …</p>
   {/if}

@@ -28,7 +28,7 @@
   const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
   const gains = $derived(
     me.isGuest
-      ? 'You are here as a guest. With an account your talks come along, and there is no end to your lines.'
+      ? 'You are here as a guest. With an account you keep your talks, and can write as much as you like.'
       : 'With an account your talks are kept, and characters call you by your name.',
   );
 
@@ -62,10 +62,10 @@
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
 {#snippet kept()}
   <p class="soft">Your account, every talk with all that was said in it, and the characters that you made, as one file.</p>
-  <a href="/me/export" download class="button"><Download size={18} aria-hidden="true" /> Save it all</a>
+  <a href="/me/export" download class="button"><Download size={18} aria-hidden="true" /> Download your data</a>
 {/snippet}
 {#snippet leave()}
-  <p class="soft">{me.isGuest ? 'Your talks are forgotten.' : 'Your account goes, and all that belongs to it.'} There is no way back.</p>
+  <p class="soft">{me.isGuest ? 'Your talks are forgotten.' : 'This deletes your account and all its data.'} This can’t be undone.</p>
   <button type="button" class="button danger" onclick={() => (leaving = me.visitor)}>{me.isGuest ? 'Delete your talks' : 'Delete your account'}</button>
 {/snippet}
 
@@ -101,7 +101,7 @@
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}
         {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
         {@render part('help-title', 'Help', help)}
-        {@render part('export-title', 'What is kept of you', kept)}
+        {@render part('export-title', 'Your data', kept)}
         {@render part('delete-title', 'Leave', leave)}
       </div>
     {/if}
@@ -111,7 +111,7 @@
 {#if leaving === me.visitor}
   <Confirm
     title={me.isGuest ? 'Delete your talks?' : 'Delete your account?'}
-    text="Your talks and all else that is kept of you go, for good."
+    text="Your talks and all your other data are deleted permanently."
     asks={!me.isGuest}
     drop={(password) => me.vanish(password)}
     onclose={() => (leaving = null)}

@@ -6,7 +6,7 @@ import { Refusal } from './client';
 const FOR_OPERATORS = /[=`[\]]|--\w|\b(GET|POST|PUT|PATCH|DELETE) \/|\/api\/|Bearer|\bparlor [a-z]+|\w_\w/;
 
 function byStatus(status: number): string {
-  if (status === 401) return 'This is for those who are signed in.';
+  if (status === 401) return 'Sign in to see this.';
   if (status === 403) return 'This is not open to visitors.';
   if (status === 404) return 'It is not here, or not any more.';
   if (status === 429) return 'Too much is going on at once. Try again in a moment.';

@@ -40,11 +40,11 @@ export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410
 
 /** Replacements for server messages that are meant for programs. */
 export const REFUSALS: Readonly<Record<string, string>> = {
-  too_long: 'That is too long to be said at once. Shorten it, or say it in parts.',
-  internal: 'The server made a mistake with this line. Say it again.',
-  not_owner: 'That line is somebody else’s to change.',
-  account_required: 'That takes an account. Keep this talk, and you have one.',
-  guest_lines_spent: 'Your lines as a guest are used up. Keep this talk, and go on where you are.',
+  too_long: 'That is too long. Shorten it, or send it in parts.',
+  internal: 'The server couldn’t handle this line. Send it again.',
+  not_owner: 'You can’t change somebody else’s line.',
+  account_required: 'You need an account for that. Choose “Keep this talk” to sign up.',
+  guest_lines_spent: 'Your lines as a guest are used up. Choose “Keep this talk” to sign up and continue.',
 };
 
 /** Parses one frame; null if it is invalid. Frames of a type that this page doesn't know match no case. */

@@ -16,7 +16,7 @@
       <th scope="col">Name</th>
       <th scope="col">Speaks</th>
       <th scope="col" class="since">Since</th>
-      <th scope="col">Last heard of</th>
+      <th scope="col">Last seen</th>
       <th scope="col">Busy</th>
       {#if showsInboxes}<th scope="col" class="inbox">Inbox</th>{/if}
     </tr>

@@ -66,7 +66,7 @@
       {/each}
     </dl>
     {#if failure}
-      <p class="soft">Its envelope can’t be had: {failure}</p>
+      <p class="soft">Its envelope can’t be loaded: {failure}</p>
     {:else if !inspected}
       <p class="soft">Opening the envelope …</p>
     {:else}

@@ -42,7 +42,7 @@
           {status.current ? `${status.current.model} is connected` : 'The voices are scripted'}
         </h3>
         {#if status.connected}
-          <p>Characters use it from their next line on, and after a restart.</p>
+          <p>Characters answer you with it from now on, also after a restart. Conversations that you only watch stay scripted by default.</p>
         {:else if status.current && !status.obstacle}
           <p>It speaks because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
         {/if}

@@ -63,7 +63,7 @@
   <h2 id="dead">Dead letters {#if letters}<span class="soft figure">{letters.length}{more ? ' and more' : ''}</span>{/if}</h2>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   {#if letters === null}
-    <p class="soft">{failure ? 'The list can’t be had.' : 'Asking …'}</p>
+    <p class="soft">{failure ? 'The list can’t be loaded.' : 'Asking …'}</p>
   {:else if letters.length === 0}
     <p class="soft">None: every event could be carried out.</p>
   {:else}
@@ -71,7 +71,7 @@
     <div class="wide" tabindex="0" role="group" aria-label="Table of dead letters">
       <table>
         <thead>
-          <tr><th scope="col">World</th><th scope="col">Inbox</th><th scope="col">Why</th><th scope="col"><span class="hidden-text">What one can do</span></th></tr>
+          <tr><th scope="col">World</th><th scope="col">Inbox</th><th scope="col">Why</th><th scope="col"><span class="hidden-text">Actions</span></th></tr>
         </thead>
         <tbody>
           {#each letters.slice(0, SHOWN_MAX) as letter (letter.id)}

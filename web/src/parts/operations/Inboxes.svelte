@@ -51,9 +51,9 @@
     </div>
   </div>
   {#if list === null}
-    <p class="soft">{error ? `Not to be had: ${error}` : 'Asking …'}</p>
+    <p class="soft">{error ? `Can’t be loaded: ${error}` : 'Asking …'}</p>
   {:else if list.length === 0}
-    <p class="soft">{wish.inbox || wish.world ? 'No inbox is called so.' : 'The bus has no inboxes yet.'}</p>
+    <p class="soft">{wish.inbox || wish.world ? 'No inbox has that name.' : 'The bus has no inboxes yet.'}</p>
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="wide" tabindex="0" role="group" aria-label="Table of inboxes">

@@ -31,7 +31,7 @@
   <h2 id="roles">Roles</h2>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   {#if list === null}
-    <p class="soft">{error ? `Not to be had: ${error}` : 'Asking …'}</p>
+    <p class="soft">{error ? `Can’t be loaded: ${error}` : 'Asking …'}</p>
   {:else if list.length === 0}
     <p class="soft">No role has reported yet.</p>
   {:else}
@@ -43,10 +43,10 @@
             <th scope="col">Role</th>
             <th scope="col">Acts for</th>
             <th scope="col">State</th>
-            <th scope="col">Last heard of</th>
+            <th scope="col">Last seen</th>
             <th scope="col">Since</th>
             <th scope="col">Process</th>
-            <th scope="col"><span class="hidden-text">What one can do</span></th>
+            <th scope="col"><span class="hidden-text">Actions</span></th>
           </tr>
         </thead>
         <tbody>
@@ -75,7 +75,7 @@
       </table>
     </div>
     {#if list.every((role) => !role.supervised)}
-      <p class="soft hint">All runs in one process. With <code>parlor up --split</code> each role can be stopped, and its queue holds its messages.</p>
+      <p class="soft hint">Everything runs in one process. With <code>parlor up --split</code> each role can be stopped, and its queue holds its messages.</p>
     {/if}
   {/if}
 </section>

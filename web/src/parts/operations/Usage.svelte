@@ -38,7 +38,7 @@
 <section aria-labelledby="usage">
   <h2 id="usage">Language models, last seven days</h2>
   {#if report === null}
-    <p class="soft">{failure ? `Not to be had: ${failure}` : 'Asking …'}</p>
+    <p class="soft">{failure ? `Can’t be loaded: ${failure}` : 'Asking …'}</p>
   {:else}
     {#if report.hidesWorlds}
       <p class="soft">
@@ -46,7 +46,7 @@
         <code>parlor usage</code> on the server’s machine.
       </p>
     {:else if rows.length === 0}
-      <p class="soft">No model was asked in these days.</p>
+      <p class="soft">No model was called in this period.</p>
     {/if}
     {#if rows.length > 0}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->

@@ -68,7 +68,7 @@
 
 {#if asksFirst && talk.session !== null}
   {@const { session } = talk}
-  <Confirm title="Delete the talk with {name}?" text="Everything said in it goes, for good. Branches keep their copies." drop={() => drop(session)} onclose={() => (asksFirst = false)} />
+  <Confirm title="Delete the talk with {name}?" text="Everything said in it is deleted permanently. Branches keep their copies." drop={() => drop(session)} onclose={() => (asksFirst = false)} />
 {/if}
 
 <style>

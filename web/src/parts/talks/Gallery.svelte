@@ -43,7 +43,7 @@
       <PersonCards {people} first={open.length > 1 && typed === '' ? FIRST_OF_EACH : FIRST} leadsTo="talk" />
     </div>
   {/each}
-  <p class="soft" role="status">{typed !== '' && groups.length === 0 ? 'Nobody fits that. Try another word.' : ''}</p>
+  <p class="soft" role="status">{typed !== '' && groups.length === 0 ? 'Nobody matches that. Try another word.' : ''}</p>
 </section>
 
 {#if setsTable}

@@ -6,7 +6,7 @@
   /** Asks a guest for a name. It stands inside the form of the talk's box, so it can't be a form itself. */
   let { talk }: { talk: Talk } = $props();
 
-  const QUESTION = 'What shall they call you?';
+  const QUESTION = 'What should they call you?';
 
   let name = $state('');
   let isBusy = $state(false);

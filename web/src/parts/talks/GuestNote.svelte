@@ -20,7 +20,7 @@
 </script>
 
 <div class="guest" class:spent={left === 0}>
-  <p role="status">{left === 0 ? 'Your lines as a guest are used up. With an account you go on where you are.' : `You are a guest, with ${plural(left, 'line')} left.`}</p>
+  <p role="status">{left === 0 ? 'Your lines as a guest are used up. Sign up to continue this talk.' : `You are a guest, with ${plural(left, 'line')} left.`}</p>
   <button type="button" class="button small" class:primary={left <= FEW} onclick={onkeep}>Keep this talk</button>
 </div>
 

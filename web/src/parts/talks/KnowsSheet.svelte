@@ -41,7 +41,7 @@
       {#if mayTravel && table}
         <Gossip room={table.id} latest={table.lines.at(-1)?.order ?? 0} origin={line.id} />
       {:else}
-        {seating?.isWhisper ? 'Never: it was a whisper.' : table?.room?.joined_in ? 'That is told only of your own lines.' : 'Never: it stays in this talk.'}
+        {seating?.isWhisper ? 'Never: it was a whisper.' : table?.room?.joined_in ? 'You can see this only for your own lines.' : 'Never: it stays in this talk.'}
       {/if}
     </dd>
   </dl>

@@ -25,7 +25,7 @@
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="buttons">
     <button type="button" class="button small" onclick={onclose}>Cancel</button>
-    <button type="submit" class="button small primary">Keep these words</button>
+    <button type="submit" class="button small primary">Save changes</button>
   </div>
 </form>
 

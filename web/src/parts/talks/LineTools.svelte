@@ -36,7 +36,7 @@
   const copier = (text: string) => async () => (copied = (await copy(text)) ? text : null);
 </script>
 
-<div class="tools" class:open={isOpen} role="group" aria-label="Do something with this line">
+<div class="tools" class:open={isOpen} role="group" aria-label="Actions for this line">
   {#if line.versions && may('choose')}<Versions of="answer" {...line.versions} {isHeld} onchoose={choose} />{/if}
   {#if may('regenerate')}<LineTool Icon={RefreshCw} label="Another answer" onclick={send('regenerate')} isOff={isHeld} />{/if}
   {#if isOpen}

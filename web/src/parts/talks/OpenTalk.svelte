@@ -82,11 +82,11 @@
       level={1}
       urgent
       title="You have no seat at this table"
-      text={talk.room ? 'The talk was deleted, or your seat was taken away.' : 'It was deleted, or it is somebody else’s. It takes an invitation link to get in.'}
+      text={talk.room ? 'The talk was deleted, or your seat was taken away.' : 'It was deleted, or it is somebody else’s. You need an invitation link to join.'}
       {...toTalks}
     />
   {:else if found && talk?.ended === CLOSED.forbidden && me.isGuest}
-    <Notice level={1} title="{found.name} talks with those who have an account" text="It takes a username and a password, and your talks come along." action="Make an account" onaction={onkeep} />
+    <Notice level={1} title="{found.name} talks with those who have an account" text="Choose a username and a password. You keep your talks." action="Make an account" onaction={onkeep} />
   {:else if found}
     <Notice
       level={1}

@@ -66,7 +66,7 @@
     </RoomHead>
     <Lines bind:this={lines} {talk} {company} onsay={say} />
     {#if talk.state === 'ended'}
-      <p class="over" role="status">Who said this is gone. You can read the talk, but not go on with it.</p>
+      <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
       <Composer {talk} {label} {isHeld} onsay={say}>
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}

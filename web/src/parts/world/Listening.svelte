@@ -37,7 +37,7 @@
   const silence = $derived.by(() => {
     if (!live.ready) return live.error ? `${live.error} The page tries again by itself.` : 'Listening …';
     if (!live.reader.isIdle) return null;
-    if (live.active.length > 0) return 'They are looking for words …';
+    if (live.active.length > 0) return 'They are thinking …';
     return live.reader.passages.length > 0 ? 'They have finished.' : 'Nobody is talking. Start a conversation, and read it here.';
   });
 

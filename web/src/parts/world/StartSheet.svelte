@@ -48,7 +48,7 @@
   }
 </script>
 
-<Sheet title="Start a conversation" about="What you leave open is chosen by chance." {onclose}>
+<Sheet title="Start a conversation" about="Anything you leave empty is chosen at random." {onclose}>
   <form onsubmit={start}>
     <Choice legend="Who begins" name="from" {cast} not={to} bind:chosen={from} />
     <Choice legend="With whom" name="to" {cast} not={from} bind:chosen={to} />
@@ -58,7 +58,7 @@
     </div>
     <div>
       <label class="label" for="message">What they say first</label>
-      <textarea id="message" class="field speech" rows="3" maxlength="2000" placeholder="They find their own words" bind:value={message}></textarea>
+      <textarea id="message" class="field speech" rows="3" maxlength="2000" placeholder="Leave it to them" bind:value={message}></textarea>
     </div>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     {#if world.paused}<p class="soft">The world is paused: they will begin when it goes on.</p>{/if}

@@ -93,11 +93,11 @@
       aria-describedby={isNew ? 'password-rule' : undefined}
       bind:value={password}
     />
-    {#if isNew}<p id="password-rule" class="soft rule">At least {PASSWORD_CHARS_MIN} characters, and not one that everybody tries first.</p>{/if}
+    {#if isNew}<p id="password-rule" class="soft rule">At least {PASSWORD_CHARS_MIN} characters, and not a common password.</p>{/if}
   </div>
   {#if isNew && me.signUp === 'invitation'}
     <div>
-      <label class="label" for="invitation">The code of your invitation</label>
+      <label class="label" for="invitation">Invitation code</label>
       <input id="invitation" class="field" required maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={invitation} />
     </div>
   {/if}
@@ -105,7 +105,7 @@
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : isNew ? 'Sign up' : 'Sign in'}</button>
   {#if me.signUp === 'closed'}
-    <p class="soft rule">Accounts are made by whoever runs this house.</p>
+    <p class="soft rule">Accounts are made by whoever runs this server.</p>
   {:else}
     <button type="button" class="turn" onclick={turn}>{isNew ? 'I have an account' : 'I am new here'}</button>
   {/if}

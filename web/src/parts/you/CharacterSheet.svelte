@@ -29,7 +29,7 @@
   const LIKES_MAX = 20;
   const SEEN = [
     { visibility: 'private', name: 'Only me', about: 'Nobody else finds or meets them.' },
-    { visibility: 'unlisted', name: 'Whoever has the address', about: 'They are in no list but yours.' },
+    { visibility: 'unlisted', name: 'Anyone with the link', about: 'They are in no list but yours.' },
     { visibility: 'public', name: 'Everybody', about: 'They are in the list of everybody who signs in.' },
   ];
 
@@ -129,7 +129,7 @@
       if (picture !== null) await gallery().paint(made, picture);
       onclose();
     } catch (error) {
-      failure = made === null ? describe(error) : `They are kept, but without this picture: ${describe(error)}`;
+      failure = made === null ? describe(error) : `The character was saved without this picture: ${describe(error)}`;
     } finally {
       busy = false;
     }
@@ -147,7 +147,7 @@
       {#if read}<p class="soft read" role="status">{read} {#if tooLong}<span class="failure">{tooLong}</span>{/if}</p>{/if}
     </div>
     <div>
-      <label class="label" for="make-name">{edited ? 'Name (it stays)' : 'Name'}</label>
+      <label class="label" for="make-name">{edited ? 'Name (can’t be changed)' : 'Name'}</label>
       <input id="make-name" class="field" required maxlength={NAME_CHARS_MAX} autocomplete="off" readonly={Boolean(edited ?? made)} bind:value={words.name} />
     </div>
     <div class="picture">
@@ -167,11 +167,11 @@
       <textarea id="make-greeting" class="field speech" rows="2" maxlength={GREETING_CHARS_MAX} placeholder="They wait for you to begin" bind:value={words.greeting}></textarea>
     </div>
     <div>
-      <label class="label" for="make-likes">What they like to talk about, with commas between</label>
+      <label class="label" for="make-likes">What they like to talk about, separated by commas</label>
       <input id="make-likes" class="field" maxlength="1600" autocomplete="off" placeholder="ships, old maps" bind:value={words.likes} />
     </div>
     <fieldset>
-      <legend class="label">Who may sit with them</legend>
+      <legend class="label">Who can talk with them</legend>
       {#each SEEN as choice (choice.visibility)}
         <label class="choice">
           <input type="radio" name="visibility" value={choice.visibility} bind:group={words.visibility} />
@@ -180,7 +180,7 @@
       {/each}
     </fieldset>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-    <button type="submit" class="button primary" disabled={busy || stored === null}>{busy ? 'One moment …' : edited ? 'Save' : 'Make them'}</button>
+    <button type="submit" class="button primary" disabled={busy || stored === null}>{busy ? 'One moment …' : edited ? 'Save' : 'Create character'}</button>
   </form>
 </Sheet>
 

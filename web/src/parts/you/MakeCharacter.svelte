@@ -36,7 +36,7 @@
 {#if me.account && !me.isGuest}
   <button type="button" class="button" class:small={isSmall} title={opens && `This opens the world ${opens.title}`} onclick={make}>{@render label()}</button>
 {:else}
-  <a class="button" class:small={isSmall} href={to.you()} title="That takes an account">{@render label()}</a>
+  <a class="button" class:small={isSmall} href={to.you()} title="You need an account for that">{@render label()}</a>
 {/if}
 {#if failure}<p role="alert">{failure}</p>{/if}
 {#if isOpen}<Later {load} props={{ onclose: () => (isOpen = false) }} as="sheet" />{/if}

@@ -36,7 +36,7 @@
   {#if failure}
     <p class="failure" role="alert">{failure}</p>
   {:else}
-    <p class="soft" role="status">{told ?? 'Leave it empty, and they call you nothing until you tell them.'}</p>
+    <p class="soft" role="status">{told ?? 'If you leave it empty, they use no name until you tell them one.'}</p>
   {/if}
 </form>
 

@@ -10,7 +10,7 @@
   import CharacterSheet from './CharacterSheet.svelte';
   import MakeCharacter from './MakeCharacter.svelte';
 
-  const SEEN: Record<string, string> = { private: 'Only for you', unlisted: 'For whoever has the address', public: 'For everybody' };
+  const SEEN: Record<string, string> = { private: 'Only for you', unlisted: 'For anyone with the link', public: 'For everybody' };
 
   let opened = $state.raw<{ what: 'write' | 'delete'; character: GalleryCharacter } | null>(null);
   /** Whose address was copied. */

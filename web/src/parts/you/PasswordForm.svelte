@@ -36,7 +36,7 @@
 <form onsubmit={change}>
   <input type="text" autocomplete="username" value={username} readonly hidden />
   <div>
-    <label class="label" for="old-password">Your password now</label>
+    <label class="label" for="old-password">Current password</label>
     <input id="old-password" class="field" type="password" required maxlength="256" autocomplete="current-password" bind:value={old} />
   </div>
   <div>
@@ -52,7 +52,7 @@
       aria-describedby="next-password-rule"
       bind:value={next}
     />
-    <p id="next-password-rule" class="soft">At least {PASSWORD_CHARS_MIN} characters, and not one that everybody tries first.</p>
+    <p id="next-password-rule" class="soft">At least {PASSWORD_CHARS_MIN} characters, and not a common password.</p>
   </div>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="row">

@@ -49,7 +49,7 @@
     {#if asGuest}
       <form class="guest" onsubmit={beGuest}>
         {#if asksName}
-          <label><span class="label">What shall they call you?</span><input class="field" maxlength="100" autocomplete="nickname" required bind:value={name} /></label>
+          <label><span class="label">What should they call you?</span><input class="field" maxlength="100" autocomplete="nickname" required bind:value={name} /></label>
         {/if}
         <button type="submit" class="button primary">{asGuest}</button> <span class="soft">The first ten lines need no account.</span>
       </form>

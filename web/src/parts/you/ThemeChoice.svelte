@@ -1,7 +1,7 @@
 <script lang="ts">
   import { theme, type Scheme } from '../../lib/theme.svelte';
 
-  const NAMES: Record<Scheme, string> = { system: 'As the device', light: 'Light', dark: 'Dark' };
+  const NAMES: Record<Scheme, string> = { system: 'Match device', light: 'Light', dark: 'Dark' };
 </script>
 
 <fieldset>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { plainly } from '../../../lib/api/plain';
+  import { isLocalLink } from '../../../lib/talks/local-link';
   import { invitationLinks, rooms } from '../../../lib/talks/rooms';
 
   interface Props {
@@ -27,7 +28,7 @@
 
   const standing = $derived.by(() => {
     if (link) return 'Whoever opens it and signs in has a seat, and hears what is said from then on.';
-    return isOut ? 'A link is out. It can’t be shown again; a new one takes its place.' : 'No link is out: nobody new can come in.';
+    return isOut ? 'An invitation link is active. It can’t be shown again, but you can replace it.' : 'There is no invitation link, so nobody new can join.';
   });
 
   async function change(request: (room: string) => Promise<unknown>, done: string): Promise<void> {
@@ -60,6 +61,12 @@
     <input class="field" readonly aria-label="Invitation link" value={link} bind:this={field} onfocus={() => field?.select()} />
     <button type="button" class="button primary" onclick={copy}>Copy</button>
   </div>
+  {#if isLocalLink(link)}
+    <p role="note">
+      <strong>This link works only on this computer.</strong> For others on a network that you trust, start Parlor with
+      <code>--listen 0.0.0.0:8000</code>, and replace <code>{new URL(link).hostname}</code> in the link with this computer’s network address.
+    </p>
+  {/if}
 {/if}
 <p class="soft" role="status">{outcome ?? standing}</p>
 {#if failure}<p class="failure" role="alert">{failure}</p>{/if}

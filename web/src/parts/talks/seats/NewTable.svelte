@@ -53,7 +53,7 @@
       </div>
     {/if}
     {#if world}
-      {#key world.name}<CharacterPicker {world} legend="Whom do you bring?" bind:chosen={characters} />{/key}
+      {#key world.name}<CharacterPicker {world} legend="Choose characters" bind:chosen={characters} />{/key}
     {/if}
     <div>
       <label class="label" for="room-title">Title, if you like</label>

@@ -51,7 +51,7 @@
       router.go(to.talks(), { replace: true });
     };
     question = is_owner
-      ? { title: 'Delete this talk?', text: 'Everything said in it goes, for everybody and for good. Branches keep their copies, unless you delete those lines first.', verb: 'Delete', drop }
+      ? { title: 'Delete this talk?', text: 'Everything said in it is deleted permanently, for everybody. Branches keep their copies, unless you delete those lines first.', verb: 'Delete', drop }
       : { title: 'Leave this talk for good?', text: 'You give up your seat and can’t read here any more. What you said stays.', verb: 'Leave', drop };
   }
 </script>

@@ -24,7 +24,7 @@
   <button type="button" class="button small" class:primary={talk.isAway} disabled={talk.state !== 'live'} onclick={() => talk.setPresent(talk.isAway)}>
     {#if talk.isAway}<Armchair size={16} aria-hidden="true" /> Return to the table{:else}<DoorOpen size={16} aria-hidden="true" /> Leave the table{/if}
   </button>
-  {#if talk.isAway}<p class="soft">What is said meanwhile you will never get.</p>{/if}
+  {#if talk.isAway}<p class="soft">You won’t see what is said while you are away.</p>{/if}
 </div>
 {#if talk.whisper !== null}
   <fieldset>
