@@ -1,1 +1,0 @@
-import{Un as e,rn as t,tn as n}from"./index-Ci6xKY1D.js";var r=t(`<p>The manual comes with Parlor’s source, in the folder <code>docs</code>; begin with <code>README.md</code>.</p> <p>For programs, the <a href="/docs/">API reference</a> lists all that this server answers.</p>`,1);function i(t){var i=r();e(2),n(t,i)}export{i as t};
