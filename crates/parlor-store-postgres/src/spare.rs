@@ -11,11 +11,11 @@ use std::time::Duration;
 /// After this long the connection goes back to the pool.
 const KEPT_FOR: Duration = Duration::from_millis(250);
 
-type Slot = Mutex<Option<Box<TimedConnection>>>;
+type SpareSlot = Mutex<Option<Box<TimedConnection>>>;
 
 /// The slot belongs to a timer, and ends with it.
 #[derive(Default)]
-pub(crate) struct SpareConnection(Mutex<Weak<Slot>>);
+pub(crate) struct SpareConnection(Mutex<Weak<SpareSlot>>);
 
 impl SpareConnection {
     pub(crate) fn take(&self) -> Option<Box<TimedConnection>> {

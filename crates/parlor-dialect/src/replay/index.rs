@@ -23,7 +23,7 @@ const CANDIDATES_MAX: usize = 256;
 const FOUND_MAX: usize = 64;
 
 #[derive(Debug, Default)]
-pub(super) struct LineIndex {
+pub(super) struct ReplayIndex {
     terms: HashMap<Box<str>, u32>,
     /// Where each term's list starts in `lines`. The next term's list follows directly.
     starts: Vec<u32>,
@@ -36,7 +36,7 @@ pub(super) struct LineIndex {
     count: u32,
 }
 
-impl LineIndex {
+impl ReplayIndex {
     /// Indexes lines, which must come in ascending order of number.
     pub(super) fn new<'a>(lines: impl Iterator<Item = (u32, &'a str)>) -> Self {
         let mut index = Self::default();
@@ -213,7 +213,7 @@ mod tests {
     use uuid::Uuid;
 
     fn best_of(lines: &[&str], heard: &str) -> Option<u32> {
-        let index = LineIndex::new((0..).zip(lines.iter().copied()));
+        let index = ReplayIndex::new((0..).zip(lines.iter().copied()));
         let mut roll = Dice::new(7, Uuid::nil()).roll("test");
         index.find(heard, &mut roll).first().map(|(_, line)| *line)
     }

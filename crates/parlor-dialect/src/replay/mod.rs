@@ -12,7 +12,7 @@ mod index;
 
 use crate::phrases::heard;
 use async_trait::async_trait;
-use index::LineIndex;
+use index::ReplayIndex;
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
 use parlor_model::dice::Roll;
 use parlor_model::text::{shorten, tidy};
@@ -151,7 +151,7 @@ impl ReplayLines {
 #[derive(Debug)]
 pub struct Replay {
     lines: ReplayLines,
-    index: LineIndex,
+    index: ReplayIndex,
     /// The person whose lines are used, whichever character speaks.
     who: Option<u32>,
     /// Each person's range in `by_person`, which lists the lines by speaker.
@@ -176,7 +176,7 @@ impl Replay {
         let answered = (0..lines.lines.len() as u32)
             .filter(|line| lines.answer(*line).is_some())
             .map(|line| (line, lines.text(line)));
-        let index = LineIndex::new(answered);
+        let index = ReplayIndex::new(answered);
         Ok(Self {
             index,
             who,

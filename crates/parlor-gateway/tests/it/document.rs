@@ -86,6 +86,7 @@ fn target(operation: &Operation, world: &str, id: &str) -> String {
         .replace("{world}", world)
         .replace("{id}", id)
         .replace("{line}", id)
+        .replace("{entry}", id)
         .replace("{seat}", "1");
     let mut separator = '?';
     for parameter in operation.says["parameters"]
@@ -216,6 +217,7 @@ async fn every_route_of_the_api_is_documented() {
             "DELETE /me",
             "DELETE /me/check-ins/{id}",
             "DELETE /me/memories/{id}",
+            "DELETE /me/memories/{id}/entries/{entry}",
             "DELETE /me/rooms/{id}",
             "DELETE /me/rooms/{id}/invite",
             "DELETE /me/rooms/{id}/members/{seat}",
@@ -284,15 +286,18 @@ async fn every_route_of_the_api_is_documented() {
             "GET /me/check-ins",
             "GET /me/export",
             "GET /me/memories/{id}",
+            "GET /me/memories/{id}/entries",
             "GET /me/rooms",
             "GET /me/rooms/{id}",
             "GET /me/rooms/{id}/events",
             "GET /me/rooms/{id}/gossip",
             "GET /me/rooms/{id}/messages",
+            "GET /me/rooms/{id}/messages/{line}/recalled",
             "GET /me/search",
             "GET /me/sessions",
             "GET /me/sessions/{id}/events",
             "GET /me/sessions/{id}/messages",
+            "GET /me/sessions/{id}/messages/{line}/recalled",
             "GET /me/sign-ins",
             "GET /me/usage",
             "GET /metrics",
@@ -303,6 +308,7 @@ async fn every_route_of_the_api_is_documented() {
             "PATCH /api/characters/id/{id}",
             "PATCH /api/worlds/{world}",
             "PATCH /me",
+            "PATCH /me/memories/{id}/entries/{entry}",
             "PATCH /me/rooms/{id}",
             "PATCH /me/rooms/{id}/members/{seat}",
             "PATCH /me/rooms/{id}/messages/{line}",
@@ -336,6 +342,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /guests",
             "POST /login",
             "POST /logout",
+            "POST /me/memories/{id}/entries",
             "POST /me/password/check",
             "POST /me/rooms",
             "POST /me/rooms/join",

@@ -161,9 +161,19 @@ impl DueSummary {
             (is_between_them && found.talk.branched_from.is_empty()).then_some((found, from))
         });
         let lacking: Vec<_> = lacking.collect();
-        let elsewhere = lacking
+        let talks = lacking
             .iter()
-            .filter(|(found, _)| found.talk.id != here.room.id);
+            .map(|(found, _)| (found.source, found.talk.id));
+        let others: HashSet<_> = talks.filter(|(_, talk)| *talk != here.room.id).collect();
+        // Lines that are never recalled count too: the talk was no shorter for them.
+        let elsewhere = others
+            .into_iter()
+            .flat_map(|(source, talk)| indexes[source].lines_of(talk))
+            .filter(|one| {
+                one.line.at > memory.through
+                    && one.line.account == Some(of.owner)
+                    && !one.line.fallback
+            });
         let is_due =
             lacking.len() >= UNSUMMARIZED_MAX || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
         let through = lacking.first().filter(|_| is_due)?.0.indexed.line.at;

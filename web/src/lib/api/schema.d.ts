@@ -1711,7 +1711,7 @@ export interface paths {
         options?: never;
         head?: never;
         /**
-         * Change what you are called, or refuse gossip
+         * Change what you are called or your time zone, or refuse gossip
          * @description Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
          */
         patch: operations["change_account"];
@@ -1783,8 +1783,11 @@ export interface paths {
         get: operations["read_memory"];
         /**
          * Correct what a character remembers of you
-         * @description The text replaces the whole memory: the character no longer recalls anything that was said before. A talk that you
-         *     continue still has its own lines.
+         * @description Send back what `GET` gave, with your changes: entries that differ are corrected, those without an id are added, and
+         *     those that you leave out are deleted. Nothing else changes.
+         *
+         *     Without `entries`, the text replaces the whole memory: the character no longer recalls anything that was said
+         *     before. A talk that you continue still has its own lines.
          */
         put: operations["correct_memory"];
         post?: never;
@@ -1796,6 +1799,51 @@ export interface paths {
         options?: never;
         head?: never;
         patch?: never;
+        trace?: never;
+    };
+    "/me/memories/{id}/entries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Search what a character remembers of you */
+        get: operations["search_entries"];
+        put?: never;
+        /**
+         * Add to what a character remembers of you
+         * @description The same words make one entry.
+         */
+        post: operations["add_entry"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/memories/{id}/entries/{entry}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Have a character forget one thing
+         * @description It forgets the line and the answers to it. The talk itself stays as it is.
+         */
+        delete: operations["delete_entry"];
+        options?: never;
+        head?: never;
+        /**
+         * Correct or pin one thing that is remembered
+         * @description A correction takes the place of the line and of the answers to it. The talk itself stays as it is.
+         */
+        patch: operations["change_entry"];
         trace?: never;
     };
     "/me/password": {
@@ -2095,6 +2143,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/messages/{line}/recalled": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What was recalled for an answer in a room
+         * @description The lines that fitted what you had said, best first: at most 24, and none that is forgotten by now. It is kept for a
+         *     talk's latest 100 answers. The list is empty for any other line, and for an answer to somebody else.
+         */
+        get: operations["recalled_in_room"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/rooms/{id}/messages/{line}/regenerate": {
         parameters: {
             query?: never;
@@ -2327,6 +2396,27 @@ export interface paths {
         put?: never;
         /** Have the character continue a line */
         post: operations["continue_line"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/sessions/{id}/messages/{line}/recalled": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What was recalled for an answer in a chat
+         * @description The lines that fitted what you had said, best first: at most 24, and none that is forgotten by now. It is kept for a
+         *     talk's latest 100 answers. The list is empty for any other line, and for an answer to somebody else.
+         */
+        get: operations["recalled_in_session"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -2674,6 +2764,8 @@ export interface components {
             role: string;
             /** @description The name that they sign in with. */
             username: string;
+            /** @description The time zone in which characters count their days. Absent if none is known; they use UTC then. */
+            zone?: string;
         };
         /**
          * @description Changes to an account.
@@ -2689,6 +2781,11 @@ export interface components {
              *     name. Unchanged if omitted.
              */
             name?: string | null;
+            /**
+             * @description Your time zone, such as `Europe/Lisbon`: characters know the date by it. An empty string removes it. Unchanged
+             *     if omitted.
+             */
+            zone?: string | null;
         };
         /**
          * @description How to deliver the answer.
@@ -3517,6 +3614,48 @@ export interface components {
             /** @description Why it does not. */
             why: string | null;
         };
+        /**
+         * @description A change to one entry. What is left out stays.
+         * @example {
+         *       "text": "I live in Glasgow."
+         *     }
+         */
+        EntryChange: {
+            /** @description True: it is always in mind. */
+            pinned?: boolean | null;
+            /** @description What is remembered in its place; at most 20,000 characters. */
+            text?: string | null;
+        };
+        /** @description Some of a notebook's entries. */
+        EntryList: {
+            items: components["schemas"]["EntryShape"][];
+        };
+        /** @description One thing that a character remembers. */
+        EntryShape: {
+            /**
+             * Format: date-time
+             * @description When it was said or added.
+             */
+            at: string;
+            /** @description The speaker's name, if the source is `other`. */
+            from?: string;
+            /** Format: uuid */
+            id: string;
+            /** @description True if it is always in mind. */
+            pinned: boolean;
+            source: components["schemas"]["EntrySource"];
+            /**
+             * Format: uuid
+             * @description Id of the chat or room in which it was said; null for what you added.
+             */
+            talk_id: string | null;
+            text: string;
+        };
+        /**
+         * @description Who put a thing into memory.
+         * @enum {string}
+         */
+        EntrySource: "you" | "notebook" | "character" | "other";
         /** @description An exchange of the bus. */
         Exchange: {
             /** @description Its name. */
@@ -4996,8 +5135,31 @@ export interface components {
          *     }
          */
         MemoryChange: {
-            /** @description At most 2,000 characters. */
+            /**
+             * Format: uuid
+             * @description As it was read; ignored.
+             */
+            character_id?: string | null;
+            /** @description The entries as they are to be. */
+            entries?: components["schemas"]["WantedEntry"][] | null;
+            /**
+             * Format: date-time
+             * @description As it was read. Only entries up to this time are deleted for being left out; without it, none is.
+             */
+            entries_through?: string | null;
+            /**
+             * Format: date-time
+             * @description As it was read; ignored.
+             */
+            forgotten_until?: string | null;
+            /** @description As it was read; ignored. */
+            lasting?: boolean | null;
+            /** @description At most 20,000 characters. */
             text: string;
+            /** @description As it was read; ignored. */
+            told?: string[] | null;
+            /** @description As it was read; ignored. */
+            world?: string | null;
         };
         /** @description What a character remembers of a person. */
         MemoryShape: {
@@ -5006,6 +5168,16 @@ export interface components {
              * @description Id of the character.
              */
             character_id: string;
+            /**
+             * @description Single things that it remembers: what the person has added, corrected or pinned, and then up to 100 lines in
+             *     which they tell of themselves. An export has those that they wrote.
+             */
+            entries: components["schemas"]["EntryShape"][];
+            /**
+             * Format: date-time
+             * @description The time of the latest entry; null if there is none.
+             */
+            entries_through: string | null;
             /**
              * Format: date-time
              * @description Nothing said before this time is remembered; null if nothing was forgotten.
@@ -5236,6 +5408,19 @@ export interface components {
             characters?: string[];
             /** @description Slug or name of the place. */
             to?: string;
+        };
+        /**
+         * @description Something for the character to remember.
+         * @example {
+         *       "text": "I use a wheelchair.",
+         *       "pinned": true
+         *     }
+         */
+        NewEntry: {
+            /** @description True: it is always in mind. */
+            pinned?: boolean;
+            /** @description At most 20,000 characters. */
+            text: string;
         };
         /**
          * @description The current password and the new one.
@@ -6626,6 +6811,16 @@ export interface components {
             visibility?: string | null;
             /** @description Slug of the world. Defaults to the first world with chats. */
             world?: string | null;
+        };
+        /** @description An entry as it is to be. */
+        WantedEntry: {
+            /**
+             * Format: uuid
+             * @description Left out for a new one.
+             */
+            id?: string | null;
+            pinned?: boolean | null;
+            text: string;
         };
         /** @description Somebody who knows it, with the line from which they learned it. */
         WitnessShape: {
@@ -15472,7 +15667,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_name` */
+            /** @description `invalid_name`, `invalid_zone` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -15976,7 +16171,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `unknown_entry` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -15985,7 +16180,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `ambiguous_character` */
+            /** @description `ambiguous_character`, `notebook_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -16137,6 +16332,455 @@ export interface operations {
             };
             /** @description `too_fast` */
             429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    search_entries: {
+        parameters: {
+            query?: {
+                /** @description Words to look for, in what you said and what was answered. Without any, the entries of `GET /me/memories/{id}`. */
+                q?: string;
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Id or slug of the character, or id of a companion. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Best first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EntryList"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `ambiguous_character` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    add_entry: {
+        parameters: {
+            query?: {
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Id or slug of the character, or id of a companion. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["NewEntry"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EntryShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `ambiguous_character`, `notebook_full` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_text` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_entry: {
+        parameters: {
+            query?: {
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Id or slug of the character, or id of a companion. */
+                id: string;
+                /** @description Id of the entry. */
+                entry: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is forgotten. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `unknown_entry` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `ambiguous_character`, `notebook_full` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    change_entry: {
+        parameters: {
+            query?: {
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Id or slug of the character, or id of a companion. */
+                id: string;
+                /** @description Id of the entry. */
+                entry: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["EntryChange"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EntryShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `unknown_entry` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `ambiguous_character`, `notebook_full` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_text` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -18358,6 +19002,85 @@ export interface operations {
             };
         };
     };
+    recalled_in_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the answer. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EntryList"];
+                };
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     regenerate_room_line: {
         parameters: {
             query?: never;
@@ -20022,6 +20745,85 @@ export interface operations {
             };
             /** @description `too_fast`, `full` */
             429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    recalled_in_session: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+                /** @description Id of the answer. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EntryList"];
+                };
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_session` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
                 headers: {
                     [name: string]: unknown;
                 };

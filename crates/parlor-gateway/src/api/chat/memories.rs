@@ -94,16 +94,21 @@ pub(crate) async fn read_memory(
     memory_response(&app, &of).await
 }
 
-async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
+/// Leaves out a summary that is too painful to be recalled.
+async fn shown_memory(app: &AppState, of: &Acquaintance) -> Result<MemoryShape, Problem> {
     let mut memory = app.store.memory(of).await?;
     let world = app.worlds.get(&of.world);
-    let Some(world) = world.filter(|world| world.memory.people == PeopleMemory::Always) else {
-        return Ok(Json(MemoryShape::of(&app.worlds, of, &memory)));
-    };
-    if !is_recallable(&world.crisis_phrases, &memory.summary) {
+    if world.is_some_and(|world| !is_recallable(&world.crisis_phrases, &memory.summary)) {
         memory.void_summary();
     }
-    let mut shape = MemoryShape::of(&app.worlds, of, &memory);
+    Ok(MemoryShape::of(&app.worlds, of, &memory))
+}
+
+async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
+    let mut shape = shown_memory(app, of).await?;
+    if !shape.lasting {
+        return Ok(Json(shape));
+    }
     let entries = entries(app, of, NotebookQuery::Overview).await?;
     let told = entries
         .iter()
@@ -128,6 +133,21 @@ pub(crate) struct MemoryChange {
     entries: Option<Vec<WantedEntry>>,
     /// As it was read. Only entries up to this time are deleted for being left out; without it, none is.
     entries_through: Option<DateTime<Utc>>,
+    /// As it was read; ignored.
+    #[serde(rename = "character_id")]
+    _character_id: Option<Uuid>,
+    /// As it was read; ignored.
+    #[serde(rename = "world")]
+    _world: Option<String>,
+    /// As it was read; ignored.
+    #[serde(rename = "lasting")]
+    _lasting: Option<bool>,
+    /// As it was read; ignored.
+    #[serde(rename = "told")]
+    _told: Option<Vec<String>>,
+    /// As it was read; ignored.
+    #[serde(rename = "forgotten_until")]
+    _forgotten_until: Option<DateTime<Utc>>,
 }
 
 /// An entry as it is to be.
@@ -167,8 +187,7 @@ pub(crate) async fn correct_memory(
         replace(&app, &of, checked_text(&change.text)?).await?;
         return memory_response(&app, &of).await;
     };
-    let memory = app.store.memory(&of).await?;
-    let is_as_read = [memory.with_notes(&memory.summary), memory.notes].contains(&change.text);
+    let is_as_read = shown_memory(&app, &of).await?.text == change.text;
     let notes = (!is_as_read)
         .then(|| checked_text(&change.text))
         .transpose()?;
