@@ -141,7 +141,7 @@ test('a line that is sent during an answer gets its help at once, stands below t
   await page.context().close();
 });
 
-test('a stand-in is replaced, memory is corrected, and check-ins end with one click', async () => {
+test('a stand-in is replaced, and check-ins end with one click', async () => {
   const page = await newcomer(browser, server, { viewport: { width: 390, height: 844 } });
   await sitDown(page);
   replies.push(null, 'Bees are small engines.');
@@ -154,20 +154,66 @@ test('a stand-in is replaced, memory is corrected, and check-ins end with one cl
   await lastIs(page, 'Bees are small engines.');
 
   await press(page, 'Memory and check-ins');
-  const memory = page.getByRole('textbox', { name: 'What Tony Stark remembers' });
-  assert.equal(await memory.inputValue(), 'I keep bees.');
-  await memory.fill('I keep hens.');
-  await press(page, 'Remember just this');
-  await page.getByText('remembers this, and nothing else').waitFor();
-  await page.getByLabel('About what').fill('Ask about the hens');
+  await page.getByLabel('About what').fill('Ask about the bees');
   await press(page, 'Allow it');
   await page.getByText('Their line will come').waitFor();
   assert.deepEqual(await faultsOf(page, 'memory'), []);
-  await press(page, 'Forget everything');
-  await until('nothing is remembered', async () => (await memory.inputValue()) === '');
   await page.reload();
   await press(page, 'End it');
   await page.getByText('may write first').waitFor({ state: 'detached' });
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test('single things are corrected, pinned, added and forgotten, and an answer shows what it recalled', async () => {
+  const page = await newcomer(browser, server, { viewport: { width: 1280, height: 800 }, timezoneId: 'Pacific/Auckland' });
+  await sitDown(page);
+  for (const [at, line] of ['I keep bees.', 'I live in Bristol.', 'My sister is called Ottilie.', 'Give me a recipe'].entries()) {
+    replies.push(`That makes ${at + 1}.`);
+    await say(page, line);
+    await answered(page, at + 1);
+  }
+  const entries = page.getByRole('dialog').getByRole('listitem');
+  const doWith = (hasText, name) => entries.filter({ hasText }).getByRole('button', { name, exact: true }).click();
+  const shows = (...texts) => until(`the entries ${texts}`, async () => (await entries.locator('.speech').allTextContents()).join() === texts.join());
+
+  await press(page, 'Memory and check-ins');
+  await shows('My sister is called Ottilie.', 'I live in Bristol.', 'I keep bees.');
+  await page.getByText('your time zone, Pacific/Auckland').waitFor();
+  assert.equal(await entries.first().getByRole('link', { name: 'Open the talk' }).getAttribute('href'), new URL(page.url()).pathname);
+  await doWith('Bristol', 'Correct');
+  await page.getByLabel('What to remember instead').fill('I live in Glasgow.');
+  await press(page, 'Save changes');
+  await shows('My sister is called Ottilie.', 'I live in Glasgow.', 'I keep bees.');
+  await doWith('Ottilie', 'Forget');
+  await press(page, 'Forget it');
+  await shows('I live in Glasgow.', 'I keep bees.');
+  await doWith('bees', 'Pin');
+  await page.getByLabel('Something to remember').fill('I play the oboe.');
+  await press(page, 'Add');
+  await shows('I keep bees.', 'I play the oboe.', 'I live in Glasgow.');
+  assert.deepEqual(await faultsOf(page, 'notebook-desk'), []);
+  await page.setViewportSize({ width: 390, height: 844 });
+  assert.deepEqual(await faultsOf(page, 'notebook-phone'), []);
+  await page.getByLabel('Search all that is remembered').fill('recipes');
+  await page.keyboard.press('Enter');
+  await shows('Give me a recipe');
+  await press(page, 'Forget everything');
+  await press(page, 'Cancel');
+  await press(page, 'Close');
+
+  replies.push('Every day, I hope.');
+  await say(page, 'Should I practise the oboe?');
+  await answered(page, 5);
+  await doWithLast(page, 'What was recalled?');
+  await shows('I play the oboe.');
+  assert.deepEqual(await faultsOf(page, 'notebook-recalled'), []);
+  await press(page, 'Close');
+
+  await press(page, 'Memory and check-ins');
+  await press(page, 'Forget everything');
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Forget everything' }).click();
+  await page.getByText('Nothing yet.').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -112,7 +112,7 @@ test('a guest sees what is remembered of them', async () => {
   await say(page, 'I live in Lisbon.');
   await answered(page, 1);
   await press(page, 'Memory');
-  assert.equal(await page.getByRole('textbox', { name: 'What Ross remembers' }).inputValue(), 'I live in Lisbon.');
+  await page.getByRole('list', { name: 'What Ross remembers' }).getByText('I live in Lisbon.').waitFor();
   await page.context().close();
 });
 

@@ -54,6 +54,9 @@ export function moment(time: string, nowMs: number): string {
   return today ? clock.format(date) : `${day.format(date)}, ${clock.format(date)}`;
 }
 
+/** `3 Mar 2026`. */
+export const wholeDate = (time: string): string => valid(time)?.toLocaleDateString('en-GB', { dateStyle: 'medium' }) ?? '';
+
 /** Everything, for a tooltip. */
 export const fullTime = (time: string): string => {
   const date = valid(time);

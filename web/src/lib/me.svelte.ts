@@ -116,6 +116,14 @@ class Me {
     this.account = await ask(client.PATCH('/me', { body: { name } }));
   }
 
+  /** Lets characters count the days as this device does. If that fails, they keep to the zone that they had. */
+  async tellZone(): Promise<void> {
+    const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    if (this.account === null || (this.account.zone ?? 'UTC') === zone) return;
+    const told = await ask(client.PATCH('/me', { body: { zone } })).catch(() => null);
+    if (told && told.id === this.account?.id) this.account = { ...this.account, zone };
+  }
+
   /** Allows or refuses that characters pass on what this person says. */
   async allowGossip(gossip: boolean): Promise<void> {
     this.account = await ask(client.PATCH('/me', { body: { gossip } }));

@@ -2,6 +2,7 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
+import { notebookOf } from './notebook';
 
 type Schemas = components['schemas'];
 
@@ -45,17 +46,7 @@ export class Acquaintance {
     return memory;
   }
 
-  /** All that is remembered as one text; null where nothing lasts beyond a talk. */
-  async remembered(): Promise<string | null> {
-    const { lasting, text, told } = await this.read();
-    return lasting ? [text, ...told].filter((part) => part !== '').join('\n') : null;
-  }
-
-  async correct(text: string): Promise<void> {
-    await ask(client.PUT('/me/memories/{id}', { params: this.#memoryParams, body: { text } }));
-  }
-
-  async forget(): Promise<void> {
-    await ask(client.DELETE('/me/memories/{id}', { params: this.#memoryParams }));
+  get notebook(): ReturnType<typeof notebookOf> {
+    return notebookOf(this.#memoryParams);
   }
 }

@@ -19,6 +19,7 @@
   import LineTools from './LineTools.svelte';
   import Log from './Log.svelte';
   import MemberFace from './MemberFace.svelte';
+  import RecalledSheet from './notebook/RecalledSheet.svelte';
   import TalkFace from './TalkFace.svelte';
 
   let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
@@ -29,7 +30,7 @@
   let log: Log | undefined = $state();
   /** The line whose tools are open, and the line that is being acted on. */
   let opened = $state<string | null>(null);
-  let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows'; line: TalkLine } | null>(null);
+  let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows' | 'recalled'; line: TalkLine } | null>(null);
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
@@ -135,6 +136,8 @@
     drop={async () => talk.command({ type: 'delete', line: id })}
     onclose={() => (wanted = null)}
   />
+{:else if wanted?.what === 'recalled'}
+  <RecalledSheet {talk} line={wanted.line.id} name={wanted.line.seating?.from ?? company.name} onclose={() => (wanted = null)} />
 {:else if wanted?.what === 'knows'}
   <KnowsSheet {table} {company} line={wanted.line} onclose={() => (wanted = null)} />
 {/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import { noteAlike } from '../../lib/companions/marks.svelte';
   import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
@@ -39,6 +39,7 @@
   const isReady = $derived(talk instanceof ChatTalk ? talk.isLoaded || (id === null && found !== undefined) : talk?.isLoaded);
 
   entitle(() => [isReady ? company?.title : 'A talk']);
+  onMount(() => void me.tellZone());
 
   // A new talk's URL gets its id once the server has sent it, and it stays the same talk.
   $effect(() => {

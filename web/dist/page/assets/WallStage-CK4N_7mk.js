@@ -1,1 +1,0 @@
-import{Ln as e,Mn as t,Rn as n,fn as r}from"./index-WVrqlsXz.js";import{t as i}from"./Wall-Dwf3rxpg.js";function a(a,o){n(o,!0);{let e=t(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(e)}})}e()}export{a as default};

@@ -1,0 +1,191 @@
+<script lang="ts">
+  import Pencil from '@lucide/svelte/icons/pencil';
+  import Pin from '@lucide/svelte/icons/pin';
+  import PinOff from '@lucide/svelte/icons/pin-off';
+  import Trash2 from '@lucide/svelte/icons/trash-2';
+  import { tick } from 'svelte';
+  import { Answer } from '../../../lib/api/answer.svelte';
+  import { plainly } from '../../../lib/api/plain';
+  import { me } from '../../../lib/me.svelte';
+  import type { Acquaintance } from '../../../lib/talks/acquaintance.svelte';
+  import { type Entry, inOrder } from '../../../lib/talks/notebook';
+  import Confirm from '../../Confirm.svelte';
+  import LineTool from '../LineTool.svelte';
+  import Correction from './Correction.svelte';
+  import EntryWords from './EntryWords.svelte';
+
+  let { acquaintance, name, onleave }: { acquaintance: Acquaintance; name: string; onleave: () => void } = $props();
+
+  const ENTRIES_AT_ONCE = 8;
+  const SUMMARY = 'summary';
+
+  let added = $state('');
+  let typed = $state('');
+  let searched = $state('');
+  let shownMax = $state(ENTRIES_AT_ONCE);
+  /** The id of the entry that is being corrected, or `SUMMARY`. */
+  let corrected = $state<string | null>(null);
+  let toForget = $state.raw<Entry | 'everything' | null>(null);
+  let status = $state('');
+  let failure = $state<string | null>(null);
+
+  const { notebook } = $derived(acquaintance);
+  const memory = new Answer(() => acquaintance.read(), { keeps: true });
+  const found = new Answer(() => (searched === '' ? null : notebook.search(searched)), { keeps: true });
+  const entries = $derived(searched === '' ? inOrder(memory.value?.entries ?? []) : found.value);
+  const trouble = $derived(failure ?? memory.failure ?? found.failure);
+
+  async function change(request: Promise<unknown>, done: string): Promise<void> {
+    status = '';
+    failure = null;
+    await request;
+    status = done;
+    memory.again();
+    found.again();
+  }
+
+  const showFailure = (error: unknown): string => (failure = plainly(error));
+
+  function pin(entry: Entry): void {
+    const pinned = !entry.pinned;
+    change(notebook.change(entry, { pinned }), pinned ? `${name} always has this in mind.` : 'Unpinned.').catch(showFailure);
+  }
+
+  function add(event: SubmitEvent): void {
+    event.preventDefault();
+    change(notebook.add(added), `${name} will remember this.`).then(() => (added = typed = searched = ''), showFailure);
+  }
+
+  function search(event: SubmitEvent): void {
+    event.preventDefault();
+    searched = typed.trim();
+  }
+
+  async function closeCorrection(): Promise<void> {
+    const row = document.getElementById(`entry-${corrected}`);
+    corrected = null;
+    await tick();
+    row?.querySelector('button')?.focus();
+  }
+</script>
+
+<section>
+  <h3 id="memory-title">What {name} remembers</h3>
+  {#if memory.value?.lasting === false}
+    <p class="soft">Nothing beyond one talk: this world keeps no memory of people.</p>
+  {:else if memory.value}
+    {@const summary = memory.value.text}
+    <form onsubmit={add}>
+      <input class="field" aria-label="Something to remember" placeholder="Something to remember" dir="auto" required autocomplete="off" bind:value={added} />
+      <button type="submit" class="button">Add</button>
+    </form>
+    <p class="soft" role="status">{status || 'Other lines of your talks also come to mind where they fit.'}</p>
+    {#if summary !== '' && searched === ''}
+      <div class="entry" id="entry-{SUMMARY}">
+        {#if corrected === SUMMARY}
+          <Correction text={summary} mayBeEmpty save={(text) => change(notebook.correctSummary(text), 'Corrected.')} onclose={closeCorrection} />
+        {:else}
+          <p class="speech summary" dir="auto">{summary}</p>
+          <div class="tools"><LineTool Icon={Pencil} label="Correct the summary" onclick={() => (corrected = SUMMARY)} /></div>
+        {/if}
+      </div>
+    {/if}
+    {#if entries?.length === 0}
+      <p class="soft">{searched === '' ? 'Nothing yet.' : 'Nothing has these words.'}</p>
+    {:else if entries}
+      <ul aria-labelledby="memory-title">
+        {#each entries.slice(0, shownMax) as entry (entry.id)}
+          <li class="entry" class:pinned={entry.pinned} id="entry-{entry.id}">
+            {#if corrected === entry.id}
+              <Correction text={entry.text} save={(text) => change(notebook.change(entry, { text }), 'Corrected.')} onclose={closeCorrection} />
+            {:else}
+              <EntryWords {entry} {name} character={acquaintance.id} {onleave} />
+              <div class="tools">
+                <LineTool Icon={Pencil} label="Correct" onclick={() => (corrected = entry.id)} />
+                <LineTool Icon={entry.pinned ? PinOff : Pin} label={entry.pinned ? 'Unpin' : 'Pin'} onclick={() => pin(entry)} />
+                <LineTool Icon={Trash2} label="Forget" onclick={() => (toForget = entry)} />
+              </div>
+            {/if}
+          </li>
+        {/each}
+      </ul>
+      {#if entries.length > shownMax}<button type="button" class="button small" onclick={() => (shownMax *= 4)}>Show more</button>{/if}
+    {/if}
+    <form onsubmit={search}>
+      <input class="field" type="search" aria-label="Search all that is remembered" placeholder="Search all of it" dir="auto" bind:value={typed} oninput={({ currentTarget }) => currentTarget.value === '' && (searched = '')} />
+      <button type="submit" class="button">Search</button>
+    </form>
+    <p class="soft">{name} counts the days in your time zone, {me.account?.zone ?? 'UTC'}.</p>
+    <button type="button" class="button failure" onclick={() => (toForget = 'everything')}>Forget everything</button>
+  {/if}
+  {#if trouble}<p class="failure" role="alert" {@attach (told) => told.scrollIntoView({ block: 'nearest' })}>{trouble}</p>{/if}
+</section>
+
+{#if toForget === 'everything'}
+  <Confirm
+    title="Should {name} forget everything?"
+    text="All that you have said, added and pinned is forgotten, and this can’t be undone. Your talks stay for you to read."
+    verb="Forget everything"
+    drop={() => change(notebook.forget(), `${name} has forgotten you. Your talks are still here.`)}
+    onclose={() => (toForget = null)}
+  />
+{:else if toForget}
+  {@const entry = toForget}
+  <Confirm
+    title="Should {name} forget this?"
+    text={entry.talk_id === null ? 'It is deleted from the notebook.' : 'The line and the answers to it are no longer recalled. They stay in their talk until you delete them there.'}
+    verb="Forget it"
+    drop={() => change(notebook.delete(entry), 'Forgotten.')}
+    onclose={() => (toForget = null)}
+  />
+{/if}
+
+<style>
+  section,
+  ul {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s3);
+  }
+  section > button {
+    justify-self: start;
+  }
+  h3 {
+    font-size: var(--text-m);
+    font-weight: 600;
+    overflow-wrap: anywhere;
+  }
+  p {
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
+  }
+  form {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+  }
+  input {
+    flex: 1 1 8rem;
+    min-width: 0;
+  }
+  .entry {
+    padding-left: var(--s3);
+    border-left: 4px solid var(--line);
+  }
+  .pinned {
+    border-color: var(--brass-bright);
+  }
+  .summary {
+    font-size: var(--text-m);
+    white-space: pre-wrap;
+  }
+  .tools {
+    display: flex;
+    flex-wrap: wrap;
+    margin-left: calc(-1 * var(--s2));
+    font-size: var(--text-s);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>
