@@ -1,25 +1,30 @@
 """Serves all-MiniLM-L6-v2 in OpenAI's format on a free port of loopback, and prints its URL."""
 
 import json
+from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import numpy as np  # type: ignore[import-not-found]
 from huggingface_hub import hf_hub_download  # type: ignore[import-not-found]
-from onnxruntime import InferenceSession  # type: ignore[import-not-found]
+from onnxruntime import InferenceSession, SessionOptions  # type: ignore[import-not-found]
 from tokenizers import Tokenizer  # type: ignore[import-not-found]
 
-MODEL = "sentence-transformers/all-MiniLM-L6-v2"
+MODEL = "Xenova/all-MiniLM-L6-v2"
 TOKENS_MAX = 256
 
 tokenizer = Tokenizer.from_file(hf_hub_download(MODEL, "tokenizer.json"))
-tokenizer.no_padding()
-tokenizer.enable_truncation(TOKENS_MAX)
-session = InferenceSession(hf_hub_download(MODEL, "onnx/model.onnx"))
+tokenizer.padding = None
+tokenizer.truncation = None
+encoder = tokenizer.compile()
+options = SessionOptions()
+options.intra_op_num_threads = 1
+session = InferenceSession(hf_hub_download(MODEL, "onnx/model.onnx"), options)
 
 
+@cache
 def embed(text: str) -> list[float]:
     """The mean of the tokens' vectors."""
-    ids = np.array([tokenizer.encode(text).ids], dtype=np.int64)
+    ids = np.array([encoder.encode(text).ids[:TOKENS_MAX]], dtype=np.int64)
     given = {"input_ids": ids, "attention_mask": np.ones_like(ids), "token_type_ids": np.zeros_like(ids)}
     return [float(value) for value in session.run(None, given)[0][0].mean(axis=0)]
 

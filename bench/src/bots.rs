@@ -309,7 +309,10 @@ impl Running {
 
     /// The sum of a counter of the server, whatever its labels; 0 where it has not counted yet.
     async fn figure(&self, name: &str) -> anyhow::Result<f64> {
-        Ok(ServerMetrics::read(&self.address).await?.sum(name)?.unwrap_or(0.0))
+        Ok(ServerMetrics::read(&self.address)
+            .await?
+            .sum(name)?
+            .unwrap_or(0.0))
     }
 }
 

@@ -36,7 +36,10 @@ impl LoggingModel {
         let url = format!("http://{}", listener.local_addr()?);
         let mut serving = JoinSet::new();
         serving.spawn(axum::serve(listener, app).into_future());
-        Ok(Self { url, _serving: serving })
+        Ok(Self {
+            url,
+            _serving: serving,
+        })
     }
 }
 
@@ -48,7 +51,8 @@ pub(crate) fn reply(n: usize) -> String {
 fn respond(text: &str, is_streamed: bool) -> Response {
     let words = json!({ "role": "assistant", "content": text });
     if !is_streamed {
-        let whole = json!({ "choices": [{ "index": 0, "finish_reason": "stop", "message": words }] });
+        let whole =
+            json!({ "choices": [{ "index": 0, "finish_reason": "stop", "message": words }] });
         return Json(whole).into_response();
     }
     let piece = json!({ "choices": [{ "index": 0, "delta": words }] });

@@ -20,7 +20,9 @@ impl ServerMetrics {
         };
         let values = self.0.lines().filter(of_it).map(|line| {
             let value = line.rsplit(' ').next().unwrap_or_default();
-            value.parse::<f64>().with_context(|| format!("'{line}' has no value"))
+            value
+                .parse::<f64>()
+                .with_context(|| format!("'{line}' has no value"))
         });
         let values = values.collect::<anyhow::Result<Vec<_>>>()?;
         Ok(values.into_iter().reduce(|sum, value| sum + value))

@@ -229,8 +229,12 @@ impl Peer {
 
 /// The folder of a peer's Python environment.
 pub(crate) fn installed(name: &str) -> anyhow::Result<std::path::PathBuf> {
-    let peers = std::env::var_os("PARLOR_BENCH_PEERS").context("PARLOR_BENCH_PEERS is not set: use bench/run")?;
+    let peers = std::env::var_os("PARLOR_BENCH_PEERS")
+        .context("PARLOR_BENCH_PEERS is not set: use bench/run")?;
     let folder = Path::new(&peers).join(name);
-    anyhow::ensure!(folder.join("ready").exists(), "it is not installed: bench/peers/install {name}");
+    anyhow::ensure!(
+        folder.join("ready").exists(),
+        "it is not installed: bench/peers/install {name}"
+    );
     Ok(folder)
 }

@@ -39,14 +39,26 @@ impl Person {
 
     pub(crate) async fn sign_in(gateway: SocketAddr, username: &str) -> anyhow::Result<Self> {
         let mut person = Self::stranger(gateway)?;
-        let tokens = person.post("/login", json!({ "username": username, "password": PASSWORD })).await?;
-        tokens["access_token"].as_str().context("there is a token")?.clone_into(&mut person.token);
+        let tokens = person
+            .post(
+                "/login",
+                json!({ "username": username, "password": PASSWORD }),
+            )
+            .await?;
+        tokens["access_token"]
+            .as_str()
+            .context("there is a token")?
+            .clone_into(&mut person.token);
         Ok(person)
     }
 
     fn stranger(gateway: SocketAddr) -> anyhow::Result<Self> {
         let client = Client::builder().no_proxy().build()?;
-        Ok(Self { gateway, client, token: String::new() })
+        Ok(Self {
+            gateway,
+            client,
+            token: String::new(),
+        })
     }
 
     pub(crate) async fn post(&self, path: &str, body: Value) -> anyhow::Result<Value> {
@@ -65,7 +77,11 @@ impl Person {
 
     pub(crate) async fn delete(&self, path: &str) -> anyhow::Result<()> {
         let request = self.client.delete(format!("http://{}{path}", self.gateway));
-        request.bearer_auth(&self.token).send().await?.error_for_status()?;
+        request
+            .bearer_auth(&self.token)
+            .send()
+            .await?
+            .error_for_status()?;
         Ok(())
     }
 

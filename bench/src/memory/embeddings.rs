@@ -26,6 +26,9 @@ impl EmbeddingServer {
         let told = child.stdout.take().context("it has an output")?;
         let url = BufReader::new(told).lines().next_line().await?;
         let url = url.context("the embedding model did not start")?;
-        Ok(Self { spec: format!("openai:all-MiniLM-L6-v2@{url}"), _child: child })
+        Ok(Self {
+            spec: format!("openai:all-MiniLM-L6-v2@{url}"),
+            _child: child,
+        })
     }
 }

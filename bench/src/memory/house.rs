@@ -27,6 +27,11 @@ const WORLD: &str = r#"
 name = "memory"
 access = "session"
 pace = "0"
+[routing]
+inbox = "shared"
+queue = "chat.user.msg"
+key = "chat.user.msg"
+answers = "chat.ai.msg"
 [dialects.model]
 kind = "llm"
 fallback = "noise"

@@ -26,6 +26,9 @@ pub(crate) struct MemoryOptions {
     /// Lines of the longest past that is recalled from; 0 leaves speed out
     #[arg(long, default_value_t = 100_000)]
     past_lines: usize,
+    /// Measure only how fast recall is
+    #[arg(long)]
+    no_quality: bool,
 }
 
 impl MemoryOptions {
@@ -34,11 +37,23 @@ impl MemoryOptions {
     }
 }
 
-pub(crate) async fn measure(setting: &Setting, report: &mut Report, options: &MemoryOptions) -> anyhow::Result<()> {
+pub(crate) async fn measure(
+    setting: &Setting,
+    report: &mut Report,
+    options: &MemoryOptions,
+) -> anyhow::Result<()> {
     let folder = options.locomo.as_ref();
     let folder = folder.context("memory needs --locomo DIR: see \"Memory\" in bench/README.md")?;
     let pasts = locomo::read(folder)?;
-    quality::measure(setting, report, &pasts, &PlantedFacts::read(&options.facts)?).await?;
+    if !options.no_quality {
+        quality::measure(
+            setting,
+            report,
+            &pasts,
+            &PlantedFacts::read(&options.facts)?,
+        )
+        .await?;
+    }
     if options.past_lines > 0 {
         speed::measure(setting, report, &pasts, options.past_lines).await?;
     }

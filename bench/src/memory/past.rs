@@ -44,7 +44,10 @@ impl Question {
     pub(super) fn found_in(&self, prompt: &str) -> Vec<bool> {
         let prompt: String = letters(prompt).collect();
         let beginning = |line: &str| letters(line).take(BEGINNING_CHARS).collect::<String>();
-        self.evidence.iter().map(|line| prompt.contains(&beginning(line))).collect()
+        self.evidence
+            .iter()
+            .map(|line| prompt.contains(&beginning(line)))
+            .collect()
     }
 }
 

@@ -14,9 +14,16 @@ pub(super) struct PlainSearch {
 
 impl PlainSearch {
     pub(super) fn of(past: &PastTalks) -> Self {
-        let mut search = Self { rows: Vec::new(), rows_with: HashMap::new() };
+        let mut search = Self {
+            rows: Vec::new(),
+            rows_with: HashMap::new(),
+        };
         for line in past.lines() {
-            let speaker = if line.is_by_person { &past.person } else { &past.character };
+            let speaker = if line.is_by_person {
+                &past.person
+            } else {
+                &past.character
+            };
             let row = format!("{speaker}: {}\n", line.text);
             let words = sorted_words(&row);
             for same in words.chunk_by(String::eq) {
@@ -31,10 +38,17 @@ impl PlainSearch {
     pub(super) fn find(&self, question: &str, mut tokens: usize) -> String {
         let asked = sorted_words(question);
         let count = self.rows.len() as f64;
-        let average = self.rows.iter().map(|(_, words)| words.len() as f64).sum::<f64>() / count;
+        let average = self
+            .rows
+            .iter()
+            .map(|(_, words)| words.len() as f64)
+            .sum::<f64>()
+            / count;
         let score = |words: &[String]| {
             let damping = K1 * (1.0 - B + B * words.len() as f64 / average);
-            let shared = words.chunk_by(String::eq).filter(|same| asked.contains(&same[0]));
+            let shared = words
+                .chunk_by(String::eq)
+                .filter(|same| asked.contains(&same[0]));
             let scores = shared.map(|same| {
                 let with = self.rows_with[&same[0]];
                 let rarity = (1.0 + (count - with + 0.5) / (with + 0.5)).ln();
@@ -42,7 +56,11 @@ impl PlainSearch {
             });
             scores.sum::<f64>()
         };
-        let mut scored: Vec<_> = self.rows.iter().map(|(row, words)| (score(words), row.as_str())).collect();
+        let mut scored: Vec<_> = self
+            .rows
+            .iter()
+            .map(|(row, words)| (score(words), row.as_str()))
+            .collect();
         scored.sort_by(|one, other| other.0.total_cmp(&one.0));
         let fitting = scored.into_iter().map_while(|(_, row)| {
             tokens = tokens.checked_sub(estimate(row))?;
@@ -53,7 +71,9 @@ impl PlainSearch {
 }
 
 fn sorted_words(text: &str) -> Vec<String> {
-    let words = text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
+    let words = text
+        .split(|letter: char| !letter.is_alphanumeric())
+        .filter(|word| !word.is_empty());
     let mut words: Vec<_> = words.map(str::to_lowercase).collect();
     words.sort();
     words

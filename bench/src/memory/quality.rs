@@ -26,10 +26,20 @@ struct Findings {
     memory_tokens: usize,
 }
 
-pub(super) async fn measure(setting: &Setting, report: &mut Report, pasts: &[PastTalks], facts: &PlantedFacts) -> anyhow::Result<()> {
+pub(super) async fn measure(
+    setting: &Setting,
+    report: &mut Report,
+    pasts: &[PastTalks],
+    facts: &PlantedFacts,
+) -> anyhow::Result<()> {
     let has_any = |found: &[bool]| Some(found.contains(&true));
     let trials = [
-        Trial { name: "LoCoMo: a line that answers is there", pasts: pasts.to_vec(), is_success: has_any, targets: [Some(80.0), Some(90.0)] },
+        Trial {
+            name: "LoCoMo: a line that answers is there",
+            pasts: pasts.to_vec(),
+            is_success: has_any,
+            targets: [Some(80.0), Some(90.0)],
+        },
         Trial {
             name: "asked in other words: the line is there",
             pasts: pasts.iter().map(|past| facts.told_once_in(past)).collect(),
@@ -66,14 +76,19 @@ pub(super) async fn measure(setting: &Setting, report: &mut Report, pasts: &[Pas
     Ok(())
 }
 
-async fn ask_all(open: &OpenHouse<'_>, person: usize, past: &PastTalks) -> anyhow::Result<Vec<Findings>> {
+async fn ask_all(
+    open: &OpenHouse<'_>,
+    person: usize,
+    past: &PastTalks,
+) -> anyhow::Result<Vec<Findings>> {
     let visitor = open.visitor(person, past).await?;
     let plain_search = PlainSearch::of(past);
     let (blank, _) = open.ask(&visitor, "Hello.", true).await?;
     let mut findings = Vec::new();
     for question in &past.questions {
         let (prompt, _) = open.ask(&visitor, &question.text, false).await?;
-        let memory_tokens = estimate(&prompt).saturating_sub(estimate(&blank) + estimate(&question.text));
+        let memory_tokens =
+            estimate(&prompt).saturating_sub(estimate(&blank) + estimate(&question.text));
         findings.push(Findings {
             by_parlor: question.found_in(&prompt),
             by_plain_search: question.found_in(&plain_search.find(&question.text, memory_tokens)),
@@ -86,17 +101,28 @@ async fn ask_all(open: &OpenHouse<'_>, person: usize, past: &PastTalks) -> anyho
 impl Trial {
     fn tell(&self, report: &mut Report, way: &str, target: Option<f64>, findings: &[Findings]) {
         let figure = |who: String, found: fn(&Findings) -> &[bool]| {
-            let counted: Vec<_> = findings.iter().filter_map(|one| (self.is_success)(found(one))).collect();
+            let counted: Vec<_> = findings
+                .iter()
+                .filter_map(|one| (self.is_success)(found(one)))
+                .collect();
             let successes = counted.iter().filter(|is_success| **is_success).count();
             let share = 100.0 * successes as f64 / counted.len().max(1) as f64;
-            Figure::new(format!("{}, {who} ({successes} of {})", self.name, counted.len()), "%", spread(&[share]))
+            Figure::new(
+                format!("{}, {who} ({successes} of {})", self.name, counted.len()),
+                "%",
+                spread(&[share]),
+            )
         };
         let parlor = figure(way.to_owned(), |one| &one.by_parlor);
         report.add(match target {
             Some(target) => parlor.target(Target::AtLeast(target)),
             None => parlor,
         });
-        let tokens = findings.iter().map(|one| one.memory_tokens).sum::<usize>() / findings.len().max(1);
-        report.add(figure(format!("plain BM25 in the same {tokens} tokens"), |one| &one.by_plain_search));
+        let tokens =
+            findings.iter().map(|one| one.memory_tokens).sum::<usize>() / findings.len().max(1);
+        report.add(figure(
+            format!("plain BM25 in the same {tokens} tokens"),
+            |one| &one.by_plain_search,
+        ));
     }
 }

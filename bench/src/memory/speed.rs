@@ -23,7 +23,12 @@ struct RecallCosts {
     blank_answer_ms: Vec<f64>,
 }
 
-pub(super) async fn measure(setting: &Setting, report: &mut Report, talks: &[PastTalks], lines: usize) -> anyhow::Result<()> {
+pub(super) async fn measure(
+    setting: &Setting,
+    report: &mut Report,
+    talks: &[PastTalks],
+    lines: usize,
+) -> anyhow::Result<()> {
     let pasts = [lines / 10, lines].map(|lines| long_past(setting, talks, lines));
     measure_on(setting, report, None, &pasts).await?;
     let servers = setting.servers("memory").await?;
@@ -31,11 +36,19 @@ pub(super) async fn measure(setting: &Setting, report: &mut Report, talks: &[Pas
     servers.end().await.and(measured)
 }
 
-async fn measure_on(setting: &Setting, report: &mut Report, postgres: Option<&Servers>, [short, long]: &[PastTalks; 2]) -> anyhow::Result<()> {
+async fn measure_on(
+    setting: &Setting,
+    report: &mut Report,
+    postgres: Option<&Servers>,
+    [short, long]: &[PastTalks; 2],
+) -> anyhow::Result<()> {
     let store = postgres.map_or("SQLite", |_| "PostgreSQL");
     let house = MemoryHouse::with(setting, postgres, &[short, long]).await?;
     let by_chance = format!("openai:chance@{}/v1", house.model.url);
-    for (way, embeddings) in [("words", None), ("words and meaning", Some(by_chance.as_str()))] {
+    for (way, embeddings) in [
+        ("words", None),
+        ("words and meaning", Some(by_chance.as_str())),
+    ] {
         let open = house.open(embeddings).await?;
         let tenth = costs(&open, 0, short).await?;
         let whole = costs(&open, 1, long).await?;
@@ -43,22 +56,36 @@ async fn measure_on(setting: &Setting, report: &mut Report, postgres: Option<&Se
         open.server.stop().await?;
 
         let title = format!("recall by {way}, {} lines on {store}", long.lines().count());
-        let figure = |name: &str, unit, value: f64| Figure::new(format!("{title}: {name}"), unit, spread(&[value]));
+        let figure = |name: &str, unit, value: f64| {
+            Figure::new(format!("{title}: {name}"), unit, spread(&[value]))
+        };
         let median = |values: &[f64]| spread(&values[1..]).median;
         let slowest = figure("p99", "ms", p99(&whole.recall_ms));
         report.add(match embeddings {
             None => slowest.target(Target::AtMost(20.0)),
             Some(_) => slowest,
         });
-        let growth = figure("÷ a tenth of the lines", "", median(&whole.recall_ms) / median(&tenth.recall_ms));
+        let growth = figure(
+            "÷ a tenth of the lines",
+            "",
+            median(&whole.recall_ms) / median(&tenth.recall_ms),
+        );
         report.add(match embeddings {
             None => growth.target(Target::AtMost(3.0)),
             Some(_) => growth,
         });
         for (name, unit, value) in [
             ("median", "ms", median(&whole.recall_ms)),
-            ("the answer ÷ one without memory", "", median(&whole.answer_ms) / median(&whole.blank_answer_ms)),
-            ("most read for an answer but the first", "bytes", spread(&whole.read_bytes[1..]).max),
+            (
+                "the answer ÷ one without memory",
+                "",
+                median(&whole.answer_ms) / median(&whole.blank_answer_ms),
+            ),
+            (
+                "most read for an answer but the first",
+                "bytes",
+                spread(&whole.read_bytes[1..]).max,
+            ),
             ("the first after a start", "ms", whole.recall_ms[0]),
             ("read for the first", "MB", whole.read_bytes[0] / 1e6),
             ("the server's peak memory", "MB", resident),
@@ -69,12 +96,19 @@ async fn measure_on(setting: &Setting, report: &mut Report, postgres: Option<&Se
     Ok(())
 }
 
-async fn costs(open: &OpenHouse<'_>, person: usize, past: &PastTalks) -> anyhow::Result<RecallCosts> {
+async fn costs(
+    open: &OpenHouse<'_>,
+    person: usize,
+    past: &PastTalks,
+) -> anyhow::Result<RecallCosts> {
     let visitor = open.visitor(person, past).await?;
     let so_far = async || {
         let metrics = open.metrics().await?;
         let seconds = metrics.sum(&format!("{}_sum", metric::RECALL_SECONDS))?;
-        anyhow::Ok((seconds.unwrap_or(0.0), metrics.sum(metric::RECALL_BYTES)?.unwrap_or(0.0)))
+        anyhow::Ok((
+            seconds.unwrap_or(0.0),
+            metrics.sum(metric::RECALL_BYTES)?.unwrap_or(0.0),
+        ))
     };
     let mut costs = RecallCosts::default();
     for question in past.questions.iter().cycle().take(QUESTIONS) {
@@ -100,19 +134,36 @@ fn p99(values: &[f64]) -> f64 {
 /// lines, so each word is in more of them than it would be in a real past.
 fn long_past(setting: &Setting, talks: &[PastTalks], lines: usize) -> PastTalks {
     let real = talks.iter().flat_map(PastTalks::lines);
-    let real: Vec<Vec<_>> = real.map(|line| line.text.split_whitespace().collect()).collect();
+    let real: Vec<Vec<_>> = real
+        .map(|line| line.text.split_whitespace().collect())
+        .collect();
     let line = |number: usize| {
         let first = &real[number % real.len()];
         let second = &real[(number + (1 + number / real.len()) * STRIDE) % real.len()];
         let words = [&first[..first.len() / 2], &second[second.len() / 2..]].concat();
-        PastLine { is_by_person: number.is_multiple_of(2), text: words.join(" ") }
+        PastLine {
+            is_by_person: number.is_multiple_of(2),
+            text: words.join(" "),
+        }
     };
     let mut at = setting.clock.now();
     let latest_first = (0..lines.div_ceil(CHAT_LINES)).map(|chat| {
         at -= CHAT_EVERY;
-        PastChat { at, lines: (chat * CHAT_LINES..(chat + 1) * CHAT_LINES).map(line).collect() }
+        PastChat {
+            at,
+            lines: (chat * CHAT_LINES..(chat + 1) * CHAT_LINES)
+                .map(line)
+                .collect(),
+        }
     });
     let mut chats: Vec<_> = latest_first.collect();
     chats.reverse();
-    PastTalks { chats, questions: talks.iter().flat_map(|talk| talk.questions.clone()).collect(), ..talks[0].clone() }
+    PastTalks {
+        chats,
+        questions: talks
+            .iter()
+            .flat_map(|talk| talk.questions.clone())
+            .collect(),
+        ..talks[0].clone()
+    }
 }

@@ -12,9 +12,9 @@ use crate::logging_model::{LoggingModel, reply};
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
 use anyhow::Context;
+use parking_lot::Mutex;
 use parlor_sandbox::ServerProcess;
 use parlor_sandbox::process::address_in;
-use parking_lot::Mutex;
 use std::collections::HashSet;
 use std::sync::Arc;
 
