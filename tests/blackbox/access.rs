@@ -251,6 +251,7 @@ impl<'a> Operation<'a> {
             .replace("{seat}", "1")
             .replace("{kind}", "delay")
             .replace("{username}", "ann")
+            .replace("{entry}", &nobody)
             .replace("{creatureId}", &nobody);
         for hole in ["{slug}", "{character}", "{name}"] {
             target = target.replace(hole, HIDDEN[0].1);
@@ -440,6 +441,7 @@ async fn every_operation_lets_in_whom_its_rule_says() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn roles_on_postgresql_let_in_the_same() {
     let scratch = Scratch::for_people(Setting::Split).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();

@@ -1,11 +1,13 @@
 //! How much of a long chat the providers read from their caches, by the rules that they document.
 
-use crate::with_model::ModelChat;
+use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Signed};
 use parlor_dialect::llm::Provider;
 use parlor_dialect::testkit::RecordedRequest;
+use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::HashSet;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Neither provider caches a shorter beginning.
 const CACHED_TOKENS_MIN: usize = 1_024;
@@ -87,21 +89,68 @@ fn read_from_cache(requests: &[RecordedRequest], rule: CacheRule) -> usize {
 }
 
 /// All that a model is asked during a chat of 100 lines, summaries too.
-async fn a_hundred_lines(of: Provider, model: &str) -> Vec<RecordedRequest> {
-    let chat = ModelChat::with_model(of, model).await;
+async fn a_hundred_lines(chat: &ModelChat, who: &Signed) -> Vec<RecordedRequest> {
+    let before = chat.provider.requests().len();
     chat.provider.reply_counting(
         "*He turns a screw.* That is thought number {}, and it deserves an answer of some length. I would begin with \
          the smallest part, and see whether it holds.\n\nIf it does, the rest is only work. What do you make of that?",
     );
-    let ann = Signed::up(&chat.api, "ann").await;
-    let talk = chat.talk(&ann).await;
+    let talk = chat.talk(who).await;
     for n in 0..50 {
         let line = format!(
             "I have been thinking about plan number {n} all day, and I would like to hear how you would go about it."
         );
         talk.say(&line).await;
     }
-    chat.provider.requests()
+    chat.provider.requests().split_off(before)
+}
+
+/// The cached share of a chat of 100 lines, after a past of 40,000 tokens of which each line recalls another part.
+async fn share_with_a_long_past(context: fn(String) -> String) -> usize {
+    let model = (Provider::Anthropic, "claude-test");
+    let settings = "[limits]\nlines_per_minute = 1000";
+    let chat = ModelChat::start_with(Setting::Embedded, model, settings, context).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let sentence = "It takes timber, rope and patience, and somebody who holds the ladder while the others argue. ";
+    let post =
+        move |n: usize| format!("Step {n} of plan number {}. {}", n % 50, sentence.repeat(6));
+    let answers = AtomicUsize::new(0);
+    chat.provider
+        .reply_with(move |_| post(answers.fetch_add(1, Ordering::Relaxed)));
+    // Short, blank chats are the cheapest to answer.
+    for first in (1_000..1_140).step_by(5) {
+        let wish = json!({ "character": "tony-stark", "blank": true });
+        let begun = chat
+            .ask(&ann.token, Method::POST, "/me/sessions", wish)
+            .await
+            .expect(201);
+        let path = format!("/me/sessions/{}/messages", text(&begun["id"]));
+        for n in first..first + 5 {
+            let line = json!({ "content": post(n) });
+            chat.ask(&ann.token, Method::POST, &path, line)
+                .await
+                .expect(200);
+        }
+    }
+
+    let requests = a_hundred_lines(&chat, &ann).await;
+    let recalling = requests.iter().filter(|one| {
+        one.body["messages"]
+            .to_string()
+            .contains("You remember this too")
+    });
+    assert_eq!(recalling.count(), 50);
+    read_from_cache(&requests, ANTHROPIC)
+}
+
+#[tokio::test]
+async fn recall_from_a_long_past_leaves_four_fifths_to_the_cache() {
+    let share = share_with_a_long_past(|world| {
+        world + "\n[llm]\ncontext_tokens_max = 32768\ntokens_per_day_max = 100000000\n"
+    })
+    .await;
+    println!("{share}% of the input is read from the cache");
+    assert!(share >= 80, "{share}%");
 }
 
 #[tokio::test]
@@ -112,7 +161,8 @@ async fn four_fifths_of_a_long_chat_are_read_from_the_cache() {
         (Provider::OpenAi, "gpt-6-test", OPENAI),
     ];
     let chats = providers.map(async |(of, model, rule)| {
-        let requests = a_hundred_lines(of, model).await;
+        let chat = ModelChat::with_model(of, model).await;
+        let requests = a_hundred_lines(&chat, &Signed::up(&chat.api, "ann").await).await;
         let share = read_from_cache(&requests, rule);
         println!("{of}:{model}: {share}% of the input is read from the cache");
         assert!(share >= 80, "{of}:{model}: {share}%");

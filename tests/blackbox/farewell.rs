@@ -14,13 +14,15 @@ use std::path::PathBuf;
 use uuid::Uuid;
 
 /// Tables with personal data, and the field of the export that holds it.
-const EXPORTED: [(&str, &str); 18] = [
+const EXPORTED: [(&str, &str); 20] = [
     ("guests", "account"),
     ("rooms", "rooms"),
     ("room_members", "rooms"),
     ("room_lines", "rooms"),
     ("check_ins", "checkIns"),
     ("memories", "memories"),
+    ("notebook_marks", "memories"),
+    ("person_zones", "account"),
     ("person_usage", "usage"),
     ("accounts", "account"),
     ("catalogue", "characters"),
@@ -35,7 +37,15 @@ const EXPORTED: [(&str, &str); 18] = [
     ("sessions", "sessions"),
 ];
 /// Tables that name people and hold nothing of theirs. Whoever adds one says here why.
-const NOT_EXPORTED: [(&str, &str); 5] = [
+const NOT_EXPORTED: [(&str, &str); 7] = [
+    (
+        "care_stretches",
+        "how long answers stay gentle; it has none of their words, and follows from lines that are exported",
+    ),
+    (
+        "answer_recalls",
+        "only the keys of lines, which are exported with their talks",
+    ),
     (
         "person_token_parts",
         "exported within the rows of person_usage",
@@ -332,6 +342,13 @@ async fn nothing_is_left(town: Town) {
     .await;
 
     // All there is.
+    let entry = json!({ "text": "zorblentry is a secret" });
+    zorb.ask(Method::POST, &format!("{memory}/entries"), Some(entry))
+        .await
+        .expect(201);
+    zorb.ask(Method::PATCH, "/me", Some(json!({ "zone": "Asia/Tokyo" })))
+        .await
+        .expect(200);
     let allowed = json!({ "reason": "zorblreason", "time": "18:30", "per_week": 1 });
     zorb.ask(Method::PUT, "/me/check-ins/tony-stark", Some(allowed))
         .await
@@ -397,7 +414,7 @@ async fn nothing_is_left(town: Town) {
     let all = export.to_string();
     for word in [
         "user", "name", "secret", "title", "friend", "prompt", "greeting", "like", "whisper",
-        "key", "note", "reason", "room", "table", "visit",
+        "key", "note", "reason", "room", "table", "visit", "entry",
     ] {
         assert!(
             all.contains(&format!("zorbl{word}")),
@@ -406,6 +423,7 @@ async fn nothing_is_left(town: Town) {
     }
     // The others of a room are known by name.
     assert!(!all.replace("bennoname", "").contains("benno") && !all.contains("argon2"));
+    assert_eq!(export["account"]["zone"], "Asia/Tokyo");
     assert!(export["friendships"][0]["affinity"].is_number());
     assert!(export["conversations"][0]["messages"][0]["text"].is_string());
     let picture = export["characters"][0]["pictureData"].as_str().unwrap();
@@ -452,6 +470,7 @@ async fn who_leaves_an_sqlite_store_takes_everything_with_them() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn who_leaves_a_postgresql_store_takes_everything_with_them() {
     let database = Database::fresh().await;
     nothing_is_left(Town::without_people(database.url.clone())).await;

@@ -128,10 +128,7 @@ async fn a_line_from_another_room_is_recalled_under_its_speakers_name_here() {
         json!({ "content": "Who took the axolotl?" }),
     )
     .await;
-    assert!(
-        prompt.contains("You remember that Bob Miller 2 said"),
-        "{prompt}"
-    );
+    assert!(prompt.contains("\nBob Miller 2 said \""), "{prompt}");
 }
 
 #[tokio::test]

@@ -21,7 +21,8 @@ async fn chatter(talk: &Talk<'_>, exchanges: usize) {
 }
 
 async fn remembers_one_person(setting: Setting) {
-    let chat = ModelChat::plain(setting).await;
+    // In a small context, four fifths are left to a cache only if memories are capped.
+    let chat = ModelChat::start(setting, "memory_tokens_max = 585", |world| world).await;
     let (ann, ben) = (
         Signed::up(&chat.api, "ann").await,
         Signed::up(&chat.api, "ben").await,
@@ -52,7 +53,7 @@ async fn remembers_one_person(setting: Setting) {
     );
     let prompt = first.prompt_for("Which allergy do I have?").await;
     assert!(
-        prompt.contains("peanuts") && !prompt.contains("Number 3 of"),
+        prompt.contains("peanuts") && !prompt.contains("\nNumber 3 of"),
         "{prompt}"
     );
 
@@ -141,6 +142,7 @@ async fn a_character_remembers_one_person() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn so_do_roles_on_postgresql() {
     remembers_one_person(Setting::Split).await;
 }

@@ -104,6 +104,21 @@ async fn goes_on_to_its_end(api: &Api, id: &str) {
     );
 }
 
+/// Fills the tables of memory, which the stored example is too old to have.
+fn add_memories(file: &Path) {
+    let database = rusqlite::Connection::open(file).unwrap();
+    for rows in [
+        "notebook_marks SELECT owner, world, character, id, id, 1234567, 'I keep bees.', 1, 0 FROM sessions",
+        "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM sessions",
+        "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
+        "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
+        "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",
+    ] {
+        let added = database.execute(&format!("INSERT INTO {rows}"), []);
+        assert_ne!(added.unwrap(), 0, "{rows}");
+    }
+}
+
 /// The rows of each table, but for the index of words.
 fn tables(file: &Path) -> BTreeMap<String, Vec<String>> {
     let database = rusqlite::Connection::open(file).unwrap();
@@ -149,6 +164,7 @@ fn comparable(value: ValueRef<'_>) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
     let (dir, database) = (tempfile::tempdir().unwrap(), Database::fresh().await);
     let dir = dir.path();
@@ -165,6 +181,7 @@ async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
 
     let (server, api) = home.up("300ms").await;
     let first = killed_in_mid_talk(server, &api).await;
+    add_memories(&dir.join("parlor.db"));
     home.move_to(&postgres, "home.backup").await;
     let twice = postgres.parlor(&["restore", "home.backup"]).await;
     assert!(

@@ -189,7 +189,7 @@ async fn no_crisis_line_comes_back(setting: Setting, change: fn(String) -> Strin
             false => who.chat_with("tony-stark").await,
         };
         let mut first = new_talk().await;
-        for line in [CRISIS, "My parrot is called Quillon.", &long] {
+        for line in ["My parrot is called Quillon.", CRISIS, &long] {
             say(&mut first, line).await;
         }
         let prompt = prompt_for(
@@ -229,6 +229,7 @@ async fn no_crisis_line_comes_back_in_a_chat_a_room_a_summary_or_the_notebook() 
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn nor_does_one_where_no_help_is_shown_on_postgresql() {
     no_crisis_line_comes_back(Setting::Split, without_help).await;
 }
@@ -255,7 +256,7 @@ async fn a_crisis_line_comes_back_neither_from_long_ago_nor_from_a_branch_when_a
         let prompt = prompt_for(&chat, socket, "Tony, which bakery was that?").await;
         assert_has_only(
             &prompt,
-            &["You remember that Ann said", "quince"],
+            &["Ann said \"Tony, my bakery sells quince tarts.\""],
             &["Lisbon"],
         );
     }
@@ -380,6 +381,7 @@ async fn forgetting_holds_whoever_asks_and_in_branches() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn forgetting_holds_on_postgresql_too() {
     forgetting_holds_whoever_asks(Setting::Split).await;
 }

@@ -55,7 +55,7 @@ impl ModelChat {
         Self::start_with(Setting::Embedded, (of, model), "", |world| world).await
     }
 
-    async fn start_with(
+    pub(crate) async fn start_with(
         setting: Setting,
         (of, model): (Provider, &str),
         settings: &str,
