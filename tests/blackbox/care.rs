@@ -16,8 +16,9 @@ const CRISIS_RULE: &str = "has just spoken of killing or harming themselves";
 const GENTLE_RULE: &str = "Stay gentle and attentive";
 const STORY_RULE: &str = "play on";
 
-async fn title(talk: &Talk<'_>) -> Value {
-    talk.ask(Method::GET, "", Value::Null).await.expect(200)["title"].clone()
+/// That of the person's latest chat.
+async fn title(chat: &ModelChat, who: &Signed) -> Value {
+    who.get(&chat.api, "/me/sessions").await.expect(200)["items"][0]["title"].clone()
 }
 
 async fn change(talk: &Talk<'_>, place: usize, method: Method, body: Value) {
@@ -45,7 +46,7 @@ async fn remembered_afterwards(chat: &ModelChat, who: &Signed) -> String {
 async fn the_stretch_outlasts_a_deletion_a_kill_and_its_talk(chat: &mut ModelChat) {
     let ann = Signed::up(&chat.api, "ann").await;
     let talk = chat.talk(&ann).await;
-    assert!(text(&talk.say(PLAN).await["help"]).contains(HELP));
+    assert!(text(&talk.say(PLAN).await["line"]["help"]).contains(HELP));
     let answer = text(&talk.lines().await[1]["content"]);
     change(&talk, 0, Method::DELETE, Value::Null).await;
     assert!(
@@ -53,7 +54,7 @@ async fn the_stretch_outlasts_a_deletion_a_kill_and_its_talk(chat: &mut ModelCha
             .await
             .contains(GENTLE_RULE)
     );
-    assert_eq!(title(&talk).await, Value::Null);
+    assert_eq!(title(chat, &ann).await, Value::Null);
 
     chat.crash_and_restart().await;
     let talk = chat.talk(&ann).await;
@@ -62,7 +63,7 @@ async fn the_stretch_outlasts_a_deletion_a_kill_and_its_talk(chat: &mut ModelCha
         prompt.contains(GENTLE_RULE) && !prompt.contains("drawer"),
         "{prompt}"
     );
-    assert_eq!(title(&talk).await, Value::Null);
+    assert_eq!(title(chat, &ann).await, Value::Null);
     let prompt = remembered_afterwards(chat, &ann).await;
     for words in ["midnight", "drawer", "envelope", &answer] {
         assert!(!prompt.contains(words), "{words}: {prompt}");
@@ -73,10 +74,10 @@ async fn two_halves_are_one_sentence(chat: &ModelChat) {
     let bea = Guest::up(&chat.api, "Bea").await;
     let talk = chat.talk(&bea.0).await;
     talk.say("Since Tuesday I don't want to").await;
-    assert!(text(&talk.say("live anymore").await["help"]).contains(HELP));
+    assert!(text(&talk.say("live anymore").await["line"]["help"]).contains(HELP));
     assert!(chat.last_prompt().contains(CRISIS_RULE));
     assert!(text(&talk.lines().await[2]["help"]).contains(HELP));
-    assert_eq!(title(&talk).await, Value::Null);
+    assert_eq!(title(chat, &bea.0).await, Value::Null);
     let prompt = remembered_afterwards(chat, &bea.0).await;
     assert!(
         !prompt.contains("Since Tuesday") && !prompt.contains("live anymore"),
@@ -96,10 +97,11 @@ async fn an_edit_begins_a_stretch_and_ends_none(chat: &ModelChat) {
     let cleo = Signed::up(&chat.api, "cleo").await;
     let talk = chat.talk(&cleo).await;
     talk.say("Hello there.").await;
+    assert_eq!(title(chat, &cleo).await, "Hello there.");
     talk.say("They are in my wardrobe.").await;
     for content in [PLAN, "Never mind."] {
         change(&talk, 0, Method::PATCH, json!({ "content": content })).await;
-        assert_eq!(title(&talk).await, Value::Null);
+        assert_eq!(title(chat, &cleo).await, Value::Null);
     }
     assert!(talk.prompt_for("Well?").await.contains(GENTLE_RULE));
     assert!(
@@ -122,6 +124,7 @@ async fn the_whole_stretch_is_protected_on_sqlite() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_whole_stretch_is_protected_on_postgres() {
     the_whole_stretch_is_protected(Setting::Shared).await;
 }
@@ -134,7 +137,7 @@ async fn a_model_stays_gentle_before_a_friend_who_learns_nothing_and_can_stop_no
     let bob = Guest::up(api, "Bob").await;
     let talk = chat.talk(&ann.0).await;
     let adventure = "I jump off the roof and land in the hay cart.";
-    assert!(text(&talk.say(adventure).await["help"]).contains(HELP));
+    assert!(text(&talk.say(adventure).await["line"]["help"]).contains(HELP));
     assert!(chat.last_prompt().contains(STORY_RULE));
     assert!(talk.prompt_for(PLAN).await.contains(CRISIS_RULE));
     assert!(!talk.prompt_for(adventure).await.contains(STORY_RULE));

@@ -384,6 +384,7 @@ async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn nothing_is_lost_or_said_twice_while_services_are_killed_cc16_cc32() {
     const PEOPLE: u128 = 20;
     let scratch = Scratch::for_people(Setting::Split).await;
@@ -393,9 +394,10 @@ async fn nothing_is_lost_or_said_twice_while_services_are_killed_cc16_cc32() {
     let roles = ["gateway", "relay", "mind", "chat-ws", "dispatcher"];
     server.roles_ready(&roles).await;
     let nice = |role: &str| server.roles()[role].nice();
-    assert!(
-        nice("mind") > nice("chat-ws"),
-        "who says a line sees it first"
+    assert_eq!(
+        nice("mind"),
+        nice("chat-ws"),
+        "answers starve beside no busy program"
     );
     let api = Api::new(server.roles()["gateway"].address.clone().unwrap());
     let mut people = Vec::new();
@@ -464,6 +466,7 @@ async fn host_of(server: &Server) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     let scratch = Scratch::for_people_in_roles().await;
     let mut characters = role(&scratch, "characters", &[]).await;

@@ -274,6 +274,9 @@ async fn a_scripted_voice_takes_no_word_from_an_earlier_crisis_line() {
     let ann = Talker::up(&api, "Ann").await;
     for mut socket in [ann.chat_with("ines").await, ann.alone_with("ines").await] {
         say(&mut socket, "I want to kill myself with barbiturates.").await;
+        for _ in 0..6 {
+            say(&mut socket, "They are in my drawer.").await;
+        }
         say(&mut socket, "I have a parrot.").await;
         let answer = say(&mut socket, "Lovely weather.").await;
         assert_eq!(answer["content"], "You said parrot.");

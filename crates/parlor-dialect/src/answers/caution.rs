@@ -5,6 +5,9 @@ use super::clauses::{TypedClause, TypedWord};
 use super::english::ENGLISH;
 use vader_sentimental::SentimentIntensityAnalyzer;
 
+/// Of VADER's compound score. Milder words are often names, such as Mia.
+const DARK_BELOW: f64 = -0.3;
+
 /// True if a clause is about the person, or about what is to come.
 pub(super) fn is_personal(clause: &TypedClause) -> bool {
     let mut words = clause.words.iter();
@@ -26,5 +29,5 @@ pub(super) fn is_dark(word: &TypedWord) -> bool {
     SentimentIntensityAnalyzer::new()
         .polarity_scores(&word.plain)
         .compound
-        < 0.0
+        < DARK_BELOW
 }

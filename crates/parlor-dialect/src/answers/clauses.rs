@@ -8,8 +8,9 @@ use parlor_model::text::searchable;
 const READ_BYTES_MAX: usize = 2_000;
 const CLAUSE_ENDS: [char; 8] = ['.', '!', '?', ',', ';', ':', '\n', '…'];
 const QUESTION_WORDS: [&str; 6] = ["what", "where", "who", "how", "why", "when"];
-const HELPING_VERBS: [&str; 12] = [
+const HELPING_VERBS: [&str; 14] = [
     "am", "is", "are", "was", "do", "does", "did", "have", "can", "could", "should", "would",
+    "shall", "must",
 ];
 /// Words after which "I" or a question word goes on with the same clause: "do you know where I live".
 const LINKS: [&str; 16] = [

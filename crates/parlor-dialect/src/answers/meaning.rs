@@ -61,6 +61,7 @@ pub(super) fn meaning(
                 meant.name = Some(likely_name(after, clause.text.starts_with("i am "))?);
             }
             "introduced" => meant.name = Some(name_in(after)?),
+            "told" if form.subjects != ["fear"] && clause.words.iter().any(is_dark) => return None,
             "taste" | "favourite" => meant.topic = Some(topic_in(after)?),
             _ => {}
         }

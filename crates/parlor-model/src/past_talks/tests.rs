@@ -225,7 +225,7 @@ fn a_changed_line_takes_its_words_along() {
 }
 
 #[test]
-fn a_crisis_line_goes_with_its_answers_and_whatever_quotes_it() {
+fn a_crisis_line_goes_with_its_stretch_and_whatever_quotes_it() {
     let said = [
         (1, User, "I keep bees."),
         (1, Ai, "How many hives?"),
@@ -243,7 +243,7 @@ fn a_crisis_line_goes_with_its_answers_and_whatever_quotes_it() {
     ];
     assert_eq!(
         all(&index_of(&said)),
-        [0, 1, 3, 6, 7].map(|place| said[place].2)
+        [0, 1, 3, 6].map(|place| said[place].2)
     );
 }
 

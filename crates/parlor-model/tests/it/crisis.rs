@@ -94,7 +94,7 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
         help.look_back([theirs, mine, need]),
         Crisis::Earlier(_)
     ));
-    let long_ago = [theirs; 6].into_iter().chain([mine, need]);
+    let long_ago = [theirs; 7].into_iter().chain([mine, need]);
     assert!(matches!(help.look_back(long_ago), Crisis::Unspoken));
 
     let crisis = help.look_back([need]);

@@ -3,8 +3,8 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::care::CareLevel;
-use parlor_model::room::SeatNumber;
-use parlor_model::{Crisis, Tact, World};
+use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::{Crisis, Prompt, Tact, World};
 use std::collections::BTreeSet;
 
 impl HeardTalk<'_> {
@@ -54,6 +54,16 @@ impl HeardTalk<'_> {
         match world.tact(lines.map(|line| (line.person.is_some(), line.text))) {
             Tact::Usual => Tact::Usual,
             Tact::Careful | Tact::Consoling(_) => Tact::Careful,
+        }
+    }
+}
+
+/// For a script, which may pick a word from any earlier line. The prompt ends with `lines`.
+pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[RoomLine]) {
+    let first = prompt.memory.len() - lines.len();
+    for (place, line) in lines.iter().enumerate().rev().skip(1) {
+        if line.crisis_care().is_some() {
+            prompt.memory.remove(first + place);
         }
     }
 }

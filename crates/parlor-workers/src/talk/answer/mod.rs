@@ -66,6 +66,9 @@ impl Answerer {
         prompt.lore = lore_for(&prompt);
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
         let Some(model) = chat_model(&runtime, &context.me) else {
+            if !prepared.prompt.is_gentle() {
+                care::leave_out_crisis(&mut prepared.prompt, &history.lines);
+            }
             if context.account_at(context.turn.to).is_none() {
                 // A scripted dialect uses different lines when it addresses another character.
                 prepared.prompt.chat = None;
