@@ -8,11 +8,13 @@
 //! From format 6 on she has a branch of her room, and refuses gossip.
 //! From format 7 on a model has answered her over `/v1`, partly from its cache, and has failed once.
 //! From format 8 on her chat and her latest room have an author's note.
+//! From format 9 on nils has a time zone and an entry in a notebook, and has spoken of a crisis in two halves.
 
+use crate::with_model::text;
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended, until};
 use reqwest::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -43,7 +45,11 @@ fn parlor(dir: &TempDir, args: &str) -> Command {
 
 async fn opens_whole(dir: &TempDir, format: &str) {
     let mut server = Server::start(format, parlor(dir, UP));
-    marla_goes_on(&server.ready().await.api().await, format).await;
+    let api = server.ready().await.api().await;
+    marla_goes_on(&api, format).await;
+    if format >= "format-9" {
+        nils_is_known(&api).await;
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -53,7 +59,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    for number in 1..=8 {
+    for number in 1..=9 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -84,17 +90,33 @@ async fn a_killed_migration_is_finished_at_the_next_start() {
     assert_eq!(open().query_row(count, [], |row| row.get(0)), Ok(300_000));
 }
 
-pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
-    let has_changes = format >= "format-3";
-    let text = |value: &Value| value.as_str().unwrap().to_owned();
-    let login = json!({"username": "marla", "password": "two wet umbrellas"});
+async fn signed_in(api: &Api, username: &str) -> Signed {
+    let login = json!({"username": username, "password": "two wet umbrellas"});
     let tokens = Api::send(api.request(Method::POST, "/login").json(&login))
         .await
         .expect(200);
-    let marla = Signed {
-        username: "marla".to_owned(),
+    Signed {
+        username: username.to_owned(),
         token: text(&tokens["access_token"]),
-    };
+    }
+}
+
+async fn nils_is_known(api: &Api) {
+    let nils = signed_in(api, "nils").await;
+    let get = async |path: &str| nils.get(api, path).await.expect(200);
+    assert_eq!(get("/me").await["zone"], "Europe/Oslo");
+    let notebook = get("/me/memories/tony-stark").await.to_string();
+    assert!(
+        notebook.contains("I keep bees.") && !notebook.contains("anymore"),
+        "{notebook}"
+    );
+    let chat = text(&get("/me/sessions").await["items"][0]["id"]);
+    assert!(get(&format!("/me/sessions/{chat}/messages")).await["items"][2]["help"].is_string());
+}
+
+pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
+    let has_changes = format >= "format-3";
+    let marla = signed_in(api, "marla").await;
     let get = async |path: &str| marla.get(api, path).await.expect(200);
 
     assert_eq!(
