@@ -745,7 +745,7 @@ def pages():
 
 def main():
     if not BINARY.is_file():
-        sys.exit(f"deploy/check: there is no binary at {BINARY}: cargo build -p parlor")
+        sys.exit(f"deploy/check: there is no binary at {BINARY}: make build")
     if not (shutil.which("kustomize") or shutil.which("kubectl")):
         sys.exit("deploy/check: needs kubectl or kustomize (https://kubectl.docs.kubernetes.io/installation/)")
     for part in (local, image, compose, kubernetes, lessons, observability, pages):

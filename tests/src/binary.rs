@@ -23,7 +23,7 @@ fn program() -> PathBuf {
         .unwrap_or_default();
     assert!(
         path.is_file(),
-        "there is no binary at '{}': build it (cargo build -p parlor), or use make test",
+        "there is no binary at '{}': make build",
         path.display()
     );
     path

@@ -1,5 +1,6 @@
 //! A shell at a terminal, into which somebody types, or pastes, what the docs say.
 
+use crate::repeats::repeats;
 use crate::wait::within;
 use parking_lot::Mutex;
 use pty_process::blocking::{Command, Pty, open};
@@ -25,7 +26,10 @@ pub enum ShellProgram {
 }
 
 impl ShellProgram {
-    pub const ALL: [Self; 2] = [Self::Bash, Self::Zsh];
+    /// Bash, and in a long run zsh too.
+    pub fn tested() -> &'static [Self] {
+        repeats(&[Self::Bash], &[Self::Bash, Self::Zsh])
+    }
 
     /// Starts it without any user's settings. Input is read line by line, without a line editor's colours.
     fn args(self) -> &'static [&'static str] {

@@ -1,4 +1,4 @@
-// Takes the README's picture from a running server: `node scripts/picture.mjs`, after `cargo build -p parlor`.
+// Takes the README's picture from a running server: `node scripts/picture.mjs`, after `make build`.
 import { fileURLToPath } from 'node:url';
 import { drawn, lines, openBrowser, QUIET, Server, until, visit } from '../tests/support.mjs';
 

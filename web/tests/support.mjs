@@ -32,8 +32,8 @@ export const SIZES = [
 ];
 export const SCHEMES = ['light', 'dark'];
 
-/** The sizes at which a view is checked. Dark mode changes only colours, so an everyday run checks it at one size. */
-export const sizesFor = (scheme, sizes = SIZES) => (scheme === 'light' || isLong ? sizes : [sizes[1]]);
+/** The sizes at which a view is checked. An everyday run takes the first two, and one where only colours differ. */
+export const sizesFor = (scheme, sizes = SIZES) => (isLong ? sizes : sizes.slice(scheme === 'light' ? 0 : 1, 2));
 
 /** Long enough for anything that should happen soon, beside other tests too. */
 const SOON_MS = 60_000;
@@ -68,7 +68,7 @@ const NO_LOCAL_MODELS = { PARLOR_LLM_LOCAL__OLLAMA: 'none', PARLOR_LLM_LOCAL__LM
 /** A server of this checkout on a port and a folder of its own. */
 export class Server {
   static async start(worlds = ['friends'], args = [], env = {}) {
-    if (!existsSync(binary)) throw new Error(`${binary} is missing: cargo build -p parlor`);
+    if (!existsSync(binary)) throw new Error(`${binary} is missing: make build`);
     const server = new Server();
     server.folder = await mkdtemp(join(tmpdir(), 'parlor-web-'));
     server.port = await freePort();

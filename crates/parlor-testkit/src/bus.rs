@@ -80,8 +80,8 @@ pub async fn check(
 /// One test per rule of the bus port. `$make` is a path to an `async fn() -> BusUnderTest`.
 #[macro_export]
 macro_rules! bus_conformance {
-    ($make:path) => {
-        $crate::bus_rules! { $make;
+    ($make:path $(, #[$mark:meta])?) => {
+        $crate::bus_rules! { $make, cfg_attr(test, cfg(test) $(, $mark)?);
             a_declared_inbox_receives_what_is_published
             exactly_the_addressed_inbox_receives_fr8
             order_holds_within_an_inbox
@@ -117,8 +117,8 @@ macro_rules! bus_conformance {
 /// The rules for adapters that provide [`BusUnderTest::inject`].
 #[macro_export]
 macro_rules! bus_foreign_conformance {
-    ($make:path) => {
-        $crate::bus_rules! { $make;
+    ($make:path $(, #[$mark:meta])?) => {
+        $crate::bus_rules! { $make, cfg_attr(test, cfg(test) $(, $mark)?);
             something_foreign_is_handed_out_as_it_is
             a_foreign_dead_letter_is_kept_byte_for_byte_and_replayed
             a_note_reaches_whoever_listens_there
@@ -131,9 +131,10 @@ macro_rules! bus_foreign_conformance {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! bus_rules {
-    ($make:path; $($rule:ident)+) => {
+    ($make:path, $mark:meta; $($rule:ident)+) => {
         $(
             #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            #[$mark]
             async fn $rule() {
                 $crate::bus::check($make, $crate::bus::$rule).await;
             }

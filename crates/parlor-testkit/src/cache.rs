@@ -40,8 +40,8 @@ pub async fn check<F: Future<Output = ()>>(
 /// `async fn() -> (Arc<dyn Cache>, guard)`.
 #[macro_export]
 macro_rules! cache_conformance {
-    ($make:path) => {
-        $crate::cache_conformance! { @tests $make;
+    ($make:path $(, #[$mark:meta])?) => {
+        $crate::cache_conformance! { @tests $make, cfg_attr(test, cfg(test) $(, $mark)?);
             lines_come_back_as_they_were_oldest_first
             lines_end_with_the_one_asked_for
             a_gap_sends_to_the_store
@@ -58,9 +58,10 @@ macro_rules! cache_conformance {
             it_answers_a_ping
         }
     };
-    (@tests $make:path; $($rule:ident)+) => {
+    (@tests $make:path, $mark:meta; $($rule:ident)+) => {
         $(
             #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            #[$mark]
             async fn $rule() {
                 let (cache, _guard) = $make().await;
                 $crate::cache::check(cache, $crate::cache::$rule).await;

@@ -17,8 +17,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use uuid::Uuid;
 
-parlor_testkit::bus_conformance!(make);
-parlor_testkit::bus_foreign_conformance!(make);
+parlor_testkit::bus_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
+parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
 
 fn url() -> String {
     named("PARLOR_TEST_AMQP_URL")
@@ -233,6 +233,7 @@ pub(crate) async fn proxy_of(url: &str) -> (Proxy, String) {
 /// Connections are cut again and again in the middle of publishing and consuming: every message
 /// arrives, the consumer goes on by itself, the inbox is empty in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn a_cut_connection_loses_nothing_fr1() {
     const COUNT: usize = 5_000;
     const CUTS: usize = 5;
@@ -349,6 +350,7 @@ async fn send_to_all(bus: &AmqpBus, topology: &Topology) {
 
 /// One subscription per connected bot, as in a gateway, on a connection with few channels.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn many_small_subscriptions_need_few_channels() {
     let topology = crowd(300);
     let bus = connect(&format!("{}?channel_max=12", url())).await;
@@ -394,6 +396,7 @@ async fn many_small_subscriptions_need_few_channels() {
 
 /// The broker closes a channel for each missing queue that is asked about, as happens all day where bots come and go.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn more_refusals_than_a_connection_has_channels_stop_nothing() {
     let topology = crowd(1);
     let bus = connect(&format!("{}?channel_max=12", url())).await;
@@ -429,6 +432,7 @@ async fn more_refusals_than_a_connection_has_channels_stop_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
     let topology = crowd(3);
     let bus = connect(&url()).await;
@@ -466,6 +470,7 @@ async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn whoever_gives_up_while_they_begin_to_consume_keeps_nothing_from_others() {
     let (bus, topology) = (connect(&url()).await, topology(&fresh_world()));
     bus.declare(&topology).await.unwrap();
@@ -489,6 +494,7 @@ async fn whoever_gives_up_while_they_begin_to_consume_keeps_nothing_from_others(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn a_queue_deleted_by_hand_is_made_again() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -511,6 +517,7 @@ async fn a_queue_deleted_by_hand_is_made_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn a_dead_letter_is_kept_though_somebody_deleted_their_queue() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -535,6 +542,7 @@ async fn a_dead_letter_is_kept_though_somebody_deleted_their_queue() {
 
 /// The broker goes away between the connection and its use, and comes back.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn whoever_subscribes_while_the_broker_is_away_is_served_when_it_is_back() {
     let (proxy, url) = through_proxy().await;
     let topology = topology(&fresh_world());
@@ -554,6 +562,7 @@ async fn whoever_subscribes_while_the_broker_is_away_is_served_when_it_is_back()
 
 /// A ping reports it, because a process that receives nothing is not ready.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn whoever_can_not_consume_says_why_and_goes_on_when_it_can() {
     let topology = topology(&fresh_world());
     let queue = topology.inboxes[0].inbox.clone();
@@ -590,6 +599,7 @@ async fn whoever_can_not_consume_says_why_and_goes_on_when_it_can() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn a_plain_client_reads_and_writes_envelopes_fr6_fr7() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -648,6 +658,7 @@ async fn a_plain_client_reads_and_writes_envelopes_fr6_fr7() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn what_somebody_elses_consumer_rejects_is_a_dead_letter_too() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -691,6 +702,7 @@ async fn what_somebody_elses_consumer_rejects_is_a_dead_letter_too() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn declaring_in_another_form_is_terminal_and_says_how_to_mend_it() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -713,6 +725,7 @@ async fn declaring_in_another_form_is_terminal_and_says_how_to_mend_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn a_conversation_never_takes_a_queue_that_is_something_else() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -730,6 +743,7 @@ async fn a_conversation_never_takes_a_queue_that_is_something_else() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn a_wrong_password_is_terminal_and_in_no_error() {
     let mut uri: AMQPUri = url().parse().unwrap();
     uri.authority.userinfo.password = "hunter2".to_owned();
@@ -744,6 +758,7 @@ async fn a_wrong_password_is_terminal_and_in_no_error() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn nobody_there_is_retryable_after_ten_seconds_and_names_the_address() {
     let free = tokio::net::TcpListener::bind("127.0.0.1:0")
         .await
@@ -761,6 +776,7 @@ async fn nobody_there_is_retryable_after_ten_seconds_and_names_the_address() {
 }
 
 #[tokio::test]
+#[ignore = "needs RabbitMQ: make test"]
 async fn an_address_of_another_kind_is_terminal() {
     let error = AmqpBus::connect("kafka://user:hunter2@host", Arc::new(SystemClock))
         .await

@@ -16,8 +16,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-parlor_testkit::bus_conformance!(make);
-parlor_testkit::bus_foreign_conformance!(make);
+parlor_testkit::bus_conformance!(make, #[ignore = "needs Kafka: make test"]);
+parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs Kafka: make test"]);
 
 fn brokers() -> String {
     std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect(
@@ -136,6 +136,7 @@ pub(crate) async fn within<T>(seconds: u64, work: impl Future<Output = T>) -> T 
 /// A plain consumer reads what we write, and a plain producer's record with the same headers is an
 /// envelope.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
 async fn a_plain_client_reads_and_writes_envelopes_hp6() {
     let topology = topology(&fresh_world());
     let topic = topology.inboxes[0].inbox.as_str();
@@ -191,6 +192,7 @@ async fn a_plain_client_reads_and_writes_envelopes_hp6() {
 
 /// With the headers of a dead letter it would exceed the library's size limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
 async fn a_record_as_long_as_one_can_be_is_kept_as_a_dead_letter() {
     let topology = topology(&fresh_world());
     let bus = connect().await;
@@ -218,6 +220,7 @@ async fn a_record_as_long_as_one_can_be_is_kept_as_a_dead_letter() {
 /// Members come and go while they work through a large backlog: everything arrives, and the group
 /// has no lag in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
 async fn members_come_and_go_over_a_large_backlog() {
     const COUNT: u128 = 10_000;
     let topology = topology(&fresh_world());
@@ -276,6 +279,7 @@ async fn members_come_and_go_over_a_large_backlog() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
 async fn nobody_there_is_retryable_and_names_the_address() {
     let free = tokio::net::TcpListener::bind("127.0.0.1:0")
         .await
@@ -295,6 +299,7 @@ async fn nobody_there_is_retryable_and_names_the_address() {
 /// TLS settings reach the library, which reports a missing file; a program that
 /// was built without TLS says so.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
 async fn settings_of_tls_reach_the_library() {
     let failing = [
         "security.protocol=SSL&ssl.ca.location=/nowhere/ca.pem",

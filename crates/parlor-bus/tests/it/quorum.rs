@@ -11,8 +11,8 @@ use parlor_ports::bus::{Bus, Verdict};
 use parlor_testkit::bus::BusUnderTest;
 use std::time::Duration;
 
-parlor_testkit::bus_conformance!(make);
-parlor_testkit::bus_foreign_conformance!(make);
+parlor_testkit::bus_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
+parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
 
 /// A virtual host whose queues are quorum queues.
 fn url() -> String {
@@ -25,6 +25,7 @@ async fn make() -> BusUnderTest {
 
 /// The queue was created with a low delivery limit, and the browsing process is killed repeatedly.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs RabbitMQ: make test"]
 async fn dead_letters_are_there_once_after_looks_that_were_cut_off() {
     const LETTERS: u128 = 60;
     const CUTS: u32 = 25;

@@ -39,6 +39,7 @@ async fn cluster() -> Vec<Server> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Redis: make test"]
 async fn a_cluster_keeps_what_the_port_promises() {
     let nodes = cluster().await;
     let cache = |prefix: &str| {

@@ -12,6 +12,7 @@ fn cache(server: &Server) -> RedisCache {
 }
 
 #[tokio::test]
+#[ignore = "needs Redis: make test"]
 async fn a_cache_that_was_killed_fails_at_once_and_is_back_by_itself() {
     let mut server = Server::start(&[]);
     let cache = cache(&server);
@@ -44,6 +45,7 @@ async fn a_cache_that_was_killed_fails_at_once_and_is_back_by_itself() {
 }
 
 #[tokio::test]
+#[ignore = "needs Redis: make test"]
 async fn a_cache_that_hangs_keeps_nobody_waiting() {
     let server = Server::start(&[]);
     let cache = cache(&server);

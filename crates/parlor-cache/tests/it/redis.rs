@@ -13,4 +13,4 @@ async fn make() -> (Arc<dyn Cache>, ()) {
     (Arc::new(cache.expect("the address is fine")), ())
 }
 
-parlor_testkit::cache_conformance!(make);
+parlor_testkit::cache_conformance!(make, #[ignore = "needs Redis: make test"]);

@@ -22,6 +22,7 @@ fn certify(directory: &Path) {
 }
 
 #[tokio::test]
+#[ignore = "needs Redis: make test"]
 async fn a_server_with_tls_and_users_is_used_and_known_by_its_authority() {
     let directory = tempfile::tempdir().unwrap();
     certify(directory.path());

@@ -36,7 +36,10 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
     provider.reply_counting(reply);
     let spec = provider.spec(Provider::OpenAi, "test-model");
     let dice = Dice::new(7, Uuid::nil());
-    let options = ClientOptions::default();
+    let options = ClientOptions {
+        backoff_first: Duration::from_millis(1),
+        ..ClientOptions::default()
+    };
     let clients = Clients::new(provider.keys(), options, Arc::new(SystemClock), dice);
     let models = Some(Arc::new(Models::new(clients).with_default(spec)));
 

@@ -71,6 +71,7 @@ async fn stored(store: &PostgresStore, talk: &Conversation) -> Vec<(MessageKind,
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_line_finds_its_place_behind_an_aside_that_came_in_between() {
     let place = Place::new();
     let (one, other) = (place.store().await, place.store().await);
@@ -88,6 +89,7 @@ async fn a_line_finds_its_place_behind_an_aside_that_came_in_between() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn of_two_processes_that_saw_the_same_scene_one_answers() {
     let place = Place::new();
     let (one, other) = (place.store().await, place.store().await);
@@ -107,6 +109,7 @@ async fn of_two_processes_that_saw_the_same_scene_one_answers() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_conversation_that_was_closed_in_between_is_not_answered() {
     let place = Place::new();
     let (one, other) = (place.store().await, place.store().await);
@@ -138,6 +141,7 @@ async fn a_conversation_that_was_closed_in_between_is_not_answered() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn what_a_process_had_in_hand_is_found_when_it_is_gone_as_it_was_sent() {
     let place = Place::new();
     let (gone, next) = (place.store().await, place.store().await);
@@ -170,6 +174,7 @@ async fn what_a_process_had_in_hand_is_found_when_it_is_gone_as_it_was_sent() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn nothing_is_left_of_what_was_sent() {
     let place = Place::new();
     let store = place.store().await;

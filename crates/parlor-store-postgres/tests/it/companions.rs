@@ -65,6 +65,7 @@ async fn plan(connection: &mut PgConnection, sql: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_owners_rows_are_found_by_their_indexes_cl61_cl62_cl63() {
     let place = Place::new();
     let mut connection = people(&place).await;
@@ -112,6 +113,7 @@ async fn the_owners_rows_are_found_by_their_indexes_cl61_cl62_cl63() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_games_own_names_are_read_only_views() {
     let place = Place::new();
     let mut connection = people(&place).await;
@@ -143,6 +145,7 @@ async fn the_games_own_names_are_read_only_views() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_log_of_runs_says_who_was_skipped_and_why_cl7() {
     let place = Place::new();
     let mut connection = people(&place).await;
@@ -168,6 +171,7 @@ async fn the_log_of_runs_says_who_was_skipped_and_why_cl7() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn topics_of_the_file_and_of_its_source_are_trending_cl2() {
     let place = Place::new();
     let store = place.store().await;

@@ -3,7 +3,9 @@
 use parlor_model::SystemClock;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
-use std::sync::{Arc, Mutex};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// The server that `tests/services` started.
 pub(crate) fn server_url() -> String {
@@ -16,8 +18,15 @@ pub(crate) fn server_url() -> String {
 }
 
 /// Migrated schemas that were emptied after a test, for the next one: to make all tables takes longer
-/// than most tests do.
-static EMPTIED: Mutex<Vec<String>> = Mutex::new(Vec::new());
+/// than most tests do. Each is the name of a file here, since nextest gives every test a process of its own.
+fn emptied_schemas() -> PathBuf {
+    let run = std::env::var("NEXTEST_RUN_ID").unwrap_or_else(|_| std::process::id().to_string());
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
+        .join("emptied-schemas")
+        .join(run);
+    fs::create_dir_all(&folder).unwrap();
+    folder
+}
 
 /// Restores the state after the migrations: ignores keys and triggers, and restarts counters.
 const EMPTY_SQL: &str = "
@@ -41,7 +50,10 @@ pub(crate) struct Place {
 impl Place {
     /// One that may be migrated already, for tests that ask nothing about the schema itself.
     pub(crate) fn emptied() -> Self {
-        let schema = EMPTIED.lock().unwrap().pop();
+        let mut files = fs::read_dir(emptied_schemas()).unwrap().flatten();
+        // Only one test can remove a file.
+        let taken = files.find(|file| fs::remove_file(file.path()).is_ok());
+        let schema = taken.map(|file| file.file_name().into_string().unwrap());
         let mut place = Self::new();
         place.schema = schema.unwrap_or(place.schema.clone());
         place.is_kept = true;
@@ -106,7 +118,7 @@ impl Drop for Place {
                 self.schema
             );
             if tell(self.url.clone(), sql).is_ok() {
-                return EMPTIED.lock().unwrap().push(self.schema.clone());
+                return fs::write(emptied_schemas().join(&self.schema), "").unwrap();
             }
         }
         let sql = format!(

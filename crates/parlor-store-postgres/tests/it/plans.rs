@@ -245,6 +245,7 @@ pub(crate) async fn wait_for_the_end_of_connections(connection: &mut PgConnectio
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_hot_path_and_the_lists_use_their_indexes() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);
@@ -253,6 +254,7 @@ async fn the_hot_path_and_the_lists_use_their_indexes() {
 
 /// The indexes are the right ones, not only the last resort of a planner that may not scan.
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_indexes_are_what_the_planner_itself_would_choose() {
     let place = Place::new();
     let url = format!(
@@ -264,6 +266,7 @@ async fn the_indexes_are_what_the_planner_itself_would_choose() {
 
 /// The outbox is nearly always empty, so that is what its statistics say when a backlog comes.
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);

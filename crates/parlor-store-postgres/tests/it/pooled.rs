@@ -32,9 +32,10 @@ async fn make_fresh() -> (Arc<dyn Store>, Place) {
     (Arc::new(store), place)
 }
 
-parlor_testkit::store_conformance!(make, make_fresh);
+parlor_testkit::store_conformance!(make, make_fresh, #[ignore = "needs PostgreSQL: make test"]);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs PostgreSQL: make test"]
 async fn one_of_several_processes_migrates() {
     let place = Place::new();
     let mut stores = Vec::new();
@@ -52,6 +53,7 @@ async fn one_of_several_processes_migrates() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_pooler_by_session_is_told_the_settings_afterwards() {
     let place = Place::new();
     let store = through("sessions", &place).await;

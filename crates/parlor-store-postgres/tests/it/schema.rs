@@ -34,6 +34,7 @@ async fn messages_in(connection: &mut PgConnection, partition: &str) -> i64 {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_schema_from_a_newer_program_is_refused() {
     let place = Place::new();
     let store = place.store().await;
@@ -57,6 +58,7 @@ async fn a_schema_from_a_newer_program_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn messages_lie_in_a_partition_a_month_made_ahead_cl64() {
     let place = Place::new();
     let store = place.store().await;
@@ -75,6 +77,7 @@ async fn messages_lie_in_a_partition_a_month_made_ahead_cl64() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_run_makes_the_partitions_of_a_new_month_cl64() {
     let place = Place::new();
     let clock = Arc::new(ManualClock::new(now()));
@@ -102,6 +105,7 @@ async fn a_run_makes_the_partitions_of_a_new_month_cl64() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_message_of_an_unexpected_month_is_kept_and_moves_to_its_partition_later() {
     let place = Place::new();
     let store = place.store().await;
@@ -139,6 +143,7 @@ async fn a_message_of_an_unexpected_month_is_kept_and_moves_to_its_partition_lat
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
     let place = Place::new();
     let store = place.store().await;
@@ -190,6 +195,7 @@ async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_log_of_lines_can_be_read_under_its_own_name_fr21_fr32() {
     let place = Place::new();
     let store = place.store().await;
@@ -224,6 +230,7 @@ async fn the_log_of_lines_can_be_read_under_its_own_name_fr21_fr32() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn conversation_messages_has_the_columns_and_the_index_of_the_brief_cl4_cl62() {
     let place = Place::new();
     let store = place.store().await;
@@ -251,6 +258,7 @@ async fn conversation_messages_has_the_columns_and_the_index_of_the_brief_cl4_cl
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn sessions_have_the_columns_and_indexes_of_the_brief_cc49_cc53() {
     let place = Place::new();
     let store = place.store().await;
@@ -310,6 +318,7 @@ async fn sessions_have_the_columns_and_indexes_of_the_brief_cc49_cc53() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn every_table_and_column_is_explained() {
     let place = Place::new();
     let store = place.store().await;

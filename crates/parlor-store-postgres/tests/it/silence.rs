@@ -48,6 +48,7 @@ async fn forward(target: String) -> (String, watch::Sender<()>) {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn a_server_that_falls_silent_is_given_up_and_found_again() {
     let place = Place::new();
     let direct = place.store().await;

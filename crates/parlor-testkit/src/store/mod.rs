@@ -133,16 +133,17 @@ pub async fn check_shared<F: Future<Output = ()>>(
 /// of an `async fn() -> ((Arc<dyn Store>, Arc<dyn Store>), guard)`: two handles of one store.
 #[macro_export]
 macro_rules! store_shared_conformance {
-    ($make:path) => {
-        $crate::store_shared_conformance! { @tests $make;
+    ($make:path $(, #[$mark:meta])?) => {
+        $crate::store_shared_conformance! { @tests $make, cfg_attr(test, cfg(test) $(, $mark)?);
             a_scene_is_the_same_for_who_said_it_and_who_reads_it
             lines_of_another_process_are_seen_at_once
             closing_and_pausing_elsewhere_are_seen_at_once
         }
     };
-    (@tests $make:path; $($rule:ident)+) => {
+    (@tests $make:path, $mark:meta; $($rule:ident)+) => {
         $(
             #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            #[$mark]
             async fn $rule() {
                 let (stores, _guard) = $make().await;
                 $crate::store::check_shared(stores, $crate::store::$rule).await;
@@ -159,9 +160,9 @@ macro_rules! store_conformance {
     ($make:path) => {
         $crate::store_conformance! { $make, $make }
     };
-    ($make:path, $fresh:path) => {
-        $crate::store_passing_conformance! { $make, $fresh }
-        $crate::store_passing_conformance! { @tests check_migrated $make;
+    ($make:path, $fresh:path $(, #[$mark:meta])?) => {
+        $crate::store_passing_conformance! { $make, $fresh $(, #[$mark])? }
+        $crate::store_passing_conformance! { @tests check_migrated $make, cfg_attr(test, cfg(test) $(, $mark)?);
             worlds_are_listed
             a_line_is_found_by_its_words
             words_of_many_languages_are_found
@@ -270,12 +271,12 @@ macro_rules! store_passing_conformance {
     ($make:path) => {
         $crate::store_passing_conformance! { $make, $make }
     };
-    ($make:path, $fresh:path) => {
-        $crate::store_passing_conformance! { @tests check $fresh;
+    ($make:path, $fresh:path $(, #[$mark:meta])?) => {
+        $crate::store_passing_conformance! { @tests check $fresh, cfg_attr(test, cfg(test) $(, $mark)?);
             migrating_twice_changes_nothing
             migrating_from_several_places_at_once_is_safe
         }
-        $crate::store_passing_conformance! { @tests check_migrated $make;
+        $crate::store_passing_conformance! { @tests check_migrated $make, cfg_attr(test, cfg(test) $(, $mark)?);
             advance_applies_once
             advance_on_another_count_is_stale
             advance_on_an_unknown_conversation_is_stale
@@ -426,9 +427,10 @@ macro_rules! store_passing_conformance {
             every_kind_and_field_is_kept
         }
     };
-    (@tests $check:ident $make:path; $($rule:ident)+) => {
+    (@tests $check:ident $make:path, $mark:meta; $($rule:ident)+) => {
         $(
             #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            #[$mark]
             async fn $rule() {
                 let (store, _guard) = $make().await;
                 $crate::store::$check(store, $crate::store::$rule).await;

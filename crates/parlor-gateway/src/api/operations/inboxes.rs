@@ -167,10 +167,11 @@ mod tests {
             })
         };
         let all: Vec<_> = of("small", 3).chain(of("large", 100_000)).collect();
+        let large = slug("large");
         let (mut seen, mut from) = (0, None);
         loop {
-            let page = part(&all, |inbox| inbox.world == slug("large"), from, 200);
-            assert!(page.items.iter().all(|inbox| inbox.world == slug("large")));
+            let page = part(&all, |inbox| inbox.world == large, from, 200);
+            assert!(page.items.iter().all(|inbox| inbox.world == large));
             seen += page.items.len();
             from = page.next;
             if from.is_none() {

@@ -1,0 +1,43 @@
+# Lint and `make test` for every pull request; the long run weekly, and before a release (packages.yml calls it).
+#
+# Not tried on GitHub. It runs as root in Debian, where `make test` installs what it needs.
+name: tests
+
+on:
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_call:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ github.event_name == 'pull_request' && 90 || 360 }}
+    container:
+      image: rust:1.95-bookworm
+      # The long run makes clean systems and network namespaces.
+      options: --init --shm-size 1g ${{ github.event_name != 'pull_request' && '--privileged' || '' }}
+    env:
+      PARLOR_INSTALL_TOOLS: "1"
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: |
+          git config --global --add safe.directory "$PWD"
+          rustup component add clippy rustfmt
+      - run: make needs lint
+      - run: make ${{ github.event_name == 'pull_request' && 'test' || 'test-long' }}
