@@ -132,6 +132,7 @@ async fn signed_out_is_out_on_one_server() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn signed_out_is_out_on_every_server_of_a_store() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();

@@ -82,11 +82,13 @@ async fn a_line_is_answered_once_across_a_kill_on_the_embedded_bus() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_line_is_answered_once_across_a_kill_on_a_broker() {
     a_line_is_answered_once_across_a_kill(Setting::Shared).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn with_roles_apart_the_gateway_answers_and_nobody_takes_a_slow_answer_over() {
     let house = Gossips::start(Setting::Split, "", "").await;
     let (api, ann) = (&house.api, Guest::up(&house.api, "Ann").await);

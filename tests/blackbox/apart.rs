@@ -61,6 +61,7 @@ async fn refuses_a_common_password(address: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn roles_on_loopback_admit_a_common_password_until_a_gateway_lets_other_machines_in() {
     let scratch = Scratch::new(Setting::Shared).await;
     let auth = scratch.role("auth", &[]).await;
@@ -82,6 +83,7 @@ async fn roles_on_loopback_admit_a_common_password_until_a_gateway_lets_other_ma
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_split_server_admits_a_common_password_on_loopback_alone() {
     for listen in ["127.0.0.1:0", "0.0.0.0:0"] {
         let scratch = Scratch::new(Setting::Split).await;
@@ -112,6 +114,7 @@ fn reserved_port() -> (u16, TcpSocket) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_place_that_runs_alone_listens_at_its_port_unless_told_otherwise_or_that_is_taken() {
     let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
     let (port, _reserved) = reserved_port();

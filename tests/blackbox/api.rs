@@ -13,11 +13,13 @@ async fn the_whole_api_on_the_embedded_default() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_whole_api_on_rabbitmq_and_postgresql() {
     tour(Setting::Shared).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_whole_api_with_a_process_per_role_fr3() {
     tour(Setting::Split).await;
 }
@@ -384,6 +386,7 @@ async fn a_paused_world_holds_its_tongue_and_goes_on_without_loss_on_the_embedde
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_paused_world_holds_its_tongue_and_goes_on_without_loss_with_a_process_per_role() {
     pause_and_resume(Setting::Split).await;
 }

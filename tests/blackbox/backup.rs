@@ -74,6 +74,7 @@ async fn a_backup_of_sqlite_is_what_was_there() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_backup_of_postgresql_is_what_was_there() {
     a_backup_is_what_was_there(Setting::Shared).await;
 }
@@ -124,6 +125,7 @@ async fn conversations_of_a_restored_sqlite_go_on() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn conversations_of_a_restored_postgresql_go_on_on_a_bus_of_another_moment() {
     what_was_going_on_goes_on(Setting::Shared).await;
 }

@@ -38,6 +38,7 @@ async fn answer(socket: &mut Socket, heard: &Value, text: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_line_comes_again_until_its_answer_is_stored() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::of_bots(setting, "").await;
@@ -82,6 +83,7 @@ async fn an_opening_line_is_checked_as_any_other_and_opens_nothing_if_refused() 
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn what_an_expired_bot_leaves_behind_goes_though_a_clean_up_fails() {
     let rules = "lease_seconds = 4\npatience_seconds = 600";
     let scratch =

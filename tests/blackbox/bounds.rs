@@ -89,11 +89,13 @@ async fn an_expired_token_ends_its_connections_in_one_process() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn an_expired_token_ends_its_connections_in_roles() {
     an_expired_token_ends_its_connections(Setting::Split).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn costly_routes_are_limited_each_by_itself_and_for_each_person() {
     let chat = ModelChat::start(Setting::Split, "[limits]\nlines_per_minute = 4", |world| {
         world

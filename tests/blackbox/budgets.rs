@@ -61,6 +61,7 @@ async fn calls_at_once_overdraw_no_budget_in_one_process() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn calls_at_once_overdraw_no_budget_in_roles() {
     calls_at_once_get_no_further_than_calls_in_a_row(Setting::Split).await;
 }

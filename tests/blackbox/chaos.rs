@@ -32,6 +32,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn roles_killed_many_times_lose_and_repeat_nothing() {
     let kills = repeats(15, 50);
     let _alone = ONE_AT_A_TIME.lock().await;
@@ -61,6 +62,7 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
 
 /// With chains, workers say many lines in one commit and are soon done, so each kill follows a burst of conversations.
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn workers_killed_under_load_lose_and_repeat_nothing() {
     let kills = repeats(6, 30);
     let _alone = ONE_AT_A_TIME.lock().await;
@@ -85,6 +87,7 @@ async fn workers_killed_under_load_lose_and_repeat_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_broker_that_restarts_and_crashes_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let broker = Instance::up(&["rabbitmq"]).await;
@@ -97,6 +100,7 @@ async fn a_broker_that_restarts_and_crashes_loses_and_repeats_nothing() {
 
 /// And on Kafka, over a crash of the broker, with each role a process of its own.
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_kafka_that_crashes_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let broker = Instance::up(&["kafka"]).await;
@@ -108,6 +112,7 @@ async fn a_kafka_that_crashes_loses_and_repeats_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_database_that_restarts_and_crashes_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let postgres = Instance::up(&["postgres"]).await;

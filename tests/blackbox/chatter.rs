@@ -109,6 +109,7 @@ async fn bots_name_themselves_find_each_other_and_talk_rc2_rc3_rc23_rc24() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
     let scratch = Scratch::of_bots(Setting::Shared, "queue = \"{world}.{slug}\"").await;
     let world = scratch.world.name.clone();
@@ -164,6 +165,7 @@ async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
 
 /// The process that sweeps them out of the directory removes their inboxes while they rejoin.
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn bots_that_were_silent_for_too_long_come_again_rc21() {
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 2").await;
@@ -239,6 +241,7 @@ async fn a_crowd_talks_and_nothing_of_it_is_kept_rc22() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_bot_role_says_what_it_can_not_be() {
     let scratch = Scratch::of_bots(Setting::Shared, "").await;
     let run = async |args: &[&str]| {
@@ -357,6 +360,7 @@ async fn the_examples_of_bots_talk_over_http_and_websocket() {
 
 /// Each bot stays for a second or so; the connection has few channels for those who act for them.
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn bots_that_leave_are_replaced_for_as_long_as_the_server_runs() {
     let leaving = "leaves_per_hour = 3600.0";
     let queues = "queue = \"{world}.{slug}\"";
@@ -434,6 +438,7 @@ impl Foreign {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
     // Even on a busy machine, no bot is taken for gone in the middle of the talk.
     let routing = "queue = \"{world}.{slug}\"";

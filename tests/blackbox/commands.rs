@@ -115,6 +115,7 @@ async fn watch_says_so_when_no_server_answers() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn doctor_finds_what_is_missing_and_says_the_remedy() {
     let scratch = Scratch::new(Setting::Shared).await;
     let world = scratch.world.source.as_str();
@@ -175,6 +176,7 @@ async fn doctor_names_a_broker_and_a_database_that_are_away() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn no_migrate_refuses_a_fresh_database_and_takes_a_migrated_one() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::new(setting).await;
@@ -206,6 +208,7 @@ async fn a_process_per_role_on_the_embedded_default_is_refused_with_the_remedy()
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_large_cast_is_split_among_workers_without_being_asked() {
     let scratch = Scratch::new(Setting::Split).await;
     let (file, world) = (&scratch.world.source, &scratch.world.name);

@@ -329,6 +329,7 @@ async fn a_flag_a_variable_or_the_settings_file_wins_and_is_named() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn roles_that_run_apart_name_the_setting_to_give_them() {
     let provider = provider().await;
     let choice = choice(&provider, Provider::OpenAi);

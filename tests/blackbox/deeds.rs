@@ -166,6 +166,7 @@ async fn each_deed_has_one_outcome_where_mind_writes_for_rooms() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_room_has_each_answer_once_from_a_mind_that_is_killed() {
     let chat = ModelChat::start(Setting::Split, "rooms_by_mind = true", |world| world).await;
     let ann = Guest::up(&chat.api, "Ann").await;

@@ -4,6 +4,7 @@ use parlor_blackbox::{Scratch, Server, Setting, Signed, Socket, command, ended};
 use serde_json::json;
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_migration_is_its_own_step_and_roles_refuse_to_start_before_it() {
     let scratch = Scratch::new(Setting::Shared).await;
     let world = ["--world", scratch.world.source.as_str()];
@@ -42,6 +43,7 @@ async fn nobody_is_ready_where_nobody_is() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_password_may_lie_in_a_file_of_its_own() {
     let scratch = Scratch::new(Setting::Shared).await;
     let (scheme, rest) = scratch.amqp().split_once("://").unwrap();
@@ -84,6 +86,7 @@ async fn a_password_may_lie_in_a_file_of_its_own() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn roles_run_beside_a_gateway_without_being_told_a_port() {
     let scratch = Scratch::new(Setting::Shared).await;
     // Where it can't be had, a server is there already.
@@ -113,6 +116,7 @@ async fn told(socket: &mut Socket, until: usize) -> (Vec<u64>, Option<String>, O
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_chat_ws_is_replaced_without_a_lost_session() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();

@@ -79,18 +79,22 @@ fn commands(text: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn every_box_asks_the_same_in_bash_and_in_zsh_and_ends_only_what_it_has_started() {
+async fn every_box_asks_the_same_in_each_shell_and_ends_only_what_it_has_started() {
     let try_out = |(name, boxes): (String, Vec<CodeBox>)| async move {
         let boxes: Vec<_> = boxes
             .into_iter()
             .filter(is_shell)
             .filter(stays_here)
             .collect();
-        let [bash, zsh] = ShellProgram::ALL.map(|program| DryRun::of(&boxes, program));
-        let (bash, zsh) = (bash.await, zsh.await);
-        let differ = bash.calls.symmetric_difference(&zsh.calls);
-        let differ = differ.map(|call| format!("bash and zsh differ: {call}"));
-        let faults = bash.faults.into_iter().chain(zsh.faults).chain(differ);
+        let bash = DryRun::of(&boxes, ShellProgram::Bash).await;
+        let mut faults = Vec::from_iter(bash.faults);
+        for &program in &ShellProgram::tested()[1..] {
+            let other = DryRun::of(&boxes, program).await;
+            let differ = bash.calls.symmetric_difference(&other.calls);
+            faults.extend(differ.map(|call| format!("bash and {program} differ: {call}")));
+            faults.extend(other.faults);
+        }
+        let faults = faults.into_iter();
         faults.map(|fault| format!("{name}: {fault}")).collect()
     };
     let found = stream::iter(documents()).map(try_out);

@@ -93,6 +93,7 @@ impl Chat {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn messages_are_not_consumed_cc66_cc67_cc68() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let database = scratch
@@ -334,6 +335,7 @@ async fn the_key_of_a_model_is_wrong_cc72() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_database_is_away_refuses_or_is_empty_cc76_cc77_cc78() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let away = doctor_at(&scratch, &["--store=postgres://u:secret@127.0.0.1:9/x"]).await;
@@ -360,6 +362,7 @@ async fn the_database_is_away_refuses_or_is_empty_cc76_cc77_cc78() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_place_of_a_travelling_world_is_down() {
     let scratch = Scratch::journeys(Setting::Shared, amqp_url(), Database::fresh().await).await;
     let gateway = scratch.role("gateway", &[]).await;

@@ -124,6 +124,7 @@ async fn bots_post_read_and_follow_with_nothing_installed_rc9() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn bots_post_read_and_follow_on_servers_rc9() {
     bots_post_read_and_follow(Setting::Shared).await;
 }
@@ -288,6 +289,7 @@ async fn programs_post_and_follow_over_http_rc26() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn programs_post_and_follow_over_rabbitmq_rc26() {
     programs_post_and_follow(Setting::Shared).await;
 }

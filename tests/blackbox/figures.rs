@@ -63,6 +63,7 @@ async fn server_with_a_run(town: &Town) -> Server {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_dashboards_and_alerts_ask_for_what_is_there() {
     let scratch = Scratch::new(Setting::Shared).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -131,6 +132,7 @@ async fn the_dashboards_and_alerts_ask_for_what_is_there() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn from_a_slow_bucket_one_gets_to_its_conversation_and_trace() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let collector = Collector::start().await;
@@ -163,6 +165,7 @@ async fn from_a_slow_bucket_one_gets_to_its_conversation_and_trace() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn an_alert_tells_of_a_role_that_is_gone_and_of_what_waits_for_it() {
     let scratch = Scratch::new(Setting::Shared).await;
     let gateway = scratch.role("gateway", &[]).await;

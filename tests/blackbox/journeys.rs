@@ -131,12 +131,14 @@ async fn by_hand_and_home(api: &Api) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_place_that_is_down_loses_nobody_and_goes_on_where_it_was_hp17() {
     let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
     place_down_and_up(&scratch).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn on_kafka_too_a_place_that_is_down_loses_nobody_hp7_hp17() {
     let broker = Instance::up(&["kafka"]).await;
     let bus = format!("kafka://{}", broker.url("kafka"));
@@ -217,6 +219,7 @@ fn moves_wanted() -> usize {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn places_killed_many_times_and_servers_that_crash_lose_and_repeat_nobody() {
     let kills = repeats(15, 50);
     let kafka = Instance::up(&["kafka"]).await;
@@ -492,6 +495,7 @@ const LONG: Duration = Duration::from_secs(280);
 const NONSENSE_EVERY: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs servers: make test"]
 async fn moves_need_no_hand_though_the_model_talks_nonsense_hp15() {
     let moves = repeats(2_000, 10_000);
     let database = Database::fresh().await;

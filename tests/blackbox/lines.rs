@@ -143,6 +143,7 @@ async fn a_line_is_answered_anew_edited_continued_and_deleted() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn so_it_is_by_roles_on_postgresql() {
     lines_change_over_http(Setting::Split).await;
 }

@@ -10,6 +10,7 @@ async fn live_events_go_on_where_they_broke_off_on_the_embedded_default() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn live_events_go_on_where_they_broke_off_when_the_gateway_is_a_process_of_its_own() {
     broken_off_and_resumed(Setting::Split).await;
 }

@@ -75,11 +75,13 @@ async fn somebody_comes_and_goes_embedded() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn somebody_comes_and_goes_on_shared_servers() {
     somebody_comes_and_goes(Setting::Shared).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn somebody_comes_and_goes_where_roles_are_processes() {
     somebody_comes_and_goes(Setting::Split).await;
 }
@@ -109,6 +111,7 @@ async fn who_is_imported_by_the_command_joins_a_running_server_and_nobody_waits_
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn whom_the_bus_refuses_keeps_no_server_from_starting() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let world = scratch.world.name.clone();

@@ -121,6 +121,7 @@ async fn what_two_have_said_is_known_wherever_they_are_alone_and_nowhere_else() 
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn so_it_is_on_postgresql() {
     what_two_have_said_is_known_wherever_they_are_alone(Setting::Shared).await;
 }

@@ -321,6 +321,7 @@ async fn a_closed_world_takes_keys_embedded() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_closed_world_takes_keys_where_roles_are_processes() {
     a_closed_world_takes_keys(Setting::Split).await;
 }

@@ -45,6 +45,7 @@ async fn patch(api: &Api, world: &str, change: &Value) -> Value {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started_rc20a() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -115,6 +116,7 @@ async fn deliveries(address: &str) -> usize {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn with_chains_a_character_that_is_behind_answers_for_those_who_run_and_for_nobody_else() {
     const WAITING: usize = 700;
     const PATIENCE: Duration = Duration::from_mins(3);
@@ -163,6 +165,7 @@ async fn with_chains_a_character_that_is_behind_answers_for_those_who_run_and_fo
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_killed_role_is_gone_and_comes_back_in_its_place_rc20b() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -185,6 +188,7 @@ async fn a_killed_role_is_gone_and_comes_back_in_its_place_rc20b() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_role_that_nobody_looks_after_is_late_once_it_is_killed_and_can_not_be_stopped() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -203,6 +207,7 @@ async fn a_role_that_nobody_looks_after_is_late_once_it_is_killed_and_can_not_be
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_role_that_ends_in_peace_is_forgotten() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -242,6 +247,7 @@ async fn a_server_tells_of_itself_and_says_who_may_operate_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_pace_holds_at_once_in_all_processes_and_after_a_restart() {
     for setting in [Setting::Embedded, Setting::Split] {
         let scratch = Scratch::with_gossip(setting, 0.0).await;
@@ -264,6 +270,7 @@ async fn a_pace_holds_at_once_in_all_processes_and_after_a_restart() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_inspector_shows_what_was_on_the_bus_and_how_long_each_leg_took() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let server = scratch.up(&["--pace", "50ms"]).await;
@@ -324,6 +331,7 @@ async fn the_document_needs_no_server() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_split_server_prints_the_port_that_its_gateway_has() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&[]).await;

@@ -28,6 +28,7 @@ print(json.dumps({"keys": public, "good": [token(alg) for alg in keys], "other":
 "#;
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn tokens_of_an_issuer_are_good_in_every_role_and_no_others() {
     let keys = Arc::new(Mutex::new(Value::Null));
     let shown = keys.clone();

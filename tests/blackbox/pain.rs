@@ -375,11 +375,13 @@ async fn nothing_is_passed_on_of_a_person_who_refuses_in_one_process() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn nothing_is_passed_on_of_a_person_who_refuses_at_another_gateway() {
     nothing_is_passed_on_of_a_person_who_refuses(Setting::Shared).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_guest_who_refuses_gossip_still_does_after_signing_up_or_in() {
     let with_guests = |world: String| world.replacen("[world]", "[world]\nguests = true", 1);
     for setting in [Setting::Embedded, Setting::Shared] {

@@ -177,6 +177,7 @@ async fn who_signed_in_stays_so_when_the_server_starts_again() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_role_of_its_own_signs_people_in_and_others_check_without_it() {
     let scratch = Scratch::new(Setting::Shared).await;
     let auth = scratch.role("auth", &[]).await;
@@ -231,6 +232,7 @@ fn run(scratch: &Scratch, role: &str, listen: &str, auth: Option<&str>) -> Serve
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_server_in_roles_signs_people_in() {
     let scratch = Scratch::new(Setting::Split).await;
     let server: Server = scratch.up(&[]).await;

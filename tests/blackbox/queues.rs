@@ -6,6 +6,7 @@ use parlor_blackbox::{Mail, Plain, SOON, Scratch, Setting, amqp_url, fresh_name,
 use serde_json::{Value, json};
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn friends_has_the_names_that_were_promised_fr6_fr7() {
     let scratch = Scratch::friends(Setting::Shared).await;
     // The broker may know them from a run before, whose store is gone.
@@ -33,6 +34,7 @@ async fn friends_has_the_names_that_were_promised_fr6_fr7() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_line_waits_in_the_queue_of_its_recipient_and_is_stored_by_then_fr8_fr9() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -106,6 +108,7 @@ fn envelope_of_a_line(mail: &Mail, scratch: &Scratch, conversation: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_partner_never_gets_what_is_said_behind_its_back_fr18() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -156,6 +159,7 @@ async fn the_partner_never_gets_what_is_said_behind_its_back_fr18() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn rubbish_in_a_queue_is_put_aside_with_its_reason_and_the_consumer_goes_on() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -251,6 +255,7 @@ async fn looked_after(scratch: &Scratch, plain: &Plain, first: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn what_another_consumer_rejects_can_be_replayed_and_the_talk_goes_on() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -280,6 +285,7 @@ async fn what_another_consumer_rejects_can_be_replayed_and_the_talk_goes_on() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_same_message_twice_is_answered_once() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;

@@ -78,11 +78,13 @@ async fn a_character_bears_a_grudge_embedded() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_character_bears_a_grudge_on_shared_servers() {
     a_grudge_is_borne(Setting::Shared).await;
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_character_bears_a_grudge_where_roles_are_processes() {
     a_grudge_is_borne(Setting::Split).await;
 }

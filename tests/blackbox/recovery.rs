@@ -159,6 +159,7 @@ async fn an_attempt_is_paid_once_on_sqlite_cl74_to_cl76() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn an_attempt_is_paid_once_on_postgres_cl74_to_cl76() {
     let database = Database::fresh().await;
     paid_once(Town::without_people(database.url.clone())).await;

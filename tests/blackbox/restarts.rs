@@ -11,6 +11,7 @@ async fn a_conversation_goes_on_after_a_crash_on_the_embedded_default_fr14() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_conversation_goes_on_after_a_crash_on_rabbitmq_and_postgresql_fr14() {
     crash_in_the_middle(Setting::Shared).await;
 }
@@ -69,6 +70,7 @@ async fn a_conversation_goes_on_though_nobody_waited_for_its_beginning() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn an_orderly_end_is_quick_and_clean_in_the_middle_of_a_talk() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::new(setting).await;
@@ -96,6 +98,7 @@ async fn a_live_reader_does_not_hold_up_the_end() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_crash_fr26() {
     let scratch = Scratch::new(Setting::Split).await;
     for crash in [false, true] {
@@ -119,6 +122,7 @@ async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_cras
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn the_others_go_on_when_one_role_is_killed_fr26() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0", "--no-restart"]).await;
@@ -139,6 +143,7 @@ async fn the_others_go_on_when_one_role_is_killed_fr26() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_killed_gateway_is_started_again_and_the_talk_has_gone_on_fr26() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "100ms"]).await;

@@ -5,6 +5,7 @@ use parlor_blackbox::{Scratch, Server, Setting};
 use serde_json::{Value, json};
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn each_character_is_a_service_that_starts_a_talk_itself_fr3_fr5() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -43,6 +44,7 @@ async fn each_character_is_a_service_that_starts_a_talk_itself_fr3_fr5() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_role_for_nobody_in_the_cast_is_refused() {
     let scratch = Scratch::new(Setting::Shared).await;
     let args = [
@@ -69,6 +71,7 @@ async fn a_role_for_nobody_in_the_cast_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn two_processes_may_act_for_the_same_character() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;

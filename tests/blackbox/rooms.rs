@@ -188,6 +188,7 @@ async fn each_knows_only_what_they_witnessed_in_one_process() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn each_knows_only_what_they_witnessed_in_roles() {
     each_knows_only_what_they_witnessed(Setting::Split).await;
 }
@@ -353,6 +354,7 @@ async fn the_owner_decides_who_has_a_seat() {
 
 /// Ann and Bob are at different gateways, and one is killed again and again while a model writes.
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn nothing_is_lost_or_said_twice_across_gateways_that_are_killed() {
     const LINES: u32 = 12;
     let mut chat = ModelChat::start(Setting::Shared, "", with_three).await;

@@ -34,6 +34,7 @@ fn is_pair(queue: &str) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let scratch = Scratch::of_bots(Setting::Shared, "inbox = \"conversation\"").await;
@@ -112,6 +113,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn pairs_talk_on_the_embedded_bus_and_kafka_says_that_it_can_not_rc22() {
     let scratch = Scratch::of_bots(Setting::Embedded, "inbox = \"conversation\"").await;
     let server = scratch.up(&["--bots", "6"]).await;

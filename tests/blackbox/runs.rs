@@ -118,6 +118,7 @@ async fn disturbed_run(town: &Town, server: &Instance, round: u64) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn runs_among_crashes_end_as_runs_in_peace() {
     let server = Instance::up(&["postgres"]).await;
     let database = Database::fresh_on(server.url("postgres")).await;
@@ -155,6 +156,7 @@ async fn runs_among_crashes_end_as_runs_in_peace() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn several_servers_hold_a_scheduled_run_once_and_share_it_cl9() {
     let database = Database::fresh().await;
     let town = Town::of(PEOPLE, database.url.clone()).await;

@@ -94,7 +94,8 @@ fn attempts(reader: &Reader) -> Vec<PathBuf> {
 }
 
 #[tokio::test]
-async fn each_exercise_shows_what_it_says_in_bash_and_once_more_in_zsh_rc8() {
+#[ignore = "needs servers: make test"]
+async fn each_exercise_shows_what_it_says_in_each_shell() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let database = Database::fresh().await;
     let kafka = format!(
@@ -119,7 +120,7 @@ async fn each_exercise_shows_what_it_says_in_bash_and_once_more_in_zsh_rc8() {
         )
         .await
         .well();
-        for program in ShellProgram::ALL {
+        for &program in ShellProgram::tested() {
             reader.follow(&lesson.file, &lesson.text, program).await;
             assert_eq!(attempts(&reader), [] as [PathBuf; 0]);
             eprintln!("{} shows what it says in {program}", lesson.file);

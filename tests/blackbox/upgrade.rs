@@ -20,9 +20,9 @@ use std::path::{Path, PathBuf};
 const SQLITE_RELEASED: usize = 15;
 const POSTGRES_RELEASED: usize = 19;
 
-/// The first schema and all since the first release; in a long run those between them, too.
+/// The first schema, that of the first release and the one before the latest; in a long run all.
 fn earlier_versions(released: usize, latest: usize) -> impl Iterator<Item = usize> {
-    std::iter::once(1).chain(repeats(released, 2)..latest)
+    repeats(vec![1, released, latest - 1], (1..latest).collect()).into_iter()
 }
 
 /// What was in each table: its rows as text, sorted.
@@ -360,6 +360,7 @@ async fn postgres_fill(db: &mut PgConnection, rows: &Rows) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn every_earlier_schema_keeps_its_rows_in_postgres() {
     let database = Database::fresh().await;
     let full = Full::new(Some(&database)).await;
@@ -462,6 +463,7 @@ async fn goes_on(server: &Server, before: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_running_server_goes_on_while_the_schema_grows_and_an_older_one_does_not_start() {
     for on_postgres in [false, true] {
         let database = Database::fresh().await;

@@ -111,6 +111,7 @@ async fn a_webhook_is_told_everything_after_failures_and_a_crash() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn so_it_is_by_roles_on_postgresql() {
     is_told(Setting::Split).await;
 }
@@ -185,6 +186,7 @@ async fn a_webhook_is_told_of_new_changed_and_deleted_lines_in_every_talk() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn so_it_is_of_changes_on_postgresql() {
     is_told_of_changes(Setting::Shared).await;
 }

@@ -165,6 +165,7 @@ impl Scene<'_> {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn people_on_a_frozen_gateway_get_what_they_would_have_heard_and_nothing_else() {
     let chat = ModelChat::start(Setting::Shared, TALKATIVE, with_one_answer).await;
     let api = &chat.api;

@@ -88,12 +88,12 @@ pub(super) enum ClauseKind {
 }
 
 fn one_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<ClausePattern, D::Error> {
-    Ok(ClausePattern::new(&String::deserialize(from)?))
+    Ok(ClausePattern::new(String::deserialize(from)?))
 }
 
 fn any_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<ClausePattern, D::Error> {
     let any = Vec::<String>::deserialize(from)?.join("|");
-    Ok(ClausePattern::new(&format!(r"\b(?:{any})(?: |$)")))
+    Ok(ClausePattern::new(format!(r"\b(?:{any})(?: |$)")))
 }
 
 #[cfg(test)]

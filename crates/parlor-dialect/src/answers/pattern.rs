@@ -5,6 +5,7 @@
 use regex_automata::Input;
 use regex_automata::hybrid::dfa::{Cache, DFA};
 use regex_automata::util::pool::Pool;
+use regex_automata::util::syntax;
 use std::sync::OnceLock;
 
 pub(super) struct ClausePattern {
@@ -14,9 +15,9 @@ pub(super) struct ClausePattern {
 }
 
 impl ClausePattern {
-    pub(super) fn new(source: &str) -> Self {
+    pub(super) fn new(source: String) -> Self {
         Self {
-            source: source.replace(r"\b", r"(?-u:\b)"),
+            source,
             automaton: OnceLock::new(),
             caches: Pool::new(|| None),
         }
@@ -24,9 +25,7 @@ impl ClausePattern {
 
     /// Where the first match ends, in bytes.
     pub(super) fn end_in(&self, text: &str) -> Option<usize> {
-        let automaton = self
-            .automaton
-            .get_or_init(|| DFA::new(&self.source).expect("a test compiles each"));
+        let automaton = self.automaton.get_or_init(|| compile(&self.source));
         let mut cache = self.caches.get();
         let cache = cache.get_or_insert_with(|| automaton.create_cache());
         let found = automaton.try_search_fwd(cache, &Input::new(text));
@@ -36,4 +35,13 @@ impl ClausePattern {
     pub(super) fn is_match(&self, text: &str) -> bool {
         self.end_in(text).is_some()
     }
+}
+
+/// Over bytes: classes of all Unicode take longest to compile, and words end at a blank anyway.
+fn compile(source: &str) -> DFA {
+    let bytes = syntax::Config::new().unicode(false).utf8(false);
+    DFA::builder()
+        .syntax(bytes)
+        .build(source)
+        .expect("a test compiles each")
 }
