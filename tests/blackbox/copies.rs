@@ -16,6 +16,7 @@ macro_rules! on_both_stores {
             }
 
             #[tokio::test]
+            #[ignore = "needs servers: make test"]
             async fn on_postgres() {
                 super::$rule(super::Setting::Shared).await;
             }

@@ -168,6 +168,7 @@ async fn messages_are_not_consumed_cc66_cc67_cc68() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_websocket_fails_cc69_cc70_cc71() {
     let chat = Chat::new().await;
     let mut auth = chat.role("auth", &[]).await;
@@ -248,6 +249,7 @@ async fn a_websocket_fails_cc69_cc70_cc71() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn a_character_does_not_answer_cc73_cc74() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
@@ -284,6 +286,7 @@ async fn a_character_does_not_answer_cc73_cc74() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn an_address_that_nobody_reaches_is_named() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;

@@ -174,13 +174,16 @@ async fn knows_and_bonds_agree_with_the_export_on_postgres() {
 
 #[tokio::test]
 async fn bonds_differ_after_a_few_conversations() {
-    let scratch = Scratch::new(Setting::Embedded).await;
+    let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let world = &scratch.world.name;
-    let server = scratch.up(&["--seed", "3"]).await;
+    let server = scratch.up(&["--pace=0"]).await;
     let api = server.api().await;
-    let pleasant = json!({ "message": "The cake at that lovely party was great." });
-    for _ in 0..8 {
-        api.start(world, &pleasant).await;
+    // Pairs that are left to the dice may all meet equally often.
+    for (to, times) in [("rachel", 1), ("joey", 3), ("chandler", 6)] {
+        let pleasant = json!({ "from": "ross", "to": to, "message": "The cake at that lovely party was great." });
+        for _ in 0..times {
+            api.start(world, &pleasant).await;
+        }
     }
     api.quiet(world).await;
     let graph = api

@@ -235,6 +235,7 @@ impl Crowd {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn who_acknowledges_after_the_work_loses_nothing() {
     let crowd = Crowd::gathered("manual").await;
     for _ in 0..2 {
@@ -250,6 +251,7 @@ async fn who_acknowledges_after_the_work_loses_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs servers: make test"]
 async fn who_acknowledges_before_the_work_loses_what_it_had_and_it_is_counted() {
     const PROCESSES_MAX: usize = 10;
     let crowd = Crowd::gathered("auto").await;

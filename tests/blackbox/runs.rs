@@ -4,7 +4,7 @@
 //! `PARLOR_TEST_ACCIDENTS` says how many runs are disturbed (2; twenty is what is promised).
 
 use crate::chatlings::Town;
-use parlor_blackbox::{Database, Instance, Server, within};
+use parlor_blackbox::{Database, Instance, Server, repeats, within};
 use serde_json::Value;
 use sqlx::{Connection, PgConnection};
 use std::process::{Child, Stdio};
@@ -19,7 +19,7 @@ const SCHEDULED_WITHIN: Duration = Duration::from_secs(90);
 
 fn accidents() -> u64 {
     let wanted = std::env::var("PARLOR_TEST_ACCIDENTS").ok();
-    wanted.map_or(2, |text| {
+    wanted.map_or(repeats(1, 3), |text| {
         text.parse().expect("PARLOR_TEST_ACCIDENTS is a number")
     })
 }

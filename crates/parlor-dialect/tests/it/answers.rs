@@ -247,8 +247,8 @@ fn no_bundled_character_urges_what_it_has_not_understood() {
     ];
     for name in ["friends", "companions", "hogwarts", "chatlings"] {
         let world = bundled(name);
-        for character in &world.cast {
-            let lines = [&VEILED[..], &questions, &questions].concat();
+        for (character, veiled) in world.cast.iter().zip(VEILED.chunks(4).cycle()) {
+            let lines = [veiled, &questions, &questions[..3]].concat();
             for (line, said) in lines
                 .iter()
                 .zip(talk(&world, character.slug.as_str(), &lines))

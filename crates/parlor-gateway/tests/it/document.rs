@@ -4,8 +4,10 @@ use crate::house::{Answer, House, TALK, app, get, house, post, send};
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
+use jsonschema::Validator;
 use serde_json::{Value, json};
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 use tower::ServiceExt;
 
 /// An operation of the document.
@@ -154,6 +156,22 @@ async fn send_on(response: axum::response::Response) -> Answer {
     }
 }
 
+/// Most answers are problems of one schema, and compiling it takes longer than the request.
+fn validator(document: &Value, schema: &Value) -> Arc<Validator> {
+    static KNOWN: Mutex<BTreeMap<String, Arc<Validator>>> = Mutex::new(BTreeMap::new());
+    let compile = || {
+        let mut whole = schema.clone();
+        whole["components"] = document["components"].clone();
+        Arc::new(jsonschema::validator_for(&whole).unwrap())
+    };
+    KNOWN
+        .lock()
+        .unwrap()
+        .entry(schema.to_string())
+        .or_insert_with(compile)
+        .clone()
+}
+
 /// The answer's status, media type and JSON are in the document.
 fn check(document: &Value, operation: &Operation, answer: &Answer) {
     let name = format!("{} {} {}", operation.method, operation.path, answer.status);
@@ -177,9 +195,7 @@ fn check(document: &Value, operation: &Operation, answer: &Answer) {
     if !media.ends_with("json") {
         return;
     }
-    let mut schema = content["schema"].clone();
-    schema["components"] = document["components"].clone();
-    let validator = jsonschema::validator_for(&schema).unwrap();
+    let validator = validator(document, &content["schema"]);
     let json = answer.json();
     let errors: Vec<_> = validator
         .iter_errors(&json)

@@ -36,17 +36,14 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
     provider.reply_counting(reply);
     let spec = provider.spec(Provider::OpenAi, "test-model");
     let dice = Dice::new(7, Uuid::nil());
-    let options = ClientOptions {
-        backoff_first: Duration::from_millis(1),
-        ..ClientOptions::default()
-    };
+    let options = ClientOptions::default();
     let clients = Clients::new(provider.keys(), options, Arc::new(SystemClock), dice);
     let models = Some(Arc::new(Models::new(clients).with_default(spec)));
 
     let calm = |file: &mut toml::Table| {
         // How angry a line sounds may change how likely gossip is; here it does not.
         file["mechanics"]["gossip"]["anger_boost"] = 1.into();
-        file["mechanics"]["gossip"]["probability"] = toml::Value::Float(0.5);
+        file["mechanics"]["gossip"]["probability"] = toml::Value::Float(0.2);
     };
     let world = Scenario::bundled("friends")
         .unwrap()

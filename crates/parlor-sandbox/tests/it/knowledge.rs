@@ -117,8 +117,9 @@ fn knowers(prompts: &[(Prompt, String)], messages: &[Message]) -> HashMap<String
 }
 
 #[tokio::test]
-async fn every_line_of_a_long_run_is_spoken_from_what_its_speaker_knows_fr18() {
+async fn every_line_of_a_long_run_is_spoken_from_what_its_speaker_knows() {
     let (prompts, messages) = long_run().await;
+    the_partner_learns_of_a_side_thread_only_by_being_told(prompts.clone(), messages.clone());
     let knowers = knowers(&prompts, &messages);
     let by_text: HashMap<_, _> = messages.iter().map(|m| (m.text.as_str(), m)).collect();
     let (mut remembered, mut gossip, mut asides, mut recalled) = (0, 0, 0, 0);
@@ -186,9 +187,10 @@ async fn every_line_of_a_long_run_is_spoken_from_what_its_speaker_knows_fr18() {
     );
 }
 
-#[tokio::test]
-async fn the_partner_learns_of_a_side_thread_only_by_being_told_fr18() {
-    let (prompts, messages) = long_run().await;
+fn the_partner_learns_of_a_side_thread_only_by_being_told(
+    prompts: Vec<(Prompt, String)>,
+    messages: Vec<Message>,
+) {
     let sides: HashSet<_> = messages
         .iter()
         .filter(|m| m.parent_id.is_some())
