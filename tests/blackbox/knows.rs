@@ -178,12 +178,16 @@ async fn bonds_differ_after_a_few_conversations() {
     let world = &scratch.world.name;
     let server = scratch.up(&["--pace=0"]).await;
     let api = server.api().await;
-    // Pairs that are left to the dice may all meet equally often.
-    for (to, times) in [("rachel", 1), ("joey", 3), ("chandler", 6)] {
-        let pleasant = json!({ "from": "ross", "to": to, "message": "The cake at that lovely party was great." });
-        for _ in 0..times {
-            api.start(world, &pleasant).await;
-        }
+    for (to, message) in [
+        ("rachel", "The cake at that lovely party was great."),
+        ("joey", "The bus leaves at noon."),
+        ("chandler", "I hate you, you idiot."),
+    ] {
+        api.start(
+            world,
+            &json!({ "from": "ross", "to": to, "message": message }),
+        )
+        .await;
     }
     api.quiet(world).await;
     let graph = api
