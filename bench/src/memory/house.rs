@@ -48,6 +48,7 @@ const PERSONA: &str = "An old friend who has known the person for years and like
 const SUMMARY_SENTENCE: &str =
     "They have talked about this and that, and about how the days go by, and then some more. ";
 const SUMMARY_SENTENCES: usize = 5;
+const ANSWER_WITHIN: Duration = Duration::from_secs(120);
 const EMBEDDING_PATIENCE: Duration = Duration::from_secs(1_800);
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
@@ -228,10 +229,16 @@ impl OpenHouse<'_> {
     ) -> anyhow::Result<(String, Duration)> {
         let path = format!("/me/sessions/{}", visitor.begin(is_blank).await?);
         let began = Instant::now();
-        let said = visitor
+        let messages = format!("{path}/messages");
+        let mut said = visitor
             .person
-            .post(&format!("{path}/messages"), json!({ "content": question }))
+            .post(&messages, json!({ "content": question }))
             .await?;
+        // The first answer from a long past may take longer than one request waits.
+        while said["answer"].is_null() && began.elapsed() < ANSWER_WITHIN {
+            let again = json!({ "content": question, "id": said["line"]["id"] });
+            said = visitor.person.post(&messages, again).await?;
+        }
         let took = began.elapsed();
         visitor.person.delete(&path).await?;
         let (answers, prompt) = self.house.latest.lock().clone();

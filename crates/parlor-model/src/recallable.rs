@@ -7,9 +7,10 @@ use crate::crisis::{CrisisHelp, GENTLE_LINES};
 use crate::line_key::LineOrigin;
 use crate::room::RoomLine;
 use crate::words;
+use foldhash::HashSet;
 use foldhash::quality::FixedState;
-use std::collections::HashSet;
 use std::hash::BuildHasher;
+use std::sync::OnceLock;
 use uuid::Uuid;
 
 /// A line quotes another if they share this many words in a row.
@@ -83,8 +84,13 @@ impl PainfulQuotes {
         self.0.extend(word_runs(painful));
     }
 
-    pub(crate) fn are_in(&self, text: &str) -> bool {
-        !self.0.is_empty() && word_runs(text).iter().any(|run| self.0.contains(run))
+    /// `runs` keeps those of `text`: thousands of lines are asked about for each answer.
+    pub(crate) fn are_in(&self, text: &str, runs: &OnceLock<Vec<u64>>) -> bool {
+        !self.0.is_empty()
+            && runs
+                .get_or_init(|| word_runs(text))
+                .iter()
+                .any(|run| self.0.contains(run))
     }
 }
 

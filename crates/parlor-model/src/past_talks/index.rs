@@ -11,7 +11,7 @@ use crate::recallable::{PainfulQuotes, TalkSoFar, tells_of_crisis};
 use crate::room::RoomLine;
 use chrono::{DateTime, TimeDelta, Utc};
 use foldhash::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// A sitting is a stretch of a talk without a longer pause than this, and with at most this many lines.
 const SITTING_PAUSE: TimeDelta = TimeDelta::hours(3);
@@ -50,6 +50,8 @@ pub struct IndexedLine {
     pub(super) traits: LineTraits,
     /// How rare its words were when it was said. Later lines don't change it, so prompts keep their beginning.
     pub(super) novelty: f32,
+    /// For [`PainfulQuotes::are_in`].
+    pub(super) word_runs: OnceLock<Vec<u64>>,
 }
 
 #[derive(Debug, Clone)]
@@ -214,6 +216,7 @@ impl LineIndex {
             sitting,
             traits,
             novelty,
+            word_runs: OnceLock::new(),
         })));
     }
 

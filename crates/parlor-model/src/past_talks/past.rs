@@ -85,7 +85,8 @@ impl<'a> Past<'a> {
         let line = &found.indexed.line;
         let quotes_pain = || {
             let mut quotes = self.indexes.iter().map(|index| &index.quotes);
-            line.role == SpeakerRole::Ai && quotes.any(|quotes| quotes.are_in(&line.text))
+            line.role == SpeakerRole::Ai
+                && quotes.any(|quotes| quotes.are_in(&line.text, &found.indexed.word_runs))
         };
         let is_recallable = found.indexed.is_recallable && self.scope.may_recall(found);
         (is_recallable && !quotes_pain()).then_some(found)
