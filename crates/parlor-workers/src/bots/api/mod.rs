@@ -413,7 +413,8 @@ fn listed(world: &World, bot: &BotRecord, busy: &foldhash::HashMap<Name, u32>) -
         busy: busy.get(bot.name.as_str()).copied().unwrap_or(0),
         name: bot.name.to_string(),
         since: bot.since,
-        last_seen: bot.last_seen,
+        // Its host may have renewed the lease before it came.
+        last_seen: bot.last_seen.max(bot.since),
         dialect: (!bot.is_foreign()).then_some(character.dialect),
     }
 }
