@@ -193,6 +193,12 @@ impl Dialect for DialectWithFallback {
         self.dialect().shows_feelings() || fallback.is_some_and(|other| other.shows_feelings())
     }
 
+    fn needs_memories(&self, speaker: &Character, line: &str) -> bool {
+        let fallback = self.fallback.as_ref();
+        self.dialect().needs_memories(speaker, line)
+            || fallback.is_some_and(|other| other.needs_memories(speaker, line))
+    }
+
     fn looks_back(&self) -> Option<u32> {
         let own = self.dialect().looks_back()?;
         match &self.fallback {

@@ -38,6 +38,7 @@ pub mod past_talks;
 pub mod prompt;
 pub mod recall;
 pub mod recallable;
+pub mod refusal;
 pub mod room;
 mod sampling;
 pub mod session;

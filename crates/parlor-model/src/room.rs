@@ -68,6 +68,9 @@ pub struct RoomState {
     /// The answer that the chat still owed when it became a room. It is confided too, whatever its order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confided_answer: Option<MessageId>,
+    /// The members with whom the owner has shared those lines.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub story_told_to: Vec<SeatNumber>,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.
@@ -82,6 +85,9 @@ pub struct RoomState {
     pub seats: SeatNumber,
     /// The characters' pending turns, oldest first.
     pub turns: Vec<RoomTurn>,
+    /// The turn that was stopped last. The process that was writing it keeps what it had shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stopped: Option<RoomTurn>,
     /// The order of each character's latest line.
     pub spoke: BTreeMap<SeatNumber, u32>,
     /// For each person, the character who answered them last.
@@ -194,6 +200,27 @@ pub struct RoomTurn {
     /// The mark that its line gets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
+    /// How often a line has changed under it. What was written before that is void.
+    #[serde(default)]
+    pub restarts: u32,
+}
+
+/// The most private thing in the prompt of an answer. The answer may repeat it, and is kept as private.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Privacy {
+    /// Said aloud at this table.
+    Open,
+    Whispered,
+    /// From another talk, a former chat, the notebook or a crisis. It is assumed where nothing is known.
+    #[default]
+    Confided,
+}
+
+impl Privacy {
+    fn is_confided(&self) -> bool {
+        *self == Self::Confided
+    }
 }
 
 /// Why a character speaks.
@@ -230,11 +257,14 @@ pub struct RoomLine {
     /// The person who said it or caused it to be said. The line is deleted with their account.
     pub account: Option<Uuid>,
     pub at: DateTime<Utc>,
-    #[serde(default, skip_serializing_if = "LineChanges::is_none")]
+    #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
     pub changes: LineChanges,
     /// Set in a painful stretch. No change takes it away.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
+    /// Counts only for a character's answer.
+    #[serde(default, skip_serializing_if = "Privacy::is_confided")]
+    pub drawn_from: Privacy,
 }
 
 impl RoomLine {

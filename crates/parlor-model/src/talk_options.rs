@@ -15,6 +15,9 @@ pub struct TalkOptions {
     pub note: String,
     /// True if the characters recall nothing from other talks in it.
     pub is_blank: bool,
+    /// True if those who join a former chat get to know what was said in it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub shares_story: bool,
 }
 
 impl TalkOptions {
@@ -40,4 +43,6 @@ pub struct TalkChange {
     pub greeting: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shares_story: Option<bool>,
 }

@@ -40,6 +40,12 @@ pub trait Dialect: Send + Sync {
         false
     }
 
+    /// True if a scripted dialect answers this line from what the person has told before. Only then is it given
+    /// memories, so most of its answers ask no store.
+    fn needs_memories(&self, _speaker: &Character, _line: &str) -> bool {
+        false
+    }
+
     /// The language model that speaks for this character, if one does.
     fn chat_model(&self, _speaker: &Character) -> Option<&dyn ChatModel> {
         None
@@ -69,7 +75,7 @@ pub struct PersonaOverflow {
 }
 
 /// What a prompt has room for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct MemoryRoom {
     /// How many of the oldest lines of [`Prompt::memory`] don't fit. It changes rarely as a talk grows.
     pub lines_out_of_sight: usize,
@@ -105,6 +111,11 @@ pub trait ChatModel: Send + Sync {
 
     /// By how much the speaker's persona is too long, if it is.
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow>;
+
+    /// How many of the first of these lines one call of [`Self::summarize`] can take; at least one.
+    async fn summary_room(&self, _prompt: &Prompt, lines: &[PromptLine]) -> usize {
+        lines.len()
+    }
 
     /// Updates `before`, the speaker's summary of the person, with these lines.
     async fn summarize(

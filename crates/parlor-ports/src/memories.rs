@@ -28,7 +28,7 @@ impl From<&Session> for Acquaintance {
 
 /// The memory that is stored in addition to the lines themselves.
 ///
-/// Deleting a talk or taking back a line's text must empty `summary` and `pinned` and set `through` to `since` in
+/// Deleting a talk or changing a line that it covers must empty `summary` and `pinned` and set `through` to `since` in
 /// the same transaction; the summary is then rewritten from what is left.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PersonMemory {

@@ -85,19 +85,14 @@ impl RoomCommit {
     }
 }
 
-/// True if a change takes back the words that a line had: they are neither one of its versions nor its beginning.
-pub fn is_taken_back(before: &RoomLine, after: &RoomLine) -> bool {
-    !after.text.starts_with(&before.text) && !after.changes.versions.contains(&before.text)
-}
-
 /// Stores rooms. A change is on disk when its call returns.
 #[async_trait]
 pub trait RoomStore: Send + Sync {
     /// Writes a room, the given members and the given lines in one transaction, if its revision is one more than the
     /// stored one (1 for a new room). Returns false and writes nothing otherwise, or if the room already has a line
     /// with a new line's id. A line with [`RoomLine::changes`] is not new: it replaces the line with its id, whose
-    /// text is erased from the files. If it [`is_taken_back`], the room's characters lose their summaries of its
-    /// [`RoomLine::account`]. A note is replaced in a commit without lines, and is then erased too.
+    /// text is erased from the files. The room's characters then lose those summaries of its [`RoomLine::account`]
+    /// that cover it. A note is replaced in a commit without lines, and is then erased too.
     ///
     /// # Errors
     /// Retryable if the store is unavailable; either everything or nothing was written.

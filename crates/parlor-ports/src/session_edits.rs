@@ -44,8 +44,8 @@ impl SessionState {
 pub struct LineReplacement {
     pub session: ConversationId,
     pub line: SessionLine,
-    /// The text that is taken back, if any. It is erased from the files, from a title derived from it
-    /// ([`parlor_model::session::title_of`]) and from the character's summary of the person.
+    /// The text that is taken back, if any. It is erased from the files, and from a title derived from it
+    /// ([`parlor_model::session::title_of`]).
     pub taken_back: Option<String>,
 }
 

@@ -1,6 +1,7 @@
 //! A turn that is about to be taken in a stored talk: who speaks, who listens, and from which lines.
 
 use crate::step::WorldRuntime;
+use parlor_engine::rooms::Hearers;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
 use parlor_model::{Character, LineCare, MessageId, Name, World};
 use parlor_ports::dialect::ChatModel;
@@ -8,8 +9,6 @@ use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Bytes of a talk's own lines that are read for one answer: about 250,000 tokens.
-pub(crate) const HISTORY_BYTES_MAX: u32 = 1 << 20;
 /// How many of a world's characters have their names guarded in a talk that they are not in.
 const GUARDED_CAST_MAX: usize = 200;
 
@@ -18,7 +17,7 @@ pub(crate) struct TurnContext<'a> {
     pub(crate) turn: &'a RoomTurn,
     pub(crate) speaker: &'a RoomMember,
     pub(crate) me: Arc<Character>,
-    /// Who will hear it, and the speaker.
+    /// Whom it can reach, and the speaker.
     pub(crate) audience: Vec<SeatNumber>,
 }
 
@@ -37,6 +36,13 @@ pub(crate) struct TalkHistory {
 }
 
 impl TurnContext<'_> {
+    pub(crate) fn hearers(&self) -> Hearers<'_> {
+        Hearers {
+            room: self.room,
+            seats: &self.audience,
+        }
+    }
+
     /// The account of the person in a seat.
     pub(crate) fn account_at(&self, seat: SeatNumber) -> Option<Uuid> {
         self.room.member(seat)?.account
@@ -83,4 +89,10 @@ pub(crate) fn chat_model<'a>(
     me: &Character,
 ) -> Option<&'a dyn ChatModel> {
     runtime.dialects.get(&me.dialect)?.chat_model(me)
+}
+
+/// True if a character's script needs memories to answer this line.
+pub(crate) fn needs_memories(runtime: &WorldRuntime, me: &Character, line: &str) -> bool {
+    let dialect = runtime.dialects.get(&me.dialect);
+    dialect.is_some_and(|dialect| dialect.needs_memories(me, line))
 }

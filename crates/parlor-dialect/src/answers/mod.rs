@@ -4,7 +4,8 @@
 //! own questions, which are cues as in a grammar. That gives the [`points`] to answer, and each answer is expanded
 //! as a rule of a grammar. The dialect itself speaks where the world has no answer, and between characters.
 //!
-//! Nothing is kept from one line to the next: what the person has [`told`] is read from the prompt.
+//! Nothing is kept from one line to the next: what the person has [`told`] is read from the prompt's lines and
+//! memories.
 
 mod caution;
 mod clauses;
@@ -16,7 +17,7 @@ mod told;
 
 use crate::grammar::{CueId, CueIndex, Grammar};
 use async_trait::async_trait;
-use clauses::{TypedClause, text_of, words_of};
+use clauses::{NamesAround, TypedClause, text_of, words_of};
 use foldhash::HashMap;
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
@@ -36,10 +37,10 @@ const SAID_MAX: usize = 2;
 const SENTENCE_WORDS_MIN: usize = 3;
 /// Lines that ask nothing about the speaker, so that everybody's answers suit them when their own are used up.
 #[rustfmt::skip] // one word a line would be half a page
-const SMALL_TALK: [&str; 29] = [
+const SMALL_TALK: [&str; 30] = [
     "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
     "introduced", "told", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
-    "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision",
+    "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision", "talking-about",
 ];
 
 /// A world's answers, and what they need to know about its cast.
@@ -302,6 +303,17 @@ impl Dialect for AnsweringDialect {
 
     fn consoles(&self, prompt: &Prompt) -> bool {
         self.script.consoles(prompt)
+    }
+
+    fn needs_memories(&self, speaker: &Character, line: &str) -> bool {
+        let names = NamesAround {
+            own: &speaker.name,
+            other: &|_| None,
+        };
+        let asks_back = |clause: &TypedClause| {
+            meaning::meaning(clause, |form| form.means == "remembered").is_some()
+        };
+        clauses::clauses(line, &names).iter().any(asks_back)
     }
 
     fn looks_back(&self) -> Option<u32> {

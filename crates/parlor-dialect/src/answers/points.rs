@@ -8,6 +8,7 @@ use super::told::{ToldSoFar, said_back, stems};
 use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::prompt::MemorySource;
 use parlor_model::world::answers::{ABOUT, TOLD};
 use parlor_model::{Prompt, PromptLine, Tact};
 
@@ -97,12 +98,21 @@ impl<'a> HeardLine<'a> {
         };
         let is_named = |name: &str| !name.starts_with(NAMELESS);
         heard.told.name = Some(line.from.to_string()).filter(|name| is_named(name));
+        let memories = prompt.chat.iter().flat_map(|chat| chat.memories.lines());
+        let mut memories: Vec<_> = memories.collect();
+        memories.sort_by_key(|recalled| recalled.at);
+        let recalled = memories.into_iter().map(|recalled| match &recalled.source {
+            MemorySource::Own => (&me.name, &recalled.text),
+            MemorySource::Heard(name) => (name, &recalled.text),
+            MemorySource::Notebook => (&line.from, &recalled.text),
+        });
+        let latest = prompt.memory.iter().map(|said| (&said.from, &said.text));
         let mut is_name_wanted = false;
-        for said in &prompt.memory {
-            if said.from == me.name {
-                is_name_wanted = said.text.ends_with("your name?");
-            } else if said.from == line.from {
-                heard.read(&said.text, &names, is_name_wanted);
+        for (from, text) in recalled.chain(latest) {
+            if *from == me.name {
+                is_name_wanted = text.ends_with("your name?");
+            } else if *from == line.from {
+                heard.read(text, &names, is_name_wanted);
                 is_name_wanted = false;
             }
         }
@@ -218,6 +228,7 @@ impl<'a> HeardLine<'a> {
         }
         Some(match form.means.as_str() {
             "listening" => return None,
+            "talking-about" if self.prompt.topic.is_none() => LinePoint::of("doing"),
             "and-you" => LinePoint::of(self.handed_back()),
             "introduced" => LinePoint::with("introduced", "you", name?),
             "opinion" => self.opinion(clause.other.clone()?),
@@ -310,7 +321,8 @@ impl<'a> HeardLine<'a> {
         if !says_you(clause) && wanted.len() != 1 {
             return None;
         }
-        if wanted.len() > SEARCHED_WORDS_MAX {
+        // "Can I have a bite of your sandwich?" asks for something, not about it.
+        if wanted.len() > SEARCHED_WORDS_MAX || clause.words.iter().any(|word| word.plain == "i") {
             return None;
         }
         let is_wanted = |stem: &str| stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem);

@@ -31,7 +31,7 @@ pub struct Rewording<'a> {
 
 impl RoomRules {
     /// Edits a line. `None` if it is deleted or has no such version. Pending turns that depend on retracted words
-    /// are dropped.
+    /// are dropped, and those of characters who heard it begin again.
     pub fn edit(room: &mut Room, line: &RoomLine, edit: &LineEdit) -> Option<RoomLine> {
         let mut edited = line.edited(edit)?;
         edited.text = printable(edited.text);
@@ -48,7 +48,14 @@ impl RoomRules {
                 turn.care = Some(care.followed());
             }
         }
+        let author = line.account.and_then(|account| room.seat_of(account));
         let state = &mut room.state;
+        state.stopped = None;
+        for turn in &mut state.turns {
+            // Nobody else can put off the answer to somebody in pain.
+            let may_restart = turn.care.is_none() || author == Some(turn.asker);
+            turn.restarts += u32::from(may_restart && line.audience.contains(&turn.speaker));
+        }
         state.changes += 1;
         state.changed.push(line.id);
         let surplus = state.changed.len().saturating_sub(CHANGED_MAX);

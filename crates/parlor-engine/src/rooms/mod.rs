@@ -7,6 +7,8 @@ mod addressing;
 mod answers;
 mod changes;
 mod gossip;
+mod hearing;
+mod interruption;
 mod lapses;
 mod owed;
 mod seating;
@@ -14,6 +16,8 @@ mod stake;
 
 pub use answers::LineAnswers;
 pub use changes::{Rewording, TurnRequest};
+pub use hearing::Hearers;
+pub use interruption::{Interruption, Meanwhile};
 pub use owed::FirstLine;
 pub use seating::SeatRefusal;
 
@@ -26,7 +30,7 @@ use addressing::{Addressing, is_question};
 use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
-use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{
     Character, ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole, World,
@@ -109,6 +113,7 @@ impl RoomRules {
             account: room.member(said.seat).and_then(|member| member.account),
             at: now,
             changes: LineChanges::default(),
+            drawn_from: Privacy::default(),
         };
         record_line(room, &line);
         let is_painful = self.note_pain(room, &line);
@@ -170,14 +175,6 @@ impl RoomRules {
         addressed.chain(at_table).chain(others).find(is_character)
     }
 
-    /// Drops the pending turns that this seat would have heard, but no answer to somebody else who is in pain.
-    pub fn stop(room: &mut Room, seat: SeatNumber) {
-        let is_protected = |turn: &RoomTurn| turn.care.is_some() && turn.asker != seat;
-        room.state
-            .turns
-            .retain(|turn| !turn.audience.contains(&seat) || is_protected(turn));
-    }
-
     /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
     /// quiet.
     pub fn next_turn(room: &Room) -> Option<&RoomTurn> {
@@ -230,6 +227,7 @@ impl RoomRules {
             care: turn.care.clone(),
             at: now,
             changes: LineChanges::default(),
+            drawn_from: Privacy::default(),
         };
         record_line(room, &line);
         if is_gossip {
@@ -357,6 +355,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         due_at: line.at,
         host,
         rewrites: None,
+        restarts: 0,
         task: ChatTask::Answer,
         care: line.care.as_ref().map(LineCare::followed),
     }

@@ -69,6 +69,7 @@ impl RoomRules {
             due_at: now,
             host: first.host,
             rewrites: None,
+            restarts: 0,
             task: ChatTask::CheckIn(first.reason),
             care: None,
         };

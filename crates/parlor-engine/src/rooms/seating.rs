@@ -35,7 +35,7 @@ impl RoomRules {
     /// are not addressed by name, as in a chat.
     pub fn for_prompts(room: &Room) -> Cow<'_, Room> {
         let mut known = Cow::Borrowed(room);
-        if has_namesakes(room) {
+        if !namesakes(room).is_empty() {
             Self::tell_apart(known.to_mut());
         }
         let mut people = room.members.iter().filter(|member| member.is_person());
@@ -51,14 +51,10 @@ impl RoomRules {
     /// Numbers those whose names can pass for another member's, as they can in a room that an earlier release
     /// stored. Characters keep theirs first, then those without a disguise, then those who came first.
     pub fn tell_apart(room: &mut Room) {
-        if !has_namesakes(room) {
-            return;
-        }
-        let mut members: Vec<_> = room.members.iter_mut().collect();
-        members.sort_by_key(|one| (one.is_person(), !is_undisguised(&one.name), one.seat));
-        let mut taken = NamesInTalk::of([]);
-        for member in members {
-            member.name = taken.take(&member.name);
+        for (seat, name) in namesakes(room) {
+            if let Some(member) = room.member_mut(seat) {
+                member.name = name;
+            }
         }
     }
 
@@ -99,7 +95,11 @@ impl RoomRules {
         // A person must not be mistaken for one of the world's characters, who may join or be mentioned later.
         let cast = self.world.public_cast();
         let cast = cast.flat_map(|me| [me.name.as_str(), me.address().as_str()]);
-        let reserved = RESERVED_NAMES.into_iter().chain(cast).collect();
+        let reserved = RESERVED_NAMES
+            .into_iter()
+            .chain(cast)
+            .chain(first_names(room))
+            .collect();
         let name = free_name(room, seat, name.unwrap_or(&guest), reserved);
         room.rename(seat, name);
         if let Some(member) = room.member_mut(seat).filter(|member| !member.has_seat()) {
@@ -139,6 +139,7 @@ impl RoomRules {
         if let Some(member) = room.member_mut(seat) {
             member.name = name;
         }
+        Self::tell_apart(room);
         seat
     }
 
@@ -229,8 +230,26 @@ fn free_name(room: &Room, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -
     NamesInTalk::of(others.chain(reserved)).take(wanted)
 }
 
-fn has_namesakes(room: &Room) -> bool {
+/// What the room's characters are called for short.
+fn first_names(room: &Room) -> impl Iterator<Item = &str> {
+    let characters = room.members.iter().filter(|member| !member.is_person());
+    characters.filter_map(|member| Some(member.name.split_once(' ')?.0))
+}
+
+/// The members who need a number, each with it.
+fn namesakes(room: &Room) -> Vec<(SeatNumber, Name)> {
+    let mut members: Vec<_> = room.members.iter().collect();
+    members.sort_by_key(|one| (!is_undisguised(&one.name), one.seat));
+    let (people, characters): (Vec<_>, Vec<_>) =
+        members.into_iter().partition(|one| one.is_person());
     let mut taken = NamesInTalk::of([]);
-    let mut names = room.members.iter().map(|member| &member.name);
-    names.any(|name| taken.take(name) != *name)
+    let mut names: Vec<_> = characters
+        .into_iter()
+        .map(|one| (one, taken.take(&one.name)))
+        .collect();
+    let of_characters = names.iter().map(|(_, name)| name.as_str());
+    let mut taken = NamesInTalk::of(of_characters.chain(first_names(room)));
+    names.extend(people.into_iter().map(|one| (one, taken.take(&one.name))));
+    let changed = names.into_iter().filter(|(one, name)| one.name != *name);
+    changed.map(|(one, name)| (one.seat, name)).collect()
 }

@@ -166,7 +166,11 @@ fn name_witnesses(room: &Room, line: &RoomLine, data: &mut Value) {
     let speaker = room.member(line.seat);
     let character = speaker.and_then(|member| member.character.as_ref());
     let audience = line.audience.iter();
-    let people = audience.filter_map(|seat| room.member(*seat)?.account);
+    let members = audience.filter_map(|seat| room.member(*seat));
+    // A branch also names people who were never in it.
+    let people = members
+        .filter(|one| one.has_seat() || one.had_seat)
+        .filter_map(|one| one.account);
     data["seat"] = json!(line.seat);
     data["from"] = json!(room.name_of(line.seat));
     data["account_id"] = json!(speaker.and_then(|member| member.account));

@@ -90,7 +90,7 @@ pub(crate) struct LineFrame<'a> {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     fallback: bool,
     timestamp: String,
-    #[serde(flatten, skip_serializing_if = "LineChanges::is_none")]
+    #[serde(flatten, skip_serializing_if = "LineChanges::is_empty")]
     changes: &'a LineChanges,
 }
 

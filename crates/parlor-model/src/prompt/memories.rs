@@ -1,10 +1,13 @@
 //! What a character remembers in a talk with people. There is more here than fits: the prompt takes from the front of
 //! each list while it has room.
 
+use super::HearingMark;
 use crate::line_key::LineKey;
 use crate::name::Name;
+use crate::room::Privacy;
 use chrono::{DateTime, NaiveDate, Utc};
 use chrono_tz::Tz;
+use std::collections::HashMap;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum MemorySource {
@@ -38,6 +41,10 @@ pub struct PromptMemories {
     pub standing: Vec<RecalledLine>,
     /// What the latest line brings to mind, best first.
     pub relevant: Vec<RecalledLine>,
+    /// For those of the lines that a listener missed.
+    pub marks: HashMap<LineKey, HearingMark>,
+    /// That of the most private of the lines; `None` if there are none.
+    pub privacy: Option<Privacy>,
 }
 
 impl PromptMemories {

@@ -74,6 +74,17 @@ pub struct Recollection {
     pub at: DateTime<Utc>,
 }
 
+/// Who has heard a line. It is kept apart from the text, in which anybody could type it.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct HearingMark {
+    /// Empty if it was said aloud.
+    pub whispered_to: Vec<Name>,
+    /// Those who listen now, and did not hear it.
+    pub missed_by: Vec<Name>,
+    /// True if it is to be kept from them.
+    pub is_secret: bool,
+}
+
 /// The extra parts of a prompt for a line addressed to a person.
 #[derive(Debug, Clone, Default)]
 pub struct ChatPrompt {
@@ -82,8 +93,8 @@ pub struct ChatPrompt {
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
     pub stand_ins: Vec<usize>,
-    /// To whom the whispered lines of [`Prompt::memory`] were said, by index.
-    pub whispers: BTreeMap<usize, Vec<Name>>,
+    /// For those lines of [`Prompt::memory`] that were whispered or that a listener missed, by index.
+    pub marks: BTreeMap<usize, HearingMark>,
     /// The number of the card's greeting that opened the talk, if it is known.
     pub greeting: Option<usize>,
     /// The author's note of the talk.

@@ -1,6 +1,8 @@
 //! A chat is a talk with two seats, both of which hear every line. Its tables leave that unsaid.
 
-use super::{MemberStanding, Room, RoomCharacter, RoomLine, RoomMember, RoomState, SeatNumber};
+use super::{
+    MemberStanding, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState, SeatNumber,
+};
 use crate::conversation::SpeakerRole;
 use crate::name::Name;
 use crate::session::{Session, SessionLine};
@@ -83,6 +85,7 @@ impl RoomLine {
             whisper: false,
             fallback: line.fallback,
             passes_on: None,
+            drawn_from: Privacy::default(),
             account: Some(owner),
             at: line.at,
             changes: line.changes,

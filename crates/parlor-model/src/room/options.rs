@@ -14,11 +14,12 @@ impl Room {
         Some((first.seat, character))
     }
 
-    /// The options of a branch that this person makes. The note is the owner's alone.
+    /// The options of a branch that this person makes. The note and the story are the owner's alone.
     pub fn options_for(&self, account: Uuid) -> TalkOptions {
         let mut options = self.state.options.clone();
         if account != self.owner {
             options.note.clear();
+            options.shares_story = false;
         }
         options
     }
@@ -35,6 +36,9 @@ impl Room {
         }
         if let Some(greeting) = change.greeting {
             self.state.options.greeting = greeting;
+        }
+        if let Some(shares) = change.shares_story {
+            self.state.options.shares_story = shares;
         }
         if let Some(note) = &change.note {
             self.state.options.note.clone_from(note);

@@ -27,6 +27,11 @@ impl LineChanges {
         self.revision == 0
     }
 
+    /// False also for an unchanged copy that has brought versions along.
+    pub fn is_empty(&self) -> bool {
+        self.is_none() && self.versions.is_empty()
+    }
+
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
     /// version; the caller then drops its copy of the line.
     pub(crate) fn apply(

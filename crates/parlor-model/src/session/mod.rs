@@ -72,7 +72,7 @@ pub struct SessionLine {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fallback: bool,
     pub at: DateTime<Utc>,
-    #[serde(default, skip_serializing_if = "LineChanges::is_none")]
+    #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
     pub changes: LineChanges,
     /// Set in a painful stretch. No change takes it away.
     #[serde(default, skip_serializing_if = "Option::is_none")]

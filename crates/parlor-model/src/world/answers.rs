@@ -9,10 +9,11 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with what it answers.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 61] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 62] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
+    ("talking-about", "What are you talking about? For somebody who has joined a talk about #topic#."),
     ("who", "Who are you? What is your name?"),
     ("age", "How old are you?"),
     ("work", "What do you do for a living?"),

@@ -1,11 +1,17 @@
 //! What the writer of a room's turn tells the process that holds the room, whether or not they are the same.
 
 use parlor_model::AnswerState;
+use parlor_model::room::Privacy;
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TurnNews {
+    /// What its words will be drawn from.
+    Prompted {
+        privacy: Privacy,
+        is_scripted: bool,
+    },
     /// The character begins to write, or begins again.
     Begun,
     Piece(String),

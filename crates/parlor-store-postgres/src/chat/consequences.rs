@@ -31,6 +31,19 @@ macro_rules! tell_of_deletion {
 /// Voids the summaries that may mention words that are taken back, also one that is being written right now. `$whose`
 /// selects the owner, the world and the character of each.
 macro_rules! void_summaries {
+    // For a change to a line that was said `$at`: a summary that ends before it stays.
+    ($whose:literal, $at:literal) => {
+        concat!(
+            "UPDATE memories SET (summary, pinned, pinned_for, through) = (
+                 SELECT CASE WHEN stays THEN summary ELSE '' END, CASE WHEN stays THEN pinned ELSE '' END,
+                     CASE WHEN stays THEN pinned_for ELSE '' END, CASE WHEN stays THEN through ELSE since END
+                 FROM (SELECT memories.through < ",
+            $at,
+            " AS stays) AS change), revision = revision + 1 WHERE (owner, world, character) IN (",
+            $whose,
+            ")"
+        )
+    };
     ($whose:literal) => {
         concat!(
             "UPDATE memories SET summary = '', pinned = '', pinned_for = '', through = since, revision = revision + 1

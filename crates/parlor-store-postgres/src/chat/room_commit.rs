@@ -2,13 +2,10 @@
 
 use super::consequences::{queue_deliveries, void_summaries};
 use crate::connection::TimedConnection;
-use crate::decode::decode;
 use crate::parameter::{Query, array, query};
 use parlor_model::room::{Room, RoomLine, RoomMember};
-use parlor_ports::room_store::is_taken_back;
 use sqlx::Error;
 use sqlx::types::Json;
-use uuid::Uuid;
 
 pub(super) const LINE_SQL: &str = "SELECT line FROM room_lines WHERE room_id = $1 AND id = $2";
 const COMMIT_SQL: &str = concat!(
@@ -33,45 +30,35 @@ const COMMIT_SQL: &str = concat!(
 ), told AS (",
     queue_deliveries!(
         "SELECT room.id, true, $5::text, 'line',
-            CASE WHEN (l #>> '{changes,deleted}')::boolean THEN 'deleted' WHEN l ? 'changes' THEN 'changed' END,
-            (l ->> 'id')::uuid, (l ->> 'order')::bigint, CASE WHEN l ? 'changes' THEN now() ELSE (l ->> 'at')::timestamptz END
+            CASE WHEN (l #>> '{changes,deleted}')::boolean THEN 'deleted' WHEN l #>> '{changes,revision}' <> '0' THEN 'changed' END,
+            (l ->> 'id')::uuid, (l ->> 'order')::bigint, CASE WHEN l #>> '{changes,revision}' <> '0' THEN now() ELSE (l ->> 'at')::timestamptz END
          FROM room, jsonb_array_elements($9) l"
     ),
     ") SELECT id FROM room"
 );
-/// Those that the characters of the room $1 in the world $2 have of the people $3.
+/// Those that the characters of the room $1 in the world $2 have of the person $3, for a line that was said at $4.
 const VOID_SUMMARIES_SQL: &str = void_summaries!(
-    "SELECT person, $2::text, member #>> '{character,slug}' FROM room_members, unnest($3::uuid[]) person WHERE room_id = $1"
+    "SELECT $3::uuid, $2::text, member #>> '{character,slug}' FROM room_members WHERE room_id = $1",
+    "$4"
 );
 
-/// The accounts of those lines that take their stored words back.
-pub(super) async fn taken_back_from(
-    connection: &mut TimedConnection,
-    room: &Room,
-    lines: &[RoomLine],
-) -> Result<Vec<Uuid>, Error> {
-    let mut people = Vec::new();
-    for line in lines {
-        if line.changes.is_none() {
-            continue;
-        }
-        let find = query!(LINE_SQL, room.id, line.id);
-        let before = connection.row(find, decode::<RoomLine>).await?;
-        if before.is_some_and(|before| is_taken_back(&before, line)) {
-            people.extend(line.account);
-        }
-    }
-    Ok(people)
-}
-
+/// Voids the summaries that cover those of the lines that have changed.
 pub(super) async fn void_summaries_of(
     connection: &mut TimedConnection,
     room: &Room,
-    people: &[Uuid],
+    lines: &[RoomLine],
 ) -> Result<(), Error> {
-    if !people.is_empty() {
-        let void = query!(VOID_SUMMARIES_SQL, room.id, &room.world, array(people));
-        connection.run(void).await?;
+    for line in lines {
+        if !line.changes.is_none() {
+            let void = query!(
+                VOID_SUMMARIES_SQL,
+                room.id,
+                &room.world,
+                line.account,
+                line.at
+            );
+            connection.run(void).await?;
+        }
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! Rooms.
 
-use super::room_commit::{LINE_SQL, commit, taken_back_from, void_summaries_of};
+use super::room_commit::{LINE_SQL, commit, void_summaries_of};
 use super::{chat_to_room, room_deletion};
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_fields};
@@ -106,10 +106,9 @@ impl RoomStore for PostgresStore {
             return self.changed(WHAT, commit(room, members, lines)).await;
         }
         self.with_transaction(WHAT, |mut transaction| async move {
-            let people = taken_back_from(&mut transaction, room, lines).await?;
             let is_kept = transaction.run(commit(room, members, lines)).await? > 0;
             if is_kept {
-                void_summaries_of(&mut transaction, room, &people).await?;
+                void_summaries_of(&mut transaction, room, lines).await?;
             }
             transaction.commit_if(is_kept).await?;
             Ok(is_kept)
@@ -120,9 +119,7 @@ impl RoomStore for PostgresStore {
     async fn commit_rooms(&self, mut commits: Vec<RoomCommit>) -> PortResult<bool> {
         commits.sort_by_key(|one| one.room.id);
         self.with_transaction("can't store several rooms", |mut transaction| async move {
-            let mut taken_back = Vec::new();
             for one in &commits {
-                taken_back.push(taken_back_from(&mut transaction, &one.room, &one.lines).await?);
                 let members: Vec<_> = one.new_members().iter().collect();
                 if transaction
                     .run(commit(&one.room, &members, &one.lines))
@@ -133,8 +130,8 @@ impl RoomStore for PostgresStore {
                 }
             }
             // Only now, so that all rooms are locked before any memory.
-            for (one, people) in commits.iter().zip(&taken_back) {
-                void_summaries_of(&mut transaction, &one.room, people).await?;
+            for one in &commits {
+                void_summaries_of(&mut transaction, &one.room, &one.lines).await?;
             }
             transaction.commit().await.map(|()| true)
         })

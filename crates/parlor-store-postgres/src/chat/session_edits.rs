@@ -20,9 +20,9 @@ const REPLACE_SQL: &str = concat!(
     "WITH locked AS (SELECT id, owner, world, character FROM sessions WHERE id = $1 FOR NO KEY UPDATE),
 replaced AS (
     UPDATE session_lines l SET content = $4, fallback = $5, changes = $6, care = $9, revision = $3 FROM locked
-    WHERE l.session_id = locked.id AND l.id = $2 AND l.revision = $3 - 1 RETURNING locked.*, l.line_order),
+    WHERE l.session_id = locked.id AND l.id = $2 AND l.revision = $3 - 1 RETURNING locked.*, l.line_order, l.created_at),
 summaries AS (",
-    void_summaries!("SELECT owner, world, character FROM replaced WHERE $7::text IS NOT NULL"),
+    void_summaries!("SELECT owner, world, character FROM replaced", "(SELECT created_at FROM replaced)"),
     "), told AS (",
     queue_deliveries!(
         "SELECT id, false, world, 'line', CASE WHEN ($6::jsonb ->> 'deleted')::boolean THEN 'deleted' ELSE 'changed' END,
@@ -49,7 +49,7 @@ macro_rules! copied_lines {
     };
 }
 const BRANCH_BYTES_SQL: &str = concat!(
-    "SELECT COALESCE(sum(octet_length(content) + $3), 0)::bigint",
+    "SELECT COALESCE(sum(octet_length(content) + COALESCE(octet_length(NULLIF(changes ->> 'versions', '[]')), 0) + $3), 0)::bigint",
     copied_lines!()
 );
 const BRANCH_SQL: &str = concat!(
@@ -60,8 +60,9 @@ const BRANCH_SQL: &str = concat!(
             options, (SELECT count(*)",
     copied_lines!(),
     ") FROM sessions WHERE id = $1 ON CONFLICT (id) DO NOTHING RETURNING id)
-    INSERT INTO session_lines (session_id, line_order, id, role, fallback, care, created_at, content)
-    SELECT $3, row_number() OVER (ORDER BY line_order), id, role, fallback, care, created_at, content",
+    INSERT INTO session_lines (session_id, line_order, id, role, fallback, care, created_at, content, changes)
+    SELECT $3, row_number() OVER (ORDER BY line_order), id, role, fallback, care, created_at, content,
+        jsonb_set(changes, '{revision}', '0')",
     copied_lines!(),
     " AND EXISTS (SELECT FROM begun)"
 );

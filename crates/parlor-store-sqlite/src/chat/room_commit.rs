@@ -2,14 +2,12 @@
 
 use super::{deliveries, summaries};
 use crate::codec::{first, to_json};
-use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
 use parlor_model::ConversationId;
 use parlor_model::room::{Room, RoomLine, RoomMember};
-use parlor_ports::room_store::is_taken_back;
 use rusqlite::Connection;
 
 const MAKE: &str = "INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
@@ -50,10 +48,10 @@ pub(super) fn commit(
     }
     for line in lines {
         if !line.changes.is_none() {
-            let before: Option<RoomLine> = tx.row(LINE, params![room.id, line.id], decode)?;
-            if before.is_some_and(|before| is_taken_back(&before, line)) {
-                tx.run(summaries::VOID_OF_PERSON, params![room.id, line.account])?;
-            }
+            tx.run(
+                summaries::VOID_OF_PERSON,
+                params![room.id, line.account, line.at],
+            )?;
             tx.erase();
         }
         write_line(tx.conn, seq, line)?;

@@ -39,7 +39,7 @@ macro_rules! copied_lines {
     };
 }
 const BRANCH_BYTES: &str = concat!(
-    "SELECT ifnull(sum(octet_length(text) + ?3), 0)",
+    "SELECT ifnull(sum(octet_length(text) + ifnull(octet_length(nullif(changes ->> 'versions', '[]')), 0) + ?3), 0)",
     copied_lines!()
 );
 const BEGIN_BRANCH: &str = concat!(
@@ -51,8 +51,8 @@ const BEGIN_BRANCH: &str = concat!(
     ") FROM sessions WHERE id = ?1 ON CONFLICT (id) DO NOTHING RETURNING seq"
 );
 const COPY_LINES: &str = concat!(
-    "INSERT INTO session_lines (session, ord, id, role, fallback, care, at, text)
-     SELECT ?3, row_number() OVER (ORDER BY ord), id, role, fallback, care, at, text",
+    "INSERT INTO session_lines (session, ord, id, role, fallback, care, at, text, changes)
+     SELECT ?3, row_number() OVER (ORDER BY ord), id, role, fallback, care, at, text, json_set(changes, '$.revision', 0)",
     copied_lines!()
 );
 
@@ -155,8 +155,8 @@ fn replace(tx: &mut Tx<'_>, replacement: &LineReplacement) -> Result<bool> {
     let title = taken_back.as_deref().map(title_of);
     tx.run(COUNT_CHANGE, params![seq, title, replacement.title()])?;
     deliveries::of_chat_line(tx.conn, *session, line)?;
+    tx.run(summaries::VOID_OF_CHAT_LINE, params![seq, line.at])?;
     if taken_back.is_some() {
-        tx.run(summaries::VOID_OF_CHAT, params![seq])?;
         tx.erase();
     }
     Ok(true)

@@ -60,6 +60,7 @@ pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
         whisper: false,
         fallback: false,
         passes_on: None,
+        drawn_from: parlor_model::room::Privacy::Open,
         account: Some(account),
         at: at(order.into()),
         changes: LineChanges::default(),

@@ -90,6 +90,7 @@ async fn has_summary(store: &Arc<dyn Store>) -> bool {
 pub async fn a_session_keeps_its_options_and_so_does_its_branch(store: Arc<dyn Store>) {
     begun(&store, 9, ann()).await;
     let mut options = TalkOptions {
+        shares_story: true,
         greeting: 2,
         note: "It \"rains\".\n\u{1F600}".to_owned(),
         is_blank: true,

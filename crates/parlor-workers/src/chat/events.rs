@@ -105,6 +105,30 @@ impl ChatParts {
         self.notify(id, status).await;
     }
 
+    /// Tells a session that the character begins on a line, or on a task about it.
+    pub(super) async fn notify_begun(
+        &self,
+        session: ConversationId,
+        line: MessageId,
+        task: Option<&AnswerTask>,
+    ) {
+        let Some(revision) = task.and_then(AnswerTask::rewrites) else {
+            return self
+                .notify_status(session, AnswerState::Writing, false)
+                .await;
+        };
+        let continues = matches!(task, Some(AnswerTask::Continue { .. }));
+        self.notify(
+            session,
+            SessionNotice::Rewriting {
+                line,
+                revision,
+                continues,
+            },
+        )
+        .await;
+    }
+
     /// Replaces a line with its edited version and notifies the session, and the branches whose copies change with
     /// it. Returns false if the line has changed meanwhile.
     pub(super) async fn replace(

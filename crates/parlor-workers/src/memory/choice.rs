@@ -5,12 +5,15 @@ use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScop
 use parlor_model::prompt::{MemorySource, PromptMemories, RecalledLine};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::dialect::MemoryRoom;
+use std::cell::RefCell;
 use std::collections::HashSet;
 
 /// Among how many of the latest lines a person's disclosures and gossip are looked for, and how many are always in mind.
 pub(super) const LATEST_LINES: usize = 4_000;
 const DISCLOSURES_MAX: usize = 16;
 const GOSSIP_MAX: usize = 2;
+/// A script reads this many of the latest lines, and a quarter as many that the question brings to mind.
+const SCRIPT_LINES_MAX: usize = 600;
 /// No text has more bytes for a token than this, and a line takes at least this many beside its text.
 const TOKEN_BYTES_MAX: usize = 5;
 const ROW_BYTES: usize = 25;
@@ -26,6 +29,8 @@ pub(super) struct MemoryChoice<'a> {
     pub(super) in_sight: &'a LinesInSight,
     pub(super) cue: &'a RecallCue,
     pub(super) room: MemoryRoom,
+    /// Gathers the marks and the privacy of what is chosen.
+    pub(super) chosen: RefCell<PromptMemories>,
 }
 
 impl RecallScope for MemoryChoice<'_> {
@@ -79,7 +84,36 @@ impl MemoryChoice<'_> {
             relevant: self.fitting(relevant, relevant_tokens, |found| {
                 past.quote(found, self.cue)
             }),
-            ..PromptMemories::default()
+            ..self.chosen.take()
+        }
+    }
+
+    /// What the person and the character have said to each other, for a script to read through.
+    pub(super) fn choose_for_script(&self) -> PromptMemories {
+        let indexes = self.reach.indexes();
+        let past = Past::new(&indexes, self);
+        let person = self.reach.reading.search.addressed_person();
+        let is_theirs = |found: &FoundLine<'_>| {
+            let line = &found.indexed.line;
+            line.account == person && line.passes_on.is_none()
+        };
+        let latest = past.latest().filter(is_theirs).take(SCRIPT_LINES_MAX);
+        let relevant = past
+            .with_later_lines(past.relevant(self.cue))
+            .filter(is_theirs);
+        let lines = latest
+            .chain(relevant.take(SCRIPT_LINES_MAX / 4))
+            .chain(self.pinned(&past))
+            .chain(
+                self.always_in_mind(&past, &indexes)
+                    .into_iter()
+                    .filter(is_theirs),
+            );
+        PromptMemories {
+            whole: self.fitting(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
+                found.first_passage()
+            }),
+            ..self.chosen.take()
         }
     }
 
@@ -149,6 +183,12 @@ impl MemoryChoice<'_> {
     }
 
     fn recalled(&self, found: FoundLine<'_>, text: String) -> RecalledLine {
+        let (privacy, mark) = self.reach.hearing_of(found);
+        let mut chosen = self.chosen.borrow_mut();
+        chosen.privacy = chosen.privacy.max(Some(privacy));
+        chosen
+            .marks
+            .extend(mark.map(|mark| (found.indexed.key, mark)));
         RecalledLine {
             key: found.indexed.key,
             source: self.reach.source_of(found),

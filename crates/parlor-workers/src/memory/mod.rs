@@ -34,12 +34,13 @@ use metrics::histogram;
 use parlor_model::past_talks::{Embedding, RecallCue};
 use parlor_model::prompt::PromptMemories;
 use parlor_model::recallable::is_recallable;
-use parlor_model::room::RoomLine;
+use parlor_model::room::{Privacy, RoomLine};
 use parlor_model::{ChatTask, Name, Prompt, World};
 use parlor_ports::dialect::{ChatModel, Embedder, MemoryRoom};
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::{PortResult, metric};
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -76,6 +77,7 @@ impl TurnRecall {
                 in_sight: &recall.in_sight,
                 cue: &cue,
                 room: recall.room,
+                chosen: RefCell::default(),
             })
         })
         .await
@@ -133,14 +135,12 @@ impl TalkMemory {
             }
         }
         let choosing = recall.look(meaning, |choice| {
-            let summary = summary::for_talk(choice.reach).to_owned();
-            (
-                PromptMemories {
-                    summary,
-                    ..choice.choose()
-                },
-                DueSummary::of(choice.reach),
-            )
+            let mut memories = choice.choose();
+            memories.summary = summary::for_talk(choice.reach).to_owned();
+            if !memories.summary.is_empty() {
+                memories.privacy = Some(Privacy::Confided);
+            }
+            (memories, DueSummary::of(choice.reach))
         });
         let (memories, due_summary) = choosing.await?;
         prompt.chat.get_or_insert_default().memories = PromptMemories {
@@ -152,6 +152,26 @@ impl TalkMemory {
         let mut trace = AnswerTrace::new(self.runner.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
         Ok(trace)
+    }
+
+    /// What a scripted character knows of the person beyond `history`.
+    pub(crate) async fn for_script(
+        &self,
+        world: &Arc<World>,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+    ) -> PortResult<PromptMemories> {
+        let search = MemorySearch::for_turn(world, context, history);
+        let recall = self
+            .read(
+                search,
+                context,
+                history,
+                &history.lines,
+                MemoryRoom::default(),
+            )
+            .await?;
+        recall.look(None, |choice| choice.choose_for_script()).await
     }
 
     async fn zone(&self, context: &TurnContext<'_>) -> PortResult<Option<String>> {

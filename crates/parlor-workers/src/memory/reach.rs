@@ -1,7 +1,7 @@
 //! The one rule: a character recalls what it has witnessed, and everybody who now listens may hear.
 //!
-//! - What was said between the two of them, in a chat, a whisper or a room for two, is found only while they are alone.
-//! - Another line is found if every person who listens has heard it, and gossip if its subject listens and no other.
+//! - A line of the talk at hand is found as [`Hearers`] allows it.
+//! - One of another talk is found if all who listen have heard it, and gossip if its subject listens and no other person.
 //! - A branch, the talk that it comes from and the other branches of that talk know nothing of each other.
 
 use super::branches::RelatedTalks;
@@ -9,11 +9,11 @@ use super::forgetting::Forgetting;
 use super::search::{MemorySearch, TalkAtHand};
 use super::written::written_index;
 use crate::past_cache::{PastSnapshot, PastSource};
-use parlor_engine::rooms::RoomRules;
+use parlor_engine::rooms::{Hearers, RoomRules};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::{FoundLine, LineIndex, RecallScope};
-use parlor_model::prompt::MemorySource;
-use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine, SeatNumber};
+use parlor_model::prompt::{HearingMark, MemorySource};
+use parlor_model::room::{CHARACTER_SEAT, Privacy, Room, RoomLine, SeatNumber};
 use parlor_ports::PortResult;
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::store::Store;
@@ -75,7 +75,8 @@ enum SourceKind {
 struct OtherRoom {
     room: Arc<Room>,
     character: SeatNumber,
-    listeners: Vec<SeatNumber>,
+    /// The seats there of those who listen; `None` for a character who has none.
+    listeners: Vec<Option<SeatNumber>>,
     /// With the names that its members have in the talk at hand.
     renamed: OnceCell<Room>,
 }
@@ -139,11 +140,21 @@ impl<'a> MemoryReach<'a> {
         }
     }
 
+    /// How private an answer becomes by drawing on a line, and who of the listeners has missed that.
+    pub(super) fn hearing_of(&self, found: FoundLine<'_>) -> (Privacy, Option<HearingMark>) {
+        let line = &found.indexed.line;
+        match (&self.kinds[found.source], &self.reading.search.here) {
+            (SourceKind::Here, Some(here)) => {
+                (hearers(here).privacy(line), hearers(here).mark(line))
+            }
+            _ => (Privacy::Confided, None),
+        }
+    }
+
     fn is_known_here(&self, here: &TalkAtHand, line: &RoomLine) -> bool {
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let listens = |person| self.reading.search.listeners.contains(&person);
-        // What was said while a room was a chat is for those two alone.
-        let is_shared = !here.room.is_from_chat(line) || here.audience.iter().all(has_heard);
+        let is_shared = hearers(here).may_hear(line);
         let is_gossip_about_absent = line.passes_on.is_some() && !line.account.is_some_and(listens);
         line.order < here.before && has_heard(&here.speaker) && is_shared && !is_gossip_about_absent
     }
@@ -153,11 +164,19 @@ impl<'a> MemoryReach<'a> {
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let may_hear = match line.passes_on {
             Some(_) => search.listeners == line.account.as_slice(),
-            None => other.listeners.iter().all(has_heard),
+            None => other
+                .listeners
+                .iter()
+                .all(|seat| seat.as_ref().is_some_and(has_heard)),
         };
-        let is_between_two = line.audience.len() <= 2 && line.passes_on.is_none();
-        let is_confided = is_between_two || other.room.is_from_chat(line);
-        has_heard(&other.character) && may_hear && (search.is_alone || !is_confided)
+        has_heard(&other.character) && may_hear
+    }
+}
+
+fn hearers(here: &TalkAtHand) -> Hearers<'_> {
+    Hearers {
+        room: &here.room,
+        seats: &here.audience,
     }
 }
 
@@ -214,10 +233,19 @@ impl SourceKind {
                 .as_ref()
                 .is_some_and(|me| me.slug == search.character),
         })?;
-        let listeners = search.listeners.iter().map(|person| room.seat_of(*person));
+        let people = search
+            .listeners
+            .iter()
+            .map(|person| room.seat_of(*person).map(Some));
+        let mut listeners = people.collect::<Option<Vec<_>>>()?;
+        if let Some(here) = &search.here {
+            let seats = here.audience.iter();
+            let characters = seats.filter_map(|seat| here.room.member(*seat)?.character.as_ref());
+            listeners.extend(characters.map(|one| Some(room.character(one)?.seat)));
+        }
         Some(Self::Room(Box::new(OtherRoom {
             character: character.seat,
-            listeners: listeners.collect::<Option<_>>()?,
+            listeners,
             renamed: OnceCell::new(),
             room,
         })))

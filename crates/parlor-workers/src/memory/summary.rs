@@ -9,16 +9,19 @@ use parking_lot::Mutex;
 use parlor_model::past_talks::Past;
 use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
+use parlor_model::refusal::is_refusal;
 use parlor_model::room::Room;
-use parlor_model::{MessageKind, Prompt, PromptLine, SpeakerRole, World};
+use parlor_model::{MessageKind, Prompt, PromptLine, SpeakerRole, World, words};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::Store;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// How many of the latest lines a summary is renewed from. No request has room for more.
-const SUMMARIZED_LINES_MAX: usize = 600;
+/// How far back a summary that is written anew begins.
+const SUMMARIZED_LINES_MAX: usize = 4_000;
+/// The most calls that one answer leads to. The next answer goes on from there.
+const CALLS_MAX: usize = 8;
 /// The summary is renewed once it lacks this many lines in total, or this many from other talks.
 const UNSUMMARIZED_MAX: usize = 20;
 const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
@@ -47,6 +50,8 @@ pub(super) struct Summaries {
     store: Arc<dyn Store>,
     /// The acquaintances whose summaries are being renewed.
     renewing: Mutex<HashSet<Acquaintance>>,
+    /// Those for which the model has just refused one. If it does so again, these lines are passed over.
+    refused: Mutex<HashSet<Acquaintance>>,
 }
 
 impl Summaries {
@@ -54,6 +59,7 @@ impl Summaries {
         Self {
             store,
             renewing: Mutex::default(),
+            refused: Mutex::default(),
         }
     }
 
@@ -112,17 +118,45 @@ impl Summaries {
         let Some(model) = chat_model(runtime, &prompt.speaker) else {
             return Ok(());
         };
-        let mut memory = PersonMemory {
-            through: due.through,
-            ..due.memory.clone()
-        };
-        let summary = model.summarize(prompt, &memory.summary, &due.lines).await?;
-        if is_recallable(&runtime.engine.world().crisis_phrases, &summary) {
-            memory.summary = summary;
+        let mut memory = due.memory.clone();
+        if due.lines.len() > 2 * UNSUMMARIZED_MAX {
+            // The one that is held still lacks too much to wait for the prompt's beginning to move.
+            memory.pinned_for.clear();
         }
-        self.store.keep_memory(&due.of, &memory, false).await?;
+        let mut done = 0;
+        for _ in 0..CALLS_MAX {
+            let left = &due.lines[done..];
+            let lines = &left[..model.summary_room(prompt, left).await];
+            let summary = model.summarize(prompt, &memory.summary, lines).await?;
+            let is_usable = goes_on_from(&summary, &memory.summary);
+            let was_refused = self.refused.lock().remove(&due.of);
+            if !is_usable && !was_refused {
+                self.refused.lock().insert(due.of.clone());
+                break;
+            }
+            if is_usable && is_recallable(&runtime.engine.world().crisis_phrases, &summary) {
+                memory.summary = summary;
+            }
+            done += lines.len();
+            memory.through = due.times[done - 1];
+            if !self.store.keep_memory(&due.of, &memory, false).await? || done == due.lines.len() {
+                break;
+            }
+            memory.revision += 1;
+        }
         Ok(())
     }
+}
+
+/// False for a refusal. In words that we don't know, it shows by being short and keeping nothing of what was known.
+fn goes_on_from(summary: &str, before: &str) -> bool {
+    let known: HashSet<_> = words::words(before)
+        .into_iter()
+        .map(|word| word.text)
+        .collect();
+    let is_kept = |word: &String| !words::is_filler(word) && known.contains(word);
+    !is_refusal(summary)
+        && (2 * summary.len() >= before.len() || words::query(summary).iter().any(is_kept))
 }
 
 /// A summary that lacks enough lines to be renewed.
@@ -131,8 +165,8 @@ pub(super) struct DueSummary {
     memory: PersonMemory,
     /// The lines that it lacks, oldest first.
     lines: Vec<PromptLine>,
-    /// When the latest of them was said.
-    through: DateTime<Utc>,
+    /// When each was said.
+    times: Vec<DateTime<Utc>>,
 }
 
 impl DueSummary {
@@ -176,7 +210,12 @@ impl DueSummary {
             });
         let is_due =
             lacking.len() >= UNSUMMARIZED_MAX || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
-        let through = lacking.first().filter(|_| is_due)?.0.indexed.line.at;
+        lacking.first().filter(|_| is_due)?;
+        let times = lacking
+            .iter()
+            .rev()
+            .map(|(found, _)| found.indexed.line.at)
+            .collect();
         let lines = lacking.into_iter().rev().map(|(found, from)| PromptLine {
             from,
             text: found.indexed.line.text.clone(),
@@ -187,7 +226,7 @@ impl DueSummary {
             lines: lines.collect(),
             of,
             memory: memory.clone(),
-            through,
+            times,
         })
     }
 }

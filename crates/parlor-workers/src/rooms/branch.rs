@@ -70,9 +70,14 @@ impl RoomHost {
             let piece = self.store().room_lines(filter).await?;
             filter.after = piece.last().map_or(through, |line| line.order);
             for line in piece.into_iter().filter(|line| !line.changes.deleted) {
-                bytes += line.text.len() as u64 + u64::from(BRANCH_BYTES_PER_LINE);
+                let texts = line.changes.versions.iter().chain([&line.text]);
+                bytes += texts.map(|text| text.len() as u64).sum::<u64>()
+                    + u64::from(BRANCH_BYTES_PER_LINE);
                 copies.push(RoomLine {
-                    changes: LineChanges::default(),
+                    changes: LineChanges {
+                        revision: 0,
+                        ..line.changes
+                    },
                     ..line
                 });
             }

@@ -1,13 +1,15 @@
-//! A chat becomes a room with the same id, lines and orders. Those who come later are in no audience of its lines.
+//! A chat becomes a room with the same id, lines and orders. Those who come later are in no audience of its lines,
+//! unless the owner shares the story.
 
 use super::{RoomHost, full, rules};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use crate::talk::guests;
+use crate::talk::title::is_titled_by_a_line;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, RoomCharacter, RoomLine};
 use parlor_model::session::title_of;
-use parlor_model::{ConversationId, Name, Session, SessionLine, SpeakerRole};
+use parlor_model::{ConversationId, Name, Session};
 use parlor_ports::PortResult;
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::room_store::PIECE_LINES;
@@ -38,13 +40,18 @@ impl RoomHost {
             let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
             (room.revision, room.state.lines) = (1, seen.lines);
             seat(rules, &mut room, owner, newcomer.clone())?;
-            if room.state.title.is_empty() || self.is_titled_by_a_line(&chat).await? {
+            // A branch's title may come from a line that is gone.
+            if room.state.title.is_empty()
+                || !chat.branched_from.is_empty()
+                || is_titled_by_a_line(&**self.store(), &chat, 0).await?
+            {
                 room.state.title = title_of_characters(&room);
             }
             let latest = self.latest_lines(&chat, seen).await?;
             rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
             if self.store().chat_to_room(&room, seen).await? {
                 let local = self.local_room(id).await?;
+                self.tell_story(&local, &local.lock().await).await?;
                 self.speak_in(&local);
                 return local.room();
             }
@@ -69,21 +76,6 @@ impl RoomHost {
         let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
         let of_room = |line| RoomLine::of_chat(line, chat.owner);
         Ok(lines.await?.into_iter().map(of_room).collect())
-    }
-
-    /// True if the title is the beginning of a line, which a newcomer must not read there.
-    async fn is_titled_by_a_line(&self, chat: &Session) -> PortResult<bool> {
-        let gives_title = |line: &SessionLine| {
-            let mut texts = line.changes.versions.iter().chain([&line.text]);
-            line.role == SpeakerRole::User && texts.any(|text| Some(title_of(text)) == chat.title)
-        };
-        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
-            let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
-            if lines.await?.iter().any(gives_title) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
     }
 }
 

@@ -17,9 +17,11 @@ mod confirm;
 mod from_chat;
 mod lines;
 mod local;
+mod progress;
 mod service;
 mod source;
 mod speaker;
+mod story;
 mod take_back;
 mod watch;
 

@@ -9,7 +9,8 @@ use crate::talk::{help, typed};
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
 use parlor_model::room::{
-    MemberStanding, NamedRoomLine, Room, RoomCharacter, RoomLine, RoomMember, RoomState, SeatNumber,
+    MemberStanding, NamedRoomLine, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
+    SeatNumber,
 };
 use parlor_model::session::title_of;
 use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
@@ -199,6 +200,7 @@ impl RoomApi for RoomService {
         let local = host.local_room(id).await?;
         let locked = local.lock().await;
         locked.refresh().await?;
+        host.tell_story(&local, &locked).await?;
         let room = local.room()?;
         let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
         let runtime = host.runtime(&room.world)?;
@@ -354,6 +356,7 @@ impl RoomHost {
         let locked = local.lock().await;
         locked.refresh().await?;
         locked.change(|room| change(room).map(|()| None)).await?;
+        self.tell_story(&local, &locked).await?;
         self.speak_in(&local);
         local.room()
     }
@@ -512,6 +515,7 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
             whisper: false,
             fallback: false,
             passes_on: None,
+            drawn_from: Privacy::Open,
             account: None,
             at,
             changes: LineChanges::default(),

@@ -90,11 +90,14 @@ fn note_listeners(room: &mut Room, listeners: &TalkListeners, host: Uuid) {
     }
 }
 
-/// True if a member's account is gone, and their lines with it, or more lines were edited than the room lists.
+/// True if a member's account is gone, and their lines with it; more lines were edited than the room lists; or the
+/// story was shared.
 fn is_outdated(before: &Room, room: &Room) -> bool {
     let is_gone = |member: &RoomMember| room.member(member.seat).is_none();
     let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
-    before.members.iter().any(is_gone) || edits > room.state.changed.len()
+    before.members.iter().any(is_gone)
+        || edits > room.state.changed.len()
+        || room.state.story_told_to != before.state.story_told_to
 }
 
 /// What members see of each other.

@@ -4,14 +4,15 @@
 //! processes take it at once, only one commits.
 
 use super::local::LocalRoom;
+use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
-use parlor_engine::rooms::{Rewording, RoomRules};
-use parlor_model::room::{Room, RoomTurn};
-use parlor_model::{AnswerState, ChatTask, EventId};
+use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
+use parlor_model::room::{Room, RoomLine, RoomTurn};
+use parlor_model::{AnswerState, EventId};
 use parlor_ports::rooms::RoomError;
-use parlor_ports::talk::connection::{AnswerPiece, TalkUpdate};
-use parlor_ports::talk::turn::{TurnEnd, TurnNews, TurnWords};
+use parlor_ports::talk::connection::TalkUpdate;
+use parlor_ports::talk::turn::{TurnEnd, TurnWords};
 use std::future::ready;
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
@@ -65,8 +66,24 @@ impl RoomHost {
         }
         let audience = RoomRules::audience(&room, turn);
         let send = |state, is_over| local.send(&audience, &TalkUpdate::Status { state, is_over });
-        match self.write(local, &room, turn).await? {
-            TurnEnd::Said(said) => self.settle(local, turn, said, send).await,
+        let progress = TurnProgress::new(local, turn);
+        let written = self.write(&room, &progress).await?;
+        let end = match progress.interruption() {
+            None => written,
+            Some(Interruption::Overtaken) => TurnEnd::Void,
+            Some(Interruption::Outdated | Interruption::Stopped(None)) => TurnEnd::Unwanted,
+            Some(Interruption::Stopped(Some(text))) => {
+                send(AnswerState::Stopped, false);
+                TurnEnd::Said(TurnWords {
+                    text,
+                    fallback: false,
+                    is_scripted: false,
+                    trouble: None,
+                })
+            }
+        };
+        match end {
+            TurnEnd::Said(said) => self.settle(&progress, said, send).await,
             TurnEnd::Void => drop_turn(local, turn).await,
             TurnEnd::Failed => {
                 send(AnswerState::Unavailable, true);
@@ -81,19 +98,9 @@ impl RoomHost {
     }
 
     /// Has the turn's words written, here or by `mind`, and shows their progress to the audience.
-    async fn write(
-        &self,
-        local: &LocalRoom,
-        room: &Room,
-        turn: &RoomTurn,
-    ) -> Result<TurnEnd, RoomError> {
-        let mut changes = local.changes();
-        let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
-        let unwanted = async {
-            let changed = changes.wait_for(|room| !room.as_ref().is_some_and(is_wanted));
-            drop(changed.await);
-        };
-        let tell = |news| show(local, room, turn, news);
+    async fn write(&self, room: &Room, progress: &TurnProgress<'_>) -> Result<TurnEnd, RoomError> {
+        let (turn, unwanted) = (progress.turn, progress.interrupted());
+        let tell = |news| progress.take(news);
         let runtime = self.runner.runtime(&room.world);
         let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat());
         let (Some(mind), Some(runtime)) = (&self.mind, runtime) else {
@@ -123,11 +130,11 @@ impl RoomHost {
     /// Commits the words in place of their turn. `send` tells the audience a status, and whether it is final.
     async fn settle(
         &self,
-        local: &LocalRoom,
-        turn: &RoomTurn,
+        progress: &TurnProgress<'_>,
         said: TurnWords,
         send: impl Fn(AnswerState, bool),
     ) -> Result<(), RoomError> {
+        let (local, turn, drawn_from) = (progress.local, progress.turn, progress.privacy());
         if let Some(state) = said.trouble {
             send(state, false);
         }
@@ -139,8 +146,12 @@ impl RoomHost {
             };
             let locked = local.lock().await;
             let settled = locked.change_line(line, |room, line| {
-                let rewritten = RoomRules::settle_rewrite(room, turn.id, line, words);
-                Ok(rewritten)
+                let rewritten = RoomRules::if_current(room, turn, |room| {
+                    RoomRules::settle_rewrite(room, turn.id, line, words)
+                });
+                // Its other versions can be chosen again.
+                let drawn_from = drawn_from.max(line.drawn_from);
+                Ok(rewritten.map(|line| RoomLine { drawn_from, ..line }))
             });
             let is_changed = settled.await?.is_some();
             let turns = &local.room()?.state.turns;
@@ -155,9 +166,11 @@ impl RoomHost {
         let (locked, mut is_said) = (local.lock().await, false);
         let settled = locked.change(|room| {
             let words = (said.text.clone(), said.fallback);
-            let line = rules.settle(room, turn.id, words, clock.now());
+            let line = RoomRules::if_current(room, turn, |room| {
+                rules.settle(room, turn.id, words, clock.now())
+            });
             is_said = line.is_some();
-            Ok(line)
+            Ok(line.map(|line| RoomLine { drawn_from, ..line }))
         });
         let known = settled.await?;
         drop(locked);
@@ -170,32 +183,6 @@ impl RoomHost {
             None => Ok(()),
         }
     }
-}
-
-/// Shows the progress of a turn to those who may hear it.
-fn show(local: &LocalRoom, room: &Room, turn: &RoomTurn, news: TurnNews) {
-    let name = || room.name_of(turn.speaker);
-    let update = match (news, turn.rewrites) {
-        (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, name()),
-        (TurnNews::Begun, Some(line)) => TalkUpdate::Rewriting {
-            line,
-            continues: turn.task == ChatTask::Continue,
-        },
-        (TurnNews::Piece(text), None) => TalkUpdate::Piece(Arc::new(AnswerPiece {
-            seat: turn.speaker,
-            from: name(),
-            answers: turn.cause,
-            text,
-        })),
-        (TurnNews::Piece(text), Some(line)) => TalkUpdate::RewritePiece(line, text),
-        (TurnNews::Delayed(state), _) => TalkUpdate::Status {
-            state,
-            is_over: false,
-        },
-        (TurnNews::Ended(_), _) => return,
-    };
-    let audience = local.room().map(|room| RoomRules::audience(&room, turn));
-    local.send(&audience.unwrap_or_default(), &update);
 }
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {

@@ -9,13 +9,13 @@
 //! A provider keeps the beginning of a prompt and charges less for it the next time. So whatever changes from line to
 //! line stands behind the history, and the room for the history does not depend on it.
 
+mod marks;
 mod memories;
 mod note;
 
 use super::card::SpeakerTexts;
 use super::client::ClientLayout;
 use super::data::{self, SpeakerNames};
-use super::forgery::WHISPERS_TO;
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, TURN_TOKENS, add_lore, append,
     crisis, deep, fitting, shaped, system, words,
@@ -200,19 +200,8 @@ impl<'a> ChatLayout<'a> {
         } else {
             0
         };
-        let before = estimate(&self.whisper_mark(index)) + self.client.round_tokens(index);
+        let before = estimate(&self.mark_before(index)) + self.client.round_tokens(index);
         TURN_TOKENS + labels + before + estimate(&line.text)
-    }
-
-    /// What stands before the line with this index if it was whispered; else nothing.
-    fn whisper_mark(&self, index: usize) -> String {
-        self.chat
-            .whispers
-            .get(&index)
-            .map_or_else(String::new, |to| {
-                let to: Vec<_> = to.iter().map(|name| data::name(name)).collect();
-                format!("({WHISPERS_TO} {}) ", to.join(", "))
-            })
     }
 
     /// What the person is called in sentences about them.
@@ -312,7 +301,17 @@ impl<'a> ChatLayout<'a> {
                 true => shaped::own(text, &self.names),
                 false => shaped::heard(text, &self.names),
             };
-            let words = self.whisper_mark(*index) + &words;
+            let mut hearing = self.mark_before(*index);
+            if is_own && !hearing.is_empty() {
+                // In its own turn, the model would learn to write marks.
+                append(
+                    &mut turns,
+                    TurnRole::User,
+                    None,
+                    &std::mem::take(&mut hearing),
+                );
+            }
+            let words = hearing + &words;
             let (role, words) = match is_own {
                 true => (TurnRole::Assistant, words),
                 false if self.is_group => (TurnRole::User, shaped::with_labels(line, &words)),

@@ -9,6 +9,8 @@ use std::sync::{LazyLock, OnceLock};
 
 /// How the mark of a whispered line begins, inside its brackets.
 pub(super) const WHISPERS_TO: &str = "whispers to";
+/// The same for a line that a listener missed.
+pub(super) const NOT_HEARD_BY: &str = "not heard by";
 /// Turn labels used in models' chat templates.
 pub(super) const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
 /// No name has more letters than this.
@@ -209,12 +211,16 @@ fn is_syntax(before: &str, after: &str) -> bool {
     before.ends_with(['"', '\'']) || after.starts_with(':') || is_figure()
 }
 
-/// Puts a typed whisper mark into quotation marks, so that only real whispers have it in brackets.
+/// Puts a typed mark of who heard a line into quotation marks, so that only real ones are in brackets.
 pub(super) fn without_whispers(text: &str) -> String {
-    static WHISPER: LazyLock<BracketMark> = LazyLock::new(|| BracketMark::of(WHISPERS_TO));
+    static MARKS: LazyLock<[BracketMark; 2]> =
+        LazyLock::new(|| [WHISPERS_TO, NOT_HEARD_BY].map(BracketMark::of));
     let mut is_open = false;
     let plain = text.char_indices().map(|(at, c)| {
-        let opens = OPENING.contains(&c) && WHISPER.begins(&text[at + c.len_utf8()..]);
+        let opens = OPENING.contains(&c)
+            && MARKS
+                .iter()
+                .any(|mark| mark.begins(&text[at + c.len_utf8()..]));
         let closes = is_open && CLOSING.contains(&c);
         is_open = opens || (is_open && !closes);
         if opens || closes { '"' } else { c }

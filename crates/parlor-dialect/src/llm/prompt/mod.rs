@@ -22,7 +22,7 @@ mod summary;
 mod system;
 mod words;
 
-pub(super) use summary::{SUMMARY_TOKENS_MAX, summary_request};
+pub(super) use summary::{SUMMARY_TOKENS_MAX, summary_request, summary_rows};
 
 use super::model::{ModelRequest, PromptTurn, TurnRole};
 use super::tokens::{estimate, head};

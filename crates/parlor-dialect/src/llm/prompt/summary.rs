@@ -9,8 +9,33 @@ use parlor_model::{Prompt, PromptLine};
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
 /// Token limit per line.
 const LINE_TOKENS_MAX: usize = 200;
-/// Token limit for all lines together. The most recent ones are kept.
+/// Token limit for all lines together.
 const LINES_TOKENS_MAX: usize = 8_000;
+
+/// The first of the lines, as many as one request has room for.
+pub(in crate::llm) fn summary_rows(
+    prompt: &Prompt,
+    limits: &PromptLimits,
+    lines: &[PromptLine],
+) -> Vec<String> {
+    let (names, me) = (SpeakerNames::of(prompt), data::name(&prompt.speaker.name));
+    let whom = data::addressee(prompt, "the user");
+    let room =
+        (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
+    let mut room = room.min(LINES_TOKENS_MAX);
+    let rows = lines.iter().map_while(|line| {
+        let who = if line.from == prompt.speaker.name {
+            &me
+        } else {
+            &whom
+        };
+        let words = data::said(&line.text, &names);
+        let row = format!("{who}: {}", head(&words, LINE_TOKENS_MAX));
+        room = room.checked_sub(estimate(&row) + 1)?;
+        Some(row)
+    });
+    rows.collect()
+}
 
 /// Builds a request to update the summary `before` with `lines`.
 pub(in crate::llm) fn summary_request(
@@ -19,24 +44,9 @@ pub(in crate::llm) fn summary_request(
     before: &str,
     lines: &[PromptLine],
 ) -> ModelRequest {
-    let (names, me) = (SpeakerNames::of(prompt), data::name(&prompt.speaker.name));
+    let me = data::name(&prompt.speaker.name);
     let whom = data::addressee(prompt, "the user");
-    let room =
-        (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
-    let mut room = room.min(LINES_TOKENS_MAX);
-    let read = lines.iter().rev().map_while(|line| {
-        let who = if line.from == prompt.speaker.name {
-            &me
-        } else {
-            &whom
-        };
-        let words = data::said(&line.text, &names);
-        let line = format!("{who}: {}", head(&words, LINE_TOKENS_MAX));
-        room = room.checked_sub(estimate(&line) + 1)?;
-        Some(line)
-    });
-    let mut read: Vec<_> = read.collect();
-    read.reverse();
+    let read = summary_rows(prompt, limits, lines);
     let before = match data::line(before) {
         before if before.is_empty() => before,
         before => format!("Known so far: {before}\n\n"),

@@ -76,6 +76,7 @@ impl RoomPlanner<'_> {
             title: request.title,
             greeting: request.greeting,
             note: request.note,
+            share_story: None,
         };
         let setup = wish.setup(self.greeter(&room).as_deref(), request.blank)?;
         room.setup = TalkSetup {

@@ -22,13 +22,17 @@ pub(crate) struct TalkWish {
     /// An author's note, which a language model is given with every line. An empty one removes it.
     #[schema(max_length = 2000)]
     pub(crate) note: Option<String>,
+    /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
+    /// been shared stays so.
+    pub(crate) share_story: Option<bool>,
 }
 
 impl TalkWish {
     /// For a talk that exists. `greeter` is the character whose greeting opens it.
     pub(crate) fn change(self, greeter: Option<&Character>) -> Result<TalkChange, Problem> {
         if self == Self::default() {
-            let detail = "nothing would change: give a 'title', a 'greeting' or a 'note'";
+            let detail =
+                "nothing would change: give a 'title', a 'greeting', a 'note' or 'share_story'";
             return Err(Problem::malformed("wrong_type", detail));
         }
         self.checked(greeter)
@@ -49,6 +53,7 @@ impl TalkWish {
                 greeting: chosen.greeting.unwrap_or_default(),
                 note: chosen.note.unwrap_or_default(),
                 is_blank: blank.unwrap_or_default(),
+                shares_story: false,
             },
         })
     }
@@ -61,6 +66,7 @@ impl TalkWish {
                 .map(|number| greeting(number, greeter))
                 .transpose()?,
             note: self.note.as_deref().map(note).transpose()?,
+            shares_story: self.share_story,
         })
     }
 }
@@ -114,6 +120,10 @@ pub(crate) struct TalkOptionsShape {
     note: String,
     /// It began without what the characters know from other talks.
     blank: bool,
+    /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
+    /// owner of a room that began as one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    share_story: Option<bool>,
 }
 
 impl TalkOptionsShape {
@@ -123,15 +133,21 @@ impl TalkOptionsShape {
             greeting_number: options.greeting,
             note: options.note,
             blank: options.is_blank,
+            share_story: options.shares_story.then_some(true),
         }
     }
 
-    /// As this member sees them. The greeting of a room that began as a chat was for its owner alone.
+    /// As this member sees them. The greeting of a room that began as a chat belongs to its story.
     pub(crate) fn of_room(room: &Room, account: Uuid, world: Option<&World>) -> Self {
-        let has_heard = room.owner == account || room.state.confided_through == 0;
+        let (is_owner, was_chat) = (room.owner == account, room.state.confided_through > 0);
+        let is_told = |seat| room.state.story_told_to.contains(&seat);
+        let has_heard = is_owner || !was_chat || room.seat_of(account).is_some_and(is_told);
         let greeting = world
             .filter(|_| has_heard)
             .and_then(|world| room.greeting(world));
-        Self::new(room.options_for(account), greeting.map(|(_, words)| words))
+        Self {
+            share_story: (is_owner && was_chat).then_some(room.state.options.shares_story),
+            ..Self::new(room.options_for(account), greeting.map(|(_, words)| words))
+        }
     }
 }

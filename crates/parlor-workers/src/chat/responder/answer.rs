@@ -1,16 +1,17 @@
 //! Generates a character's answer to one line, or carries out another task about it.
 
-use super::history::SessionHistory;
+use super::history::{SessionHistory, SpeakerKind};
 use super::turn::ChatTurn;
 use super::under_way::AnswersUnderWay;
-use super::writing::{Interruption, stream_answer};
+use super::writing::stream_answer;
 use super::{ResponseOutcome, commit_step};
 use crate::chat::parts::ChatParts;
 use crate::step::spans::StepSpans;
 use crate::step::speak::SPEECHLESS;
 use crate::step::{PreparedStep, unknown_character};
 use crate::talk::answer::Answerer;
-use crate::turn::chat_model;
+use crate::turn::{chat_model, needs_memories};
+use parlor_engine::rooms::Interruption;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, AnswerTask, Envelope, EventBody, EventId, OutboxRow, SessionEvent, Slug, World,
@@ -62,13 +63,14 @@ impl Responder {
             Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
-        let has_model = self.has_model(&event);
+        let speaker = self.speaker_kind(&event, said);
+        let has_model = speaker == SpeakerKind::Model;
         if has_model {
             self.under_way
                 .until_stored(&**runner.store(), session)
                 .await;
         }
-        let history = SessionHistory::load(&self.parts, &world, said, has_model);
+        let history = SessionHistory::load(&self.parts, &world, said, speaker);
         let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
         else {
             return commit_step(runner.done_with(delivered));
@@ -138,34 +140,53 @@ impl Responder {
             || CompletionError::UnknownCharacter(event.world.clone(), event.recipient.clone());
         let runtime = self.parts.runner.runtime(&event.world);
         let runtime = runtime.ok_or_else(unknown)?;
-        let me = runtime.engine.world().character(&event.recipient);
-        let turn = ChatTurn::of(event, said, history, me.ok_or_else(unknown)?.clone());
-        let lines = history.take_lines(turn.owner());
-        let context = turn.context();
-        let prepared = self.answerer.prepare(runtime, &context, lines).await?;
-        if prepared.model().is_none() {
-            return prepared.write_whole().await.map(Some);
-        }
-        match stream_answer(&self.parts, said, event.time, history, &prepared).await {
-            Ok(answer) => answer.map(Some),
-            Err(Interruption::Stopped(Some(seen))) => Ok(Some(Utterance::new(seen))),
-            Err(Interruption::Stopped(None)) => {
-                let stopped = AnswerState::Stopped;
-                let session = said.session_id;
-                self.parts.notify_status(session, stopped, true).await;
-                Ok(None)
+        let (parts, world, session) = (&self.parts, runtime.engine.world(), said.session_id);
+        let me = world.character(&event.recipient).ok_or_else(unknown)?;
+        loop {
+            let turn = ChatTurn::of(event, said, history, me.clone());
+            let context = turn.context();
+            let lines = history.take_lines(turn.owner(), said.message_id);
+            let lines = lines.history(&**parts.runner.store(), &context).await?;
+            let prepared = self
+                .answerer
+                .prepare(runtime.clone(), &context, lines)
+                .await?;
+            if prepared.model().is_none() {
+                return prepared.write_whole().await.map(Some);
             }
-            Err(Interruption::Unwanted) => Ok(None),
+            let again = match stream_answer(parts, said, event.time, history, &prepared).await {
+                Ok(answer) => return answer.map(Some),
+                Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
+                Err(Interruption::Overtaken) => return Ok(None),
+                Err(Interruption::Stopped(None)) => None,
+                Err(Interruption::Outdated) => {
+                    SessionHistory::load(parts, world, said, SpeakerKind::Model).await
+                }
+            };
+            parts
+                .notify_status(session, AnswerState::Stopped, true)
+                .await;
+            let Some(again) = again else {
+                return Ok(None);
+            };
+            *history = again;
+            parts
+                .notify_begun(session, said.message_id, said.task.as_ref())
+                .await;
         }
     }
 
-    /// True if a language model speaks for the character, so that the answer may be streamed.
-    fn has_model(&self, event: &Envelope) -> bool {
-        let runtime = self.parts.runner.runtime(&event.world);
-        runtime.is_some_and(|runtime| {
-            let me = runtime.engine.world().character(&event.recipient);
-            me.is_some_and(|me| chat_model(&runtime, me).is_some())
-        })
+    fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
+        let Some(runtime) = self.parts.runner.runtime(&event.world) else {
+            return SpeakerKind::Script;
+        };
+        match runtime.engine.world().character(&event.recipient) {
+            Some(me) if chat_model(&runtime, me).is_some() => SpeakerKind::Model,
+            Some(me) if needs_memories(&runtime, me, &said.content) => {
+                SpeakerKind::ScriptWithMemories
+            }
+            _ => SpeakerKind::Script,
+        }
     }
 
     /// True if the session has been deleted, in which case none of its text may be stored anywhere.

@@ -1,7 +1,7 @@
-//! The lines of a session that a character answers from, and whether an answer is still needed.
+//! Reads the lines of a session for an answer, and finds out whether an answer is still needed.
 
 use crate::chat::parts::ChatParts;
-use crate::turn::{HISTORY_BYTES_MAX, TalkHistory};
+use crate::talk::history::{HistorySpan, WitnessedLines};
 use parlor_model::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, LineCare, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
@@ -14,25 +14,28 @@ use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// A model gets between two and three blocks of this size from a long session, so that the start of its history
-/// rarely moves.
-const BLOCK_LINES: u32 = 500;
+/// Who will write an answer, which tells how much has to be read for it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SpeakerKind {
+    Model,
+    Script,
+    ScriptWithMemories,
+}
 
 /// The input to an answer.
 pub(super) struct SessionHistory {
-    /// Oldest first, without deleted lines. The last is the one to answer or continue.
+    span: HistorySpan,
+    /// Oldest first.
     lines: Vec<SessionLine>,
-    /// True if the lines start at the beginning of the session.
-    is_whole: bool,
     /// The id of the line being written.
     pub(super) answer: MessageId,
     /// True if the line already exists and is being regenerated or continued.
     pub(super) is_rewritten: bool,
-    /// How many lines the session had.
-    pub(super) seen: u32,
+    /// The session when it was read.
+    pub(super) seen: SessionState,
     /// The mark that the answer gets.
     pub(super) care: Option<LineCare>,
-    /// Present if a model answers.
+    /// Present if the answer may need memories.
     pub(super) session: Option<Session>,
 }
 
@@ -42,37 +45,34 @@ impl SessionHistory {
         parts: &ChatParts,
         world: &World,
         said: &SessionEvent,
-        has_model: bool,
+        speaker: SpeakerKind,
     ) -> Option<Self> {
-        let window = (!has_model).then_some(world.memory.window);
         let reader = HistoryReader {
             parts,
             said,
-            window,
+            world,
+            speaker,
         };
         let runner = &parts.runner;
-        if !has_model && said.task.is_none() {
-            let latest = || reader.latest(world.memory.window.max(1));
-            return runner.retry_forever("history", latest).await;
+        if speaker != SpeakerKind::Model && said.task.is_none() {
+            return runner.retry_forever("history", || reader.latest()).await;
         }
         runner.retry_forever("history", || reader.current()).await
     }
 
-    /// Hands the lines over as those of the talk that `owner` has.
-    pub(super) fn take_lines(&mut self, owner: Uuid) -> TalkHistory {
-        let latest = self.lines.iter().map(|line| line.order).max();
+    /// Hands the lines over as those of the talk that `owner` has. `cause` is the line to answer or continue.
+    pub(super) fn take_lines(&mut self, owner: Uuid, cause: MessageId) -> WitnessedLines {
         let lines = self.lines.drain(..);
-        TalkHistory {
-            lines: lines.map(|line| RoomLine::of_chat(line, owner)).collect(),
+        let lines: Vec<_> = lines.map(|line| RoomLine::of_chat(line, owner)).collect();
+        WitnessedLines {
+            span: self.span,
+            last: lines.iter().rfind(|line| line.id == cause).cloned(),
+            lines,
             answer: self.answer,
-            before: latest.unwrap_or(0) + 1,
-            is_whole: self.is_whole,
-            care: self.care.clone(),
         }
     }
 
-    fn new(mut lines: Vec<SessionLine>, answer: MessageId, seen: u32) -> Self {
-        let is_whole = lines.first().is_none_or(|line| line.order == 1);
+    fn new(span: HistorySpan, lines: Vec<SessionLine>, answer: MessageId) -> Self {
         let asked = lines
             .iter()
             .rfind(|line| line.role == SpeakerRole::User)
@@ -80,14 +80,13 @@ impl SessionHistory {
         let care = asked
             .and_then(|line| line.care.as_ref())
             .map(LineCare::followed);
-        lines.retain(|line| !line.changes.deleted);
         Self {
             care,
             lines,
-            is_whole,
+            span,
             answer,
             is_rewritten: false,
-            seen,
+            seen: SessionState::default(),
             session: None,
         }
     }
@@ -97,35 +96,45 @@ impl SessionHistory {
 struct HistoryReader<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
-    /// How many lines a scripted dialect gets; `None` for a model.
-    window: Option<u32>,
+    world: &'a World,
+    speaker: SpeakerKind,
 }
 
 /// `None` if the event needs no answer.
 type HistoryResult = PortResult<Option<SessionHistory>>;
 
 impl HistoryReader<'_> {
-    /// The memory window up to a line that was just said. A scripted dialect answers every line, and under load
-    /// reads only the cache.
-    async fn latest(&self, window: u32) -> HistoryResult {
+    fn span(&self, through: u32) -> HistorySpan {
+        HistorySpan::through(through, self.world, self.speaker == SpeakerKind::Model)
+    }
+
+    /// The lines up to one that was just said. A script answers every line, and under load reads only the cache.
+    async fn latest(&self) -> HistoryResult {
         let (session, order, id) = (self.said.session_id, self.said.order, self.said.message_id);
-        let answer = SessionLine::answer_id(id);
-        let ends_with_it = |lines: &[SessionLine]| lines.last().is_some_and(|line| line.id == id);
-        if let Ok(Some(lines)) = self.parts.cache.lines(session, order, window).await
+        let (answer, span) = (SessionLine::answer_id(id), self.span(order));
+        let ends_with_it = |lines: &[SessionLine]| {
+            lines
+                .last()
+                .is_some_and(|line| line.id == id && !line.changes.deleted)
+        };
+        if self.speaker == SpeakerKind::Script
+            && let Ok(Some(lines)) = self.parts.cache.lines(session, order, span.lines()).await
             && ends_with_it(&lines)
         {
-            return Ok(Some(SessionHistory::new(lines, answer, order)));
+            return Ok(Some(SessionHistory::new(span, lines, answer)));
         }
         let store = self.parts.runner.store();
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
-        let after = order.saturating_sub(window);
-        let lines = self.read_stored(after, order).await?;
-        Ok(ends_with_it(&lines).then(|| SessionHistory::new(lines, answer, order)))
+        let mut history = SessionHistory::new(span, self.read_stored(span).await?, answer);
+        if self.speaker == SpeakerKind::ScriptWithMemories {
+            history.session = store.session(session).await?;
+        }
+        Ok(ends_with_it(&history.lines).then_some(history))
     }
 
-    /// The session's current history: its latest `window` lines, or the blocks that a model gets.
+    /// The session's lines as they are now.
     async fn current(&self) -> HistoryResult {
         let (parts, id) = (self.parts, self.said.session_id);
         let store = parts.runner.store();
@@ -143,7 +152,11 @@ impl HistoryReader<'_> {
             return Ok(None);
         }
         let session = Some(session);
-        Ok(history.map(|history| SessionHistory { session, ..history }))
+        Ok(history.map(|history| SessionHistory {
+            session,
+            seen: state,
+            ..history
+        }))
     }
 
     /// The history for regenerating or continuing one of the character's lines.
@@ -154,16 +167,18 @@ impl HistoryReader<'_> {
             return Ok(None);
         };
         let continues = matches!(said.task, Some(AnswerTask::Continue { .. }));
-        let lines = self.read(state, line.order - u32::from(!continues)).await?;
+        let span = self.span(line.order - u32::from(!continues));
+        let lines = self.read(state, span).await?;
         Ok(Some(SessionHistory {
             is_rewritten: true,
-            ..SessionHistory::new(lines, line.id, state.lines)
+            ..SessionHistory::new(span, lines, line.id)
         }))
     }
 
     /// The history for adding a new line.
     async fn for_answer(&self, state: SessionState) -> HistoryResult {
-        let (lines, said) = (self.read(state, state.lines).await?, self.said);
+        let (span, said) = (self.span(state.lines), self.said);
+        let lines = self.read(state, span).await?;
         let is_retry = matches!(said.task, Some(AnswerTask::Retry { .. }));
         let mut answer = SessionLine::answer_id(said.message_id);
         while let Some(there) = lines.iter().find(|line| line.id == answer) {
@@ -172,54 +187,41 @@ impl HistoryReader<'_> {
             }
             answer = SessionLine::answer_id(answer);
         }
-        let mut history = SessionHistory::new(lines, answer, state.lines);
-        if matches!(said.task, Some(AnswerTask::CheckIn { .. })) {
-            return Ok(Some(history));
-        }
+        let mut standing = lines.iter().filter(|line| !line.changes.deleted);
         // If the person has written again since, the answer to that line covers both.
-        let is_theirs = |line: &SessionLine| line.role == SpeakerRole::User;
-        let last = history.lines.iter().rposition(is_theirs);
-        if let Some(AnswerTask::GoOn { after, .. }) = said.task {
-            let is_overtaken = last.is_some_and(|last| history.lines[last].order > after);
-            return Ok((!is_overtaken && !history.lines.is_empty()).then_some(history));
-        }
-        let Some(last) = last.filter(|last| history.lines[*last].id == said.message_id) else {
-            return Ok(None);
+        let theirs = standing
+            .clone()
+            .rfind(|line| line.role == SpeakerRole::User);
+        let is_wanted = match said.task {
+            Some(AnswerTask::CheckIn { .. }) => true,
+            Some(AnswerTask::GoOn { after, .. }) => {
+                theirs.is_none_or(|line| line.order <= after) && standing.next().is_some()
+            }
+            _ => theirs.is_some_and(|line| line.id == said.message_id),
         };
-        // Lines after this one answer earlier lines, so move it to the end.
-        history.lines[last..].rotate_left(1);
-        Ok(Some(history))
+        Ok(is_wanted.then(|| SessionHistory::new(span, lines, answer)))
     }
 
-    /// Reads the lines up to `through`, from the cache if none was ever edited.
-    async fn read(&self, state: SessionState, through: u32) -> PortResult<Vec<SessionLine>> {
-        let after = match self.window {
-            Some(window) => through.saturating_sub(window.max(2)),
-            None => (through / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES,
-        };
-        let (session, count) = (self.said.session_id, through - after);
+    /// From the cache, if no line was ever edited.
+    async fn read(&self, state: SessionState, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
+        let (session, through, count) = (self.said.session_id, span.through, span.lines());
         if state.changes == 0
             && (1..=LINES_MAX).contains(&count)
             && let Ok(Some(lines)) = self.parts.cache.lines(session, through, count).await
         {
             return Ok(lines);
         }
-        self.read_stored(after, through).await
+        self.read_stored(span).await
     }
 
-    /// Reads backwards, and no further piece once there are enough bytes. Pieces begin at fixed places, so the start
-    /// of such a history rarely moves either.
-    async fn read_stored(&self, after: u32, through: u32) -> PortResult<Vec<SessionLine>> {
+    /// Reads backwards, and no further piece once there are enough bytes.
+    async fn read_stored(&self, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
         let (store, session) = (self.parts.runner.store(), self.said.session_id);
         let mut lines = Vec::new();
         let mut bytes = 0;
-        let mut until = through;
-        while until > after && bytes < HISTORY_BYTES_MAX as usize {
-            // A short history takes one query.
-            let from = match until - after <= PIECE_LINES {
-                true => after,
-                false => (until - 1) / PIECE_LINES * PIECE_LINES,
-            };
+        let mut until = span.through;
+        while until > span.after && bytes < HistorySpan::BYTES_MAX as usize {
+            let from = span.after.max(until.saturating_sub(PIECE_LINES));
             let piece = store.session_lines(session, from, until - from).await?;
             bytes += piece.iter().map(|line| line.text.len()).sum::<usize>();
             lines.splice(..0, piece);

@@ -52,7 +52,8 @@ impl ChatTurn {
                 Some(AnswerTask::CheckIn { reason }) => ChatTask::CheckIn(reason.clone()),
                 _ => ChatTask::Answer,
             },
-            care: None,
+            care: history.care.clone(),
+            restarts: 0,
         };
         Self { room, turn, me }
     }

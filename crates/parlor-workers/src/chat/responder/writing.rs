@@ -3,9 +3,10 @@
 use super::history::SessionHistory;
 use crate::chat::parts::ChatParts;
 use crate::talk::answer::PreparedAnswer;
-use chrono::{DateTime, TimeDelta, Utc};
+use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::{SessionEvent, SessionLine, SpeakerRole};
+use parlor_engine::rooms::{Interruption, Meanwhile};
+use parlor_model::{SessionEvent, SpeakerRole};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{SessionNotice, SessionPush};
 use parlor_ports::completion::CompletionError;
@@ -17,19 +18,8 @@ use tokio::sync::Notify;
 const HOLDERS_KNOWN_FOR: Duration = Duration::from_secs(1);
 /// How often the store is polled for the person's actions, which may happen in any process.
 const POLL_EVERY: Duration = Duration::from_millis(250);
-/// A line that follows this soon is the rest of what the person was saying: the answer begins again, though some of it
-/// was shown.
-const SAME_BREATH: TimeDelta = TimeDelta::seconds(1);
 /// How many lines that came after the history are searched for one of the person's.
 const NEW_LINES_MAX: u32 = 4;
-
-/// Why a model's answer was cut short.
-pub(super) enum Interruption {
-    /// The person stopped it, after seeing this much of the line.
-    Stopped(Option<String>),
-    /// The session is gone, or the person wrote again at once or before anything was shown; the next answer covers both lines.
-    Unwanted,
-}
 
 /// Has the model write a line, and shows it as it comes. An interruption cancels the call.
 pub(super) async fn stream_answer(
@@ -44,22 +34,18 @@ pub(super) async fn stream_answer(
         said,
         said_at,
         history,
-        overtaken: Notify::new(),
+        look_now: Notify::new(),
         shown: Mutex::default(),
         holders: Mutex::default(),
     };
     let writing = async {
         let answer = prepared.write(|text| streamer.show(text)).await;
-        match streamer.is_overtaken().await {
-            true => Err(Interruption::Unwanted),
-            false => Ok(answer),
-        }
+        streamer.interruption().await.map_or(Ok(answer), Err)
     };
     tokio::select! {
         biased;
-        () = streamer.overtaken.notified() => Err(Interruption::Unwanted),
         answer = writing => answer,
-        interruption = streamer.interruption() => Err(interruption),
+        interruption = streamer.interrupted() => Err(interruption),
     }
 }
 
@@ -69,8 +55,7 @@ struct AnswerStreamer<'a> {
     said: &'a SessionEvent,
     said_at: DateTime<Utc>,
     history: &'a SessionHistory,
-    /// Ends the writing, if the person turns out to have written again when the first piece is to be shown.
-    overtaken: Notify,
+    look_now: Notify,
     shown: Mutex<String>,
     /// The processes that hold the session, and when that was looked up.
     holders: Mutex<Option<(Vec<SessionHolder>, Instant)>>,
@@ -79,9 +64,9 @@ struct AnswerStreamer<'a> {
 impl AnswerStreamer<'_> {
     async fn show(&self, text: String) {
         let (session, line) = (self.said.session_id, self.said.message_id);
-        if self.is_unseen() && self.is_overtaken().await {
-            self.overtaken.notify_one();
-            return std::future::pending().await;
+        while self.is_unseen() && self.interruption().await.is_some() {
+            self.look_now.notify_one();
+            tokio::time::sleep(POLL_EVERY).await;
         }
         self.shown.lock().push_str(&text);
         let push = if self.history.is_rewritten {
@@ -113,48 +98,40 @@ impl AnswerStreamer<'_> {
         holders
     }
 
-    async fn interruption(&self) -> Interruption {
-        let store = self.parts.runner.store();
+    async fn interrupted(&self) -> Interruption {
         loop {
-            tokio::time::sleep(POLL_EVERY).await;
-            match store.session_state(self.said.session_id).await {
-                Ok(None) => return Interruption::Unwanted,
-                Ok(Some(state)) if state.has_stopped(self.said) => {
-                    return Interruption::Stopped(self.seen());
-                }
-                Ok(Some(state)) if state.lines > self.history.seen && self.is_overtaken().await => {
-                    return Interruption::Unwanted;
-                }
-                // If the store is unavailable, poll again.
-                Ok(Some(_)) | Err(_) => {}
+            let _ = tokio::time::timeout(POLL_EVERY, self.look_now.notified()).await;
+            if let Some(interruption) = self.interruption().await {
+                return interruption;
             }
         }
-    }
-
-    /// The text shown so far, as an interrupted line.
-    fn seen(&self) -> Option<String> {
-        let shown = self.shown.lock();
-        let shown = shown.trim_end();
-        let breaks_off = shown.ends_with(|c: char| c.is_alphanumeric() || c == ',');
-        (!shown.is_empty()).then(|| format!("{shown}{}", if breaks_off { "…" } else { "" }))
     }
 
     fn is_unseen(&self) -> bool {
         self.shown.lock().is_empty()
     }
 
-    /// True if the person has written again, in the same breath or before they saw any of this answer. While the
-    /// store is away, the answer stands.
-    async fn is_overtaken(&self) -> bool {
-        if self.history.is_rewritten {
-            return false;
+    /// While the store is away, the answer goes on.
+    async fn interruption(&self) -> Option<Interruption> {
+        let (store, session) = (self.parts.runner.store(), self.said.session_id);
+        let Some(state) = store.session_state(session).await.ok()? else {
+            // If the chat has become a room, that gives the answer.
+            return Some(Interruption::Overtaken);
+        };
+        let seen = self.history.seen;
+        let mut meanwhile = Meanwhile {
+            has_changed: state.changes != seen.changes,
+            is_stopped: state.has_stopped(self.said),
+            next_line_after: None,
+        };
+        if state.lines > seen.lines && !self.history.is_rewritten {
+            let new = store
+                .session_lines(session, seen.lines, NEW_LINES_MAX)
+                .await
+                .ok()?;
+            let next = new.iter().find(|line| line.role == SpeakerRole::User);
+            meanwhile.next_line_after = next.map(|next| next.at - self.said_at);
         }
-        let store = self.parts.runner.store();
-        let new = store.session_lines(self.said.session_id, self.history.seen, NEW_LINES_MAX);
-        let new = new.await.unwrap_or_default();
-        let is_theirs =
-            |line: &&SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
-        let next = new.iter().find(is_theirs);
-        next.is_some_and(|next| self.is_unseen() || next.at - self.said_at <= SAME_BREATH)
+        meanwhile.interruption(&self.shown.lock())
     }
 }

@@ -2,15 +2,16 @@
 
 use super::{ChatService, answer_request};
 use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
+use crate::talk::title::is_titled_by_a_line;
 use async_trait::async_trait;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::room::{Room, RoomLine, SeatNumber, TalkChange};
 use parlor_model::{
     AnswerState, AnswerTask, ChatTask, ConversationId, EventId, LineEdit, MessageId, Session,
     SessionLine, SpeakerRole,
 };
 use parlor_ports::PortResult;
-use parlor_ports::chat::{ChatError, SessionNotice, Visitor};
+use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::rooms::RoomError;
 use parlor_ports::session_edits::SessionBranch;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
@@ -87,17 +88,7 @@ impl ChatTables<'_> {
         let state = self.service.store().session_state(session.id).await?;
         let task = task(state.ok_or(RoomError::UnknownRoom)?.stops);
         // Notify the session first: a scripted answer would otherwise arrive before the notice.
-        if let Some(revision) = task.rewrites() {
-            let notice = SessionNotice::Rewriting {
-                line,
-                revision,
-                continues: matches!(task, AnswerTask::Continue { .. }),
-            };
-            parts.notify(session.id, notice).await;
-        } else {
-            let writing = AnswerState::Writing;
-            parts.notify_status(session.id, writing, false).await;
-        }
+        parts.notify_begun(session.id, line, Some(&task)).await;
         Ok(parts.ask(&request, EventId(self.id), line, task).await?)
     }
 }
@@ -219,6 +210,16 @@ impl TalkTables for ChatTables<'_> {
             id: EventId::derive(self.id, "branched").0,
             ..*self
         };
+        // No deletion would find a title whose line the branch doesn't have.
+        if is_titled_by_a_line(&**store, &self.session, last.order).await? {
+            let untitled = TalkChange {
+                title: Some(String::new()),
+                ..TalkChange::default()
+            };
+            store
+                .change_session(branch.id, talk.owner, &untitled)
+                .await?;
+        }
         if last.role == SpeakerRole::User {
             branched.answer(last).await?;
         }

@@ -19,7 +19,7 @@ pub(crate) use self::prepared::PreparedAnswer;
 use self::treatments::Treatments;
 use crate::memory::TalkMemory;
 use crate::step::{StepRunner, WorldRuntime};
-use crate::turn::{TalkHistory, TurnContext, chat_model};
+use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
@@ -28,6 +28,11 @@ use parlor_model::recallable::is_recallable;
 use parlor_model::{Dice, Prompt, Recollection, World};
 use parlor_ports::PortResult;
 use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// Somebody in a crisis waits no longer for a long past to be read.
+const URGENT_RECALL_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct Answerer {
     runner: Arc<StepRunner>,
@@ -72,15 +77,30 @@ impl Answerer {
             if context.account_at(context.turn.to).is_none() {
                 // A scripted dialect uses different lines when it addresses another character.
                 prepared.prompt.chat = None;
+            } else if history
+                .lines
+                .last()
+                .is_some_and(|line| needs_memories(&runtime, &context.me, &line.text))
+                && !prepared.prompt.is_gentle()
+            {
+                let memories = self.memory.for_script(&world, context, &history).await?;
+                prepared.prompt.chat.get_or_insert_default().memories = memories;
             }
             return Ok(prepared);
         };
         let prompt = &mut prepared.prompt;
         prompt.guarded_names = context.guarded_names(&world);
+        let is_urgent = prompt.crisis.is_mentioned();
         let recalling = self
             .memory
             .add_to_prompt(&world, model, context, &history, prompt);
-        prepared.trace = Some(recalling.await?);
+        prepared.trace = match is_urgent {
+            true => timeout(URGENT_RECALL_MAX, recalling)
+                .await
+                .ok()
+                .transpose()?,
+            false => Some(recalling.await?),
+        };
         Ok(prepared)
     }
 

@@ -2,6 +2,7 @@
 
 use super::heard::{AudibleLine, HeardTalk};
 use crate::turn::{TalkHistory, TurnContext};
+use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::{ChatTask, Prompt, Purpose, SpeakerRole};
 
@@ -31,7 +32,9 @@ impl TurnContext<'_> {
             me: &self.me,
             to: self.room.name_of(self.turn.to),
             to_seat: self.turn.to,
-            present: self.room.names_of(&self.audience),
+            present: self
+                .room
+                .names_of(&RoomRules::audience(self.room, self.turn)),
             lines: greeting.into_iter().chain(lines).collect(),
             care: history.care.as_ref(),
         }
@@ -58,10 +61,8 @@ impl TurnContext<'_> {
             if line.fallback && is_own {
                 chat.stand_ins.push(place);
             }
-            // Who whispered is kept apart from the texts, in which anybody could type it.
-            if line.whisper && !is_own {
-                chat.whispers.insert(place, self.room.names_of(&line.to));
-            }
+            chat.marks
+                .extend(self.hearers().mark(line).map(|mark| (place, mark)));
         }
     }
 }

@@ -1,7 +1,6 @@
 //! Writes the words of a turn in a room: in the process that holds the room, or in a `mind`.
 
 mod gossip;
-mod history;
 mod prompt;
 
 use super::answer::Answerer;
@@ -34,9 +33,15 @@ impl TurnWriter<'_> {
         tell: impl Fn(TurnNews) -> Telling,
         unwanted: impl Future<Output = ()>,
     ) -> PortResult<TurnEnd> {
-        let Some(prepared) = self.prepare(room, turn).await? else {
+        let Some((prepared, privacy)) = self.prepare(room, turn).await? else {
             return Ok(TurnEnd::Void);
         };
+        let is_scripted = prepared.model().is_none();
+        tell(TurnNews::Prompted {
+            privacy,
+            is_scripted,
+        })
+        .await;
         tell(TurnNews::Begun).await;
         let said = tokio::select! {
             biased;
@@ -56,7 +61,6 @@ impl TurnWriter<'_> {
                 return Ok(TurnEnd::Failed);
             }
         };
-        let is_scripted = prepared.model().is_none();
         // A model takes its time, and the person may have refused gossip meanwhile.
         if !is_scripted && self.is_withheld(room, turn).await? {
             return Ok(TurnEnd::Void);

@@ -1,25 +1,27 @@
 //! Prepares a character's turn in a room, only from lines whose audience includes its seat.
 
 use super::TurnWriter;
-use super::history::load_history;
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
 use crate::talk::answer::PreparedAnswer;
-use crate::turn::TurnContext;
-use parlor_engine::rooms::RoomRules;
+use crate::talk::history::{HistorySpan, WitnessedLines};
+use crate::turn::{TurnContext, chat_model};
+use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_model::prompt::lore_for;
-use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind};
+use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
 use parlor_model::{ChatTask, Dice, Prompt, Purpose, Quote, Tact};
 use parlor_ports::PortResult;
+use parlor_ports::memories::HeardLineFilter;
 use std::sync::Arc;
 
 impl TurnWriter<'_> {
-    /// The prompt for a turn, or `None` if the turn can never be taken because a member or a line it needs is gone.
+    /// The prompt for a turn, and how private it is. `None` if the turn is not to be taken: a member or a line that it
+    /// needs is gone, or the next turn covers it.
     pub(super) async fn prepare(
         &self,
         room: &Room,
         turn: &RoomTurn,
-    ) -> PortResult<Option<PreparedAnswer>> {
+    ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
         let room = &*RoomRules::for_prompts(room);
         let Some(runtime) = self.runner.runtime(&room.world) else {
             return Ok(None);
@@ -27,8 +29,12 @@ impl TurnWriter<'_> {
         let Some(context) = turn_context(&runtime, room, turn) else {
             return Ok(None);
         };
+        let has_model = chat_model(&runtime, &context.me).is_some();
+        if has_model && Meanwhile::of(room, turn).interruption("").is_some() {
+            return Ok(None);
+        }
         let store = &**self.store();
-        let mut last = Vec::new();
+        let mut last = None;
         if !matches!(turn.task, ChatTask::CheckIn(_)) {
             let cause = store.room_line(room.id, turn.cause).await?;
             let Some(cause) = cause.filter(|cause| context.is_own_memory(cause)) else {
@@ -37,7 +43,7 @@ impl TurnWriter<'_> {
             if turn.kind == RoomTurnKind::Gossip {
                 return self.prepare_gossip(runtime, &context, cause).await;
             }
-            last.push(cause);
+            last = Some(cause);
         }
         // A line is rewritten or continued from what was known when it was said.
         let mut before = room.state.lines + 1;
@@ -47,13 +53,30 @@ impl TurnWriter<'_> {
             };
             before = original.order;
             if turn.task == ChatTask::Continue {
-                last.retain(|cause| cause.id != line);
-                last.push(original);
+                last = Some(original);
             }
         }
-        let history = load_history(store, &runtime, &context, before, last).await?;
+        let span = HistorySpan::through(before - 1, runtime.engine.world(), has_model);
+        let witnessed = WitnessedLines {
+            span,
+            lines: store.heard_lines(&filter_of(&context, span)).await?,
+            last,
+            answer: turn.rewrites.unwrap_or(turn.id),
+        };
+        let history = witnessed.history(store, &context).await?;
+        let of_lines = history
+            .lines
+            .iter()
+            .map(|line| context.hearers().privacy(line))
+            .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
-        Ok((!talks_over_pain(turn, &prepared.prompt)).then_some(prepared))
+        let of_memories = prepared
+            .prompt
+            .chat
+            .as_ref()
+            .and_then(|chat| chat.memories.privacy);
+        let privacy = of_lines.max(of_memories).unwrap_or(Privacy::Open);
+        Ok((!talks_over_pain(turn, &prepared.prompt)).then_some((prepared, privacy)))
     }
 
     async fn prepare_gossip(
@@ -61,7 +84,7 @@ impl TurnWriter<'_> {
         runtime: Arc<WorldRuntime>,
         context: &TurnContext<'_>,
         heard: RoomLine,
-    ) -> PortResult<Option<PreparedAnswer>> {
+    ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
         let TurnContext { room, turn, .. } = context;
         let people = heard.account.into_iter().collect();
         let forgetting =
@@ -87,7 +110,19 @@ impl TurnWriter<'_> {
             ..Prompt::new(context.me.clone(), Purpose::Gossip(quote), dice)
         };
         prompt.lore = lore_for(&prompt);
-        Ok(Some(PreparedAnswer::new(runtime, prompt)))
+        Ok(Some((PreparedAnswer::new(runtime, prompt), Privacy::Open)))
+    }
+}
+
+fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -> HeardLineFilter {
+    HeardLineFilter {
+        room: context.room.id,
+        character: context.turn.speaker,
+        listeners: Vec::new(),
+        gossip_about: Vec::new(),
+        before: span.through + 1,
+        lines_max: span.lines(),
+        bytes_max: HistorySpan::BYTES_MAX,
     }
 }
 
@@ -107,7 +142,7 @@ fn turn_context<'a>(
         turn,
         speaker,
         me,
-        audience: RoomRules::audience(room, turn),
+        audience: Hearers::seats_of(room, turn),
     })
 }
 

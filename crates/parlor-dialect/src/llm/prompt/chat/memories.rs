@@ -4,7 +4,7 @@
 //! latest line brings to mind goes into the note. The note is paid for in full each time, so its share is limited, and
 //! the system text gives way to a growing history in a few large steps.
 
-use super::ChatLayout;
+use super::{ChatLayout, marks};
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
 use crate::llm::tokens::{estimate, head};
 use chrono::NaiveDate;
@@ -87,10 +87,14 @@ impl<'a> DatedLines<'a> {
     fn row(&self, line: &RecalledLine) -> String {
         let layout = self.layout;
         let words = data::quoted(&line.text, &layout.names);
-        match &line.source {
+        let row = match &line.source {
             MemorySource::Own => format!("You said \"{words}\""),
             MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.called(name)),
             MemorySource::Notebook => format!("{} noted \"{words}\"", layout.whom()),
+        };
+        match layout.chat.memories.marks.get(&line.key) {
+            Some(mark) => format!("{row} ({})", marks::wording(mark)),
+            None => row,
         }
     }
 

@@ -22,6 +22,7 @@ impl ChatLayout<'_> {
         parts.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
         parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
         parts.extend(self.authors_note());
+        parts.extend(self.secrecy_rule());
         parts.extend(cue);
         if !prompt.form().is_some_and(ReplyForm::needs_model) {
             parts.push(self.reminder());

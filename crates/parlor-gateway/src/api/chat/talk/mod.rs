@@ -121,6 +121,7 @@ pub(crate) async fn begin_session(
         title: body.title,
         greeting: body.greeting,
         note: body.note,
+        share_story: None,
     };
     let setup = wish.setup(Some(&character), body.blank)?;
     chat.chat.count_line(person.account.0).await?;

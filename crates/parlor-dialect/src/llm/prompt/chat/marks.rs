@@ -1,0 +1,54 @@
+//! Tells a model who of its listeners has not heard a line.
+
+use super::ChatLayout;
+use crate::llm::prompt::data;
+use crate::llm::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
+use parlor_model::Name;
+use parlor_model::prompt::HearingMark;
+use std::collections::BTreeSet;
+
+impl ChatLayout<'_> {
+    /// What stands before the line with this index; nothing if all have heard it aloud.
+    pub(super) fn mark_before(&self, index: usize) -> String {
+        let Some(mark) = self.chat.marks.get(&index) else {
+            return String::new();
+        };
+        match (
+            self.prompt.memory[index].from == self.prompt.speaker.name,
+            &mark.missed_by[..],
+        ) {
+            (false, _) => format!("({}) ", wording(mark)),
+            (true, []) => String::new(),
+            (true, _) => format!("({}: your next line)", wording(mark)),
+        }
+    }
+
+    /// `None` if the prompt holds no secret.
+    pub(super) fn secrecy_rule(&self) -> Option<String> {
+        let marks = self
+            .chat
+            .marks
+            .values()
+            .chain(self.chat.memories.marks.values());
+        let secrets = marks.filter(|mark| mark.is_secret);
+        let others: BTreeSet<_> = secrets.flat_map(|mark| &mark.missed_by).collect();
+        (!others.is_empty()).then(|| {
+            format!(
+                "What was whispered is a secret: keep it from {}.",
+                listed(others)
+            )
+        })
+    }
+}
+
+pub(super) fn wording(mark: &HearingMark) -> String {
+    match &mark.whispered_to[..] {
+        [] => format!("{NOT_HEARD_BY} {}", listed(&mark.missed_by)),
+        to => format!("{WHISPERS_TO} {}", listed(to)),
+    }
+}
+
+fn listed<'a>(names: impl IntoIterator<Item = &'a Name>) -> String {
+    let names: Vec<_> = names.into_iter().map(|name| data::name(name)).collect();
+    names.join(", ")
+}

@@ -1,0 +1,84 @@
+//! Which of the lines that a character has witnessed at this table may be in its prompt, given who will hear the answer.
+//!
+//! | the line | who missed it | |
+//! | --- | --- | --- |
+//! | [`Privacy::Open`] | anybody | yes, marked |
+//! | [`Privacy::Whispered`] | characters only | yes, marked as a secret |
+//! | [`Privacy::Whispered`] | a person | no |
+//! | [`Privacy::Confided`] | anybody | no |
+
+use parlor_model::SpeakerRole;
+use parlor_model::prompt::HearingMark;
+use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+
+/// Those for whom a prompt is built.
+#[derive(Debug, Clone, Copy)]
+pub struct Hearers<'a> {
+    pub room: &'a Room,
+    pub seats: &'a [SeatNumber],
+}
+
+impl Hearers<'_> {
+    /// Everybody whom a turn's line can reach, also if they are away just now or their connection has lapsed. So
+    /// nobody who returns in mid-answer hears what was written without them in mind.
+    pub fn seats_of(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
+        let lapses = room.state.lapses.iter();
+        let lapsed = lapses.filter(|lapse| lapse.turns.contains(&turn.id));
+        let mut seats = turn.audience.clone();
+        seats.extend(lapsed.map(|lapse| lapse.seat));
+        seats.sort_unstable();
+        seats.dedup();
+        seats
+    }
+
+    /// An answer is as private as the most private line in its prompt.
+    pub fn privacy(self, line: &RoomLine) -> Privacy {
+        if self.room.is_from_chat(line) || line.crisis_care().is_some() {
+            return Privacy::Confided;
+        }
+        let own = if line.whisper {
+            Privacy::Whispered
+        } else {
+            Privacy::Open
+        };
+        let is_answer =
+            line.role == SpeakerRole::Ai && line.account.is_some() && line.passes_on.is_none();
+        if is_answer {
+            own.max(line.drawn_from)
+        } else {
+            own
+        }
+    }
+
+    pub fn may_hear(self, line: &RoomLine) -> bool {
+        match self.privacy(line) {
+            Privacy::Open => true,
+            Privacy::Whispered => !self.is_missed_by_a_person(line),
+            Privacy::Confided => self.who_missed(line).next().is_none(),
+        }
+    }
+
+    pub fn is_missed_by_a_person(self, line: &RoomLine) -> bool {
+        self.who_missed(line)
+            .any(|seat| self.room.member(seat).is_some_and(RoomMember::is_person))
+    }
+
+    /// `None` for a line that they all heard aloud.
+    pub fn mark(self, line: &RoomLine) -> Option<HearingMark> {
+        let missed: Vec<_> = self.who_missed(line).collect();
+        (line.whisper || !missed.is_empty()).then(|| HearingMark {
+            whispered_to: self
+                .room
+                .names_of(if line.whisper { &line.to } else { &[] }),
+            is_secret: !missed.is_empty() && self.privacy(line) > Privacy::Open,
+            missed_by: self.room.names_of(&missed),
+        })
+    }
+
+    fn who_missed(self, line: &RoomLine) -> impl Iterator<Item = SeatNumber> {
+        self.seats
+            .iter()
+            .copied()
+            .filter(|seat| !line.audience.contains(seat))
+    }
+}

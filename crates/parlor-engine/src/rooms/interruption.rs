@@ -1,0 +1,110 @@
+//! What becomes of an answer when somebody acts while a model writes it: the same in a chat and in a room. A script's
+//! answer takes no time, so it answers every line.
+
+use super::RoomRules;
+use chrono::TimeDelta;
+use parlor_model::room::{Room, RoomTurn, RoomTurnKind, SeatNumber};
+
+/// A line that follows this soon is the rest of what the person was saying.
+const SAME_BREATH: TimeDelta = TimeDelta::seconds(1);
+
+/// What has happened in a talk since the prompt of an answer was built.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Meanwhile {
+    /// The talk or the turn is gone, or a line that the speaker heard was edited or deleted.
+    pub has_changed: bool,
+    pub is_stopped: bool,
+    /// How long after the line that is answered the person wrote their next one.
+    pub next_line_after: Option<TimeDelta>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Interruption {
+    /// Its words are void. It begins again, if there is still something to answer.
+    Outdated,
+    /// This much of it stays.
+    Stopped(Option<String>),
+    /// The answer to the person's next line covers both.
+    Overtaken,
+}
+
+impl Meanwhile {
+    /// `shown` is what people have seen of the answer. `None` if it goes on.
+    pub fn interruption(self, shown: &str) -> Option<Interruption> {
+        if self.has_changed {
+            return Some(Interruption::Outdated);
+        }
+        if self.is_stopped {
+            return Some(Interruption::Stopped(broken_off(shown)));
+        }
+        let gap = self.next_line_after?;
+        (shown.is_empty() || gap <= SAME_BREATH).then_some(Interruption::Overtaken)
+    }
+
+    /// As a room shows it.
+    pub fn of(room: &Room, turn: &RoomTurn) -> Self {
+        let mut later = room.state.turns.iter().skip_while(|one| *one != turn);
+        let is_pending = later.next().is_some();
+        let is_stopped = !is_pending && room.state.stopped.as_ref() == Some(turn);
+        Self {
+            has_changed: !is_pending && !is_stopped,
+            is_stopped,
+            next_line_after: later
+                .find(|next| covers(next, turn))
+                .map(|next| next.due_at - turn.due_at),
+        }
+    }
+}
+
+impl RoomRules {
+    /// Drops the pending turns that this seat would have heard, but no answer to somebody else who is in pain.
+    pub fn stop(room: &mut Room, seat: SeatNumber) {
+        let is_stopped = |turn: &RoomTurn| {
+            turn.audience.contains(&seat) && (turn.care.is_none() || turn.asker == seat)
+        };
+        if let Some(written) = Self::next_turn(room).filter(|turn| is_stopped(turn)) {
+            room.state.stopped = Some(written.clone());
+        }
+        room.state.turns.retain(|turn| !is_stopped(turn));
+    }
+
+    /// Runs `settle` if words that were written for `turn` still count. Nobody goes on after a stopped one.
+    pub fn if_current<T>(
+        room: &mut Room,
+        turn: &RoomTurn,
+        settle: impl FnOnce(&mut Room) -> Option<T>,
+    ) -> Option<T> {
+        if room.state.turns.contains(turn) {
+            return settle(room);
+        }
+        let stopped = room.state.stopped.take_if(|stopped| stopped == turn)?;
+        room.state.turns.push(RoomTurn {
+            lines_left: 0,
+            ..stopped
+        });
+        let settled = settle(room);
+        room.state.turns.retain(|other| other.id != turn.id);
+        settled
+    }
+}
+
+/// True if `next` answers the same person's next line, before the same people.
+fn covers(next: &RoomTurn, turn: &RoomTurn) -> bool {
+    let is_plain = |one: &RoomTurn| {
+        one.kind == RoomTurnKind::Answer && one.rewrites.is_none() && one.task.is_answer()
+    };
+    let parties = |one: &RoomTurn| (one.speaker, one.asker, one.whisper);
+    is_plain(turn)
+        && is_plain(next)
+        && next.cause != turn.cause
+        && next.due_at >= turn.due_at
+        && parties(next) == parties(turn)
+        && next.audience == turn.audience
+        && (next.is_owed || !turn.is_owed)
+}
+
+fn broken_off(shown: &str) -> Option<String> {
+    let shown = shown.trim_end();
+    let breaks_off = shown.ends_with(|c: char| c.is_alphanumeric() || c == ',');
+    (!shown.is_empty()).then(|| format!("{shown}{}", if breaks_off { "…" } else { "" }))
+}

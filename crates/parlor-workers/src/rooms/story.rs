@@ -1,0 +1,80 @@
+//! The owner of a former chat shares the story so far: those who have joined come into the audience of its lines.
+
+use super::RoomHost;
+use super::local::{LocalRoom, LockedRoom};
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use parlor_model::past_talks::{FoundLine, Past, RecallScope};
+use parlor_model::room::{PERSON_SEAT, Room};
+use parlor_ports::rooms::RoomError;
+
+struct FormerChat<'a>(&'a Room);
+
+impl RecallScope for FormerChat<'_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        let line = &found.indexed.line;
+        self.0.is_from_chat(line) && !line.whisper && line.account == Some(self.0.owner)
+    }
+}
+
+impl RoomHost {
+    /// Does nothing if nobody is owed it. A member counts as told only afterwards, so after a kill the next
+    /// connection finishes it.
+    pub(super) async fn tell_story(
+        &self,
+        local: &LocalRoom,
+        locked: &LockedRoom<'_>,
+    ) -> Result<(), RoomError> {
+        for _ in 0..CHANGE_TRIES_MAX {
+            let seen = local.room()?;
+            let state = &seen.state;
+            let seats = seen.seated().map(|member| member.seat);
+            let owed: Vec<_> = seats
+                .filter(|seat| *seat > PERSON_SEAT && !state.story_told_to.contains(seat))
+                .collect();
+            if !state.options.shares_story || state.confided_through == 0 || owed.is_empty() {
+                return Ok(());
+            }
+            let orders = self.orders_of_story(&seen).await?;
+            let runs = orders.chunk_by(|one, next| one + 1 == *next);
+            let runs: Vec<_> = runs.map(|run| run[0]..=run[run.len() - 1]).collect();
+            for seat in &owed {
+                for run in &runs {
+                    self.store()
+                        .add_to_audience(seen.id, *seat, run.clone())
+                        .await?;
+                }
+            }
+            let finish = |room: &mut Room| {
+                // An edit writes its whole line, and may have put the old audience back.
+                if room.state.changes == state.changes {
+                    room.state.story_told_to.extend(&owed);
+                    room.state.admissions += 1;
+                    // A new version that is being written was not meant for them.
+                    room.state.turns.retain(|turn| turn.rewrites.is_none());
+                }
+            };
+            locked.update(finish).await?;
+        }
+        Err(busy())
+    }
+
+    /// What is never recalled is not shared either: above all, the stretch of a crisis.
+    async fn orders_of_story(&self, room: &Room) -> Result<Vec<u32>, RoomError> {
+        let runtime = self.runtime(&room.world)?;
+        let phrases = &runtime.engine.world().crisis_phrases;
+        let source = self
+            .runner
+            .past
+            .room(self.store(), phrases, room.id, room.revision)
+            .await?;
+        let index = source.snapshot().await.index;
+        let (indexes, scope) = ([&*index], FormerChat(room));
+        let past = Past::new(&indexes, &scope);
+        let mut orders: Vec<_> = past
+            .latest()
+            .map(|found| found.indexed.line.order)
+            .collect();
+        orders.sort_unstable();
+        Ok(orders)
+    }
+}

@@ -1,0 +1,26 @@
+//! A chat is called after a line unless its owner has named it, and that title is as private as the line.
+
+use parlor_model::session::title_of;
+use parlor_model::{Session, SessionLine, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::store::Store;
+
+/// True if the title is the beginning of a line, and the first such line comes after the order `after`.
+pub(crate) async fn is_titled_by_a_line(
+    store: &dyn Store,
+    chat: &Session,
+    after: u32,
+) -> PortResult<bool> {
+    let gives_title = |line: &&SessionLine| {
+        let mut texts = line.changes.versions.iter().chain([&line.text]);
+        line.role == SpeakerRole::User && texts.any(|text| Some(title_of(text)) == chat.title)
+    };
+    for from in (0..chat.lines).step_by(PIECE_LINES as usize) {
+        let lines = store.session_lines(chat.id, from, PIECE_LINES).await?;
+        if let Some(line) = lines.iter().find(gives_title) {
+            return Ok(line.order > after);
+        }
+    }
+    Ok(false)
+}
