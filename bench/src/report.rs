@@ -1,5 +1,7 @@
 //! What was measured, for people and for scripts.
 
+mod headlines;
+
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::Clock;
@@ -78,6 +80,13 @@ impl Figure {
         }
     }
 
+    fn target_in_words(&self) -> Option<String> {
+        Some(match self.target? {
+            Target::AtLeast(least) => format!("≥ {}", with_unit(least, self.unit)),
+            Target::AtMost(most) => format!("≤ {}", with_unit(most, self.unit)),
+        })
+    }
+
     /// Sets the target for the median.
     pub(crate) fn target(mut self, target: Target) -> Self {
         self.met = Some(target.is_met(self.runs.median));
@@ -124,7 +133,7 @@ impl Report {
         std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
     }
 
-    /// The table of the README.
+    /// Every figure with its spread, and then the table that the README opens with.
     pub(crate) fn markdown(&self) -> String {
         let mut text = format!(
             "{} · {} · `{}`\n\n| figure | median | spread | target | |\n| --- | ---: | ---: | ---: | --- |\n",
@@ -136,7 +145,7 @@ impl Report {
             // Writing to a string can't fail.
             let _ = writeln!(text, "{}", row(figure));
         }
-        text
+        text + "\n" + &headlines::table(&self.figures)
     }
 }
 
@@ -145,14 +154,9 @@ fn row(figure: &Figure) -> String {
         name,
         unit,
         runs,
-        target,
         met,
+        ..
     } = figure;
-    let target = match target {
-        None => String::new(),
-        Some(Target::AtLeast(least)) => format!("≥ {} {unit}", short(*least)),
-        Some(Target::AtMost(most)) => format!("≤ {} {unit}", short(*most)),
-    };
     let met = match met {
         None => "",
         Some(true) => "met",
@@ -163,15 +167,19 @@ fn row(figure: &Figure) -> String {
         short(runs.median),
         short(runs.min),
         short(runs.max),
-        target.trim_end()
+        figure.target_in_words().unwrap_or_default()
     )
+}
+
+fn with_unit(value: f64, unit: &str) -> String {
+    format!("{} {unit}", short(value)).trim_end().to_owned()
 }
 
 /// Three significant digits, with thousands separators.
 fn short(value: f64) -> String {
     match value.abs() {
         v if v >= 1_000.0 => thousands(value),
-        v if v >= 100.0 => format!("{value:.0}"),
+        v if v >= 100.0 || v.fract() == 0.0 => format!("{value:.0}"),
         v if v >= 10.0 => format!("{value:.1}"),
         _ => format!("{value:.2}"),
     }
