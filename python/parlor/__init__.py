@@ -25,7 +25,7 @@ __all__ = ["ExperimentError", "Results", "estimate", "interview", "load", "run"]
 # What each kind of column is read as; whole numbers with gaps become floats, as pandas has it.
 _TYPES = {"text": "object", "real": "float64"}
 # A text that has an apostrophe before it so that spreadsheets don't take it for a formula.
-_GUARDED = r"^'(?=['\s]*(?:=|[-+@].*[^\w.]))"
+_GUARDED = r"^'(?=['\s]*(?:=|[-+].*[^0-9.]|@.*[^\w.]))"
 
 
 class ExperimentError(RuntimeError):

@@ -5,7 +5,7 @@ use crate::file::{ExperimentFile, feed_defaults};
 use crate::named_files::NamedFiles;
 use crate::parse::parse;
 use crate::plan::{Condition, Study};
-use crate::sweep;
+use crate::{idle_settings, sweep};
 use parlor_model::Slug;
 use parlor_model::world::check::{FileProblems, LocatedFile, schema_of};
 use serde_json::Value;
@@ -47,6 +47,9 @@ pub fn load(
     }
     let files = NamedFiles::new(file, read);
     let study = study(&mut form, &schema, &files);
+    if let Some(study) = &study {
+        idle_settings::refuse(&mut form, study);
+    }
     let (elsewhere, notes) = files.into_findings();
     match study {
         Some(study) if form.is_good() && elsewhere.is_empty() => Ok(Study { notes, ..study }),

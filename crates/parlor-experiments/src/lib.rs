@@ -19,6 +19,7 @@ mod comparison;
 mod crowd;
 mod file;
 mod graph;
+mod idle_settings;
 mod named_files;
 mod outcome;
 mod parse;

@@ -1,8 +1,8 @@
 //! Reads each file that an experiment refers to once, and collects problems and notes about them.
 
-use parlor_import::network::EdgeList;
+use parlor_import::network::{EdgeList, NetworkOptions};
+use parlor_import::packed::FileText;
 use parlor_import::profiles::{LineFinding, Profiles};
-use parlor_model::encoding;
 use parlor_model::world::check::FileProblem;
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -20,7 +20,7 @@ pub(super) struct NamedFiles<'a> {
     own: &'a str,
     read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// Keyed by the names of the graph file and the profiles file.
-    edges: ByName<(String, Option<String>), Arc<EdgeList>>,
+    edges: ByName<(String, Option<String>, NetworkOptions), Arc<EdgeList>>,
     profiles: ByName<String, Option<Arc<Profiles>>>,
     problems: RefCell<Vec<FileProblem>>,
     notes: RefCell<Vec<String>>,
@@ -43,16 +43,21 @@ impl<'a> NamedFiles<'a> {
         &self,
         file: &str,
         profiles: Option<(&str, &Profiles)>,
+        options: &NetworkOptions,
     ) -> Result<Arc<EdgeList>, String> {
         let mut edges = self.edges.borrow_mut();
-        let key = (file.to_owned(), profiles.map(|(name, _)| name.to_owned()));
+        let key = (
+            file.to_owned(),
+            profiles.map(|(name, _)| name.to_owned()),
+            options.clone(),
+        );
         let list = edges.entry(key).or_insert_with(|| {
             let bytes = (self.read)(file)?;
-            let list = EdgeList::parse(&bytes)?;
+            let text = FileText::of(&bytes)?;
+            let list = EdgeList::parse(&text, options)?;
             let Some((name, profiles)) = profiles else {
                 return Ok(Arc::new(list));
             };
-            let text = encoding::decode(&bytes).map_err(|error| error.to_string())?;
             let (list, strangers) = profiles.network(list, &text.text, name);
             self.blame(file, strangers);
             Ok(Arc::new(list))

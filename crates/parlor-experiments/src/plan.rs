@@ -3,7 +3,7 @@
 use crate::file::{Behaviour, GraphKind};
 use crate::questions::{Participants, Survey, Thinking};
 use parlor_engine::settings::feed::Feed;
-use parlor_import::network::EdgeList;
+use parlor_import::network::{EdgeList, NetworkOptions};
 use parlor_import::profiles::{AccountProfile, Profiles};
 use parlor_model::Slug;
 use serde::Serialize;
@@ -148,6 +148,9 @@ pub struct GraphPlan {
     pub mutual: f64,
     /// The probability that a tie is rewired to a distant account (small world).
     pub rewire: f64,
+    pub file: Option<String>,
+    #[serde(flatten)]
+    pub reading: NetworkOptions,
     /// The graph itself, if it comes from a file.
     #[serde(skip)]
     pub edges: Option<Arc<EdgeList>>,

@@ -6,7 +6,9 @@
 
 pub mod card;
 pub mod chat;
+pub mod markup;
 pub mod network;
+pub mod packed;
 pub mod profiles;
 
 /// Tells the user in which other encoding a file was read.

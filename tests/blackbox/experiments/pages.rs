@@ -178,7 +178,7 @@ paired = scale["2h"] - scale["never"]
 assert row.n == 10 and abs(row["mean"] - paired.mean()) < 1e-9 and abs(row.sd - paired.std()) < 1e-9
 assert abs(row.high - (paired.mean() + 2.2621571628 * paired.sem())) < 1e-6
 
-names = ["007", "NA", "=1+1", "'=2", "@ann", "<b>"]
+names = ["007", "NA", "=1+1", "'=2", "@ann", "+A1", "<b>"]
 open("people.csv", "w").write("name\n" + "\n".join(names))
 open("odd.toml", "w").write('experiment.name = "odd"\npopulation.file = "people.csv"\nfollows.degree = 2')
 for _ in range(2):
@@ -206,7 +206,7 @@ async fn python_gets_tables_whose_texts_are_as_they_were_written() {
     let script = code(&page("experiments.md"), "python", "import parlor") + CHECKS;
     let printed = with_package(dir.path(), &script).await;
     assert!(
-        printed.contains("people.csv:8:1: 'NA' is there twice"),
+        printed.contains("people.csv:9:1: 'NA' is there twice"),
         "{printed}"
     );
 }

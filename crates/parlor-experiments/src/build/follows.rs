@@ -3,7 +3,7 @@
 use super::Builder;
 use crate::file::GraphKind;
 use crate::plan::GraphPlan;
-use parlor_import::network::FOLLOWS_MAX;
+use parlor_import::network::{FOLLOWS_MAX, NetworkOptions};
 
 impl Builder<'_> {
     pub(super) fn follows(&mut self) -> GraphPlan {
@@ -21,11 +21,18 @@ impl Builder<'_> {
             mutual: table.mutual,
             rewire: table.rewire,
             edges: None,
+            file: table.file.clone().filter(|_| kind == GraphKind::Edges),
+            reading: NetworkOptions {
+                directed: table.directed,
+                columns: table.columns.clone(),
+                headings: table.headings,
+            },
             shuffled: profiles.is_some(),
         };
         let profiles = self.file.population.file.as_deref().zip(profiles);
         match (kind, &table.file) {
-            (GraphKind::Edges, Some(file)) => match self.files.edges(file, profiles) {
+            (GraphKind::Edges, Some(file)) => match self.files.edges(file, profiles, &plan.reading)
+            {
                 Ok(edges) => plan.edges = Some(edges),
                 Err(reason) => self.unusable("/follows/file", file, &reason),
             },

@@ -295,8 +295,13 @@ impl<'a> Builder<'a> {
             }
         }
         if experiment.accounts as usize * experiment.topics.len() > INTERESTS_MAX {
-            let message = "there are too many topics for this number of accounts";
-            self.report("/groups", message, "use fewer topics");
+            let (accounts, topics) = (experiment.accounts as usize, experiment.topics.len());
+            let message = format!("{topics} topics are too many for {accounts} accounts");
+            let help = format!(
+                "use at most {}: accounts times topics may be {INTERESTS_MAX}",
+                INTERESTS_MAX / accounts
+            );
+            self.report("/groups", message, help);
         }
     }
 

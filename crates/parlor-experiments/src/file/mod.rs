@@ -10,7 +10,7 @@ pub(super) use questions::{
 };
 
 use parlor_engine::settings::feed::Feed;
-use parlor_import::network::ACCOUNTS_MAX;
+use parlor_import::network::{ACCOUNTS_MAX, ColumnChoice};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -107,7 +107,7 @@ impl Default for AboutTable {
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct PopulationTable {
-    /// How many accounts. With profiles or follows from a file, the file decides and this is ignored.
+    /// How many accounts. With profiles or follows from a file, the file decides.
     #[schemars(range(min = 2, max = ACCOUNTS_MAX))]
     pub(super) accounts: u32,
     /// How far an account's interest in a topic is from that of its group, at most, up or down.
@@ -206,9 +206,20 @@ pub(super) struct FollowsTable {
     #[schemars(range(min = 0.0, max = 1.0))]
     pub(super) rewire: f64,
     /// With "edges": a file beside this one, a table with who follows and who is followed in each line, or a graph
-    /// as GraphML, GML or Pajek's .net.
+    /// as a matrix, GraphML, GEXF, GML, Matrix Market or Pajek's .net. It may be an .xlsx, or compressed as .gz.
     #[schemars(with = "String", length(min = 1, max = 1_000))]
     pub(super) file: Option<String>,
+    /// With a file: false makes each tie a follow both ways. Default: what the file says, else true.
+    #[schemars(with = "bool")]
+    pub(super) directed: Option<bool>,
+    /// With a table: the column of who follows and that of who is followed, by heading or by number from 1:
+    /// ["fan", "star"], [2, 3]. Default: a guess, which is printed.
+    #[schemars(with = "Vec<Value>", length(min = 2, max = 2))]
+    #[schemars(extend("items" = json!({ "type": ["string", "integer"], "minimum": 1 })))]
+    pub(super) columns: Option<[ColumnChoice; 2]>,
+    /// With a table: whether its first row holds headings. Default: a guess, which is printed.
+    #[schemars(with = "bool")]
+    pub(super) headings: Option<bool>,
 }
 
 impl Default for FollowsTable {
@@ -218,6 +229,9 @@ impl Default for FollowsTable {
             degree: 10,
             mutual: 1.0,
             rewire: 0.1,
+            directed: None,
+            columns: None,
+            headings: None,
             file: None,
         }
     }

@@ -11,6 +11,8 @@ fn draw(kind: GraphKind, accounts: u32, degree: u32, change: impl FnOnce(&mut Gr
         mutual: 1.0,
         rewire: 0.1,
         edges: None,
+        file: None,
+        reading: Default::default(),
         shuffled: false,
     };
     change(&mut plan);

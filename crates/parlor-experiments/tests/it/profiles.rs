@@ -174,3 +174,51 @@ fn a_file_that_is_no_list_of_profiles_says_why() {
         assert!(told.contains(wrong), "{told}");
     }
 }
+
+#[test]
+fn people_go_by_their_numbers_whatever_their_row_or_name() {
+    for (people, ties) in [
+        (
+            ",username,following_agentid_list\n0,ann,[2]\n2,cy,\"[1, 3]\"\n3,dee,[0]\n",
+            "ann → cy, cy → dee, dee → ann",
+        ),
+        (
+            ",Unnamed: 0,username,following_agentid_list\n0,0,ann,[2]\n1,2,cy,[0]\n2,3,dee,[]\n",
+            "ann → cy, cy → ann",
+        ),
+        (
+            ",username,following_agentid_list\n0,news,[1]\n1,ann,[2]\n2,news,[]\n",
+            "news → ann, ann → news (2)",
+        ),
+    ] {
+        let study = loaded(people.as_bytes(), "", "").unwrap();
+        let edges = study.conditions[0].experiment.follows.edges.as_ref();
+        assert_eq!(edges.unwrap().first_ties(), ties);
+    }
+    let told = loaded(b"id,name\n1,Alex\n2,Alex\n3,Bo\n", "Alex,Bo\n", BESIDE).unwrap_err();
+    assert!(told.contains("several have this name"), "{told}");
+    loaded(b"Id,Label\n7,Ann\n8,Bo\n", "Ann,Bo\n", BESIDE).unwrap();
+}
+
+#[test]
+fn counts_of_follows_and_groups_that_look_alike_get_a_note() {
+    let people = b"name,following,group\nann,1,north\nbo,\"1,200\",north.\n";
+    let notes = loaded(people, "ann,bo\n", BESIDE).unwrap().notes.concat();
+    assert!(
+        notes.contains("hold counts") && notes.contains("are two groups"),
+        "{notes}"
+    );
+}
+
+#[test]
+fn a_setting_is_refused_unless_some_condition_uses_it() {
+    let with = |more: &str| loaded(PEOPLE.as_bytes(), FOLLOWS, &format!("{BESIDE}{more}"));
+    for idle in ["mutual = 1.0", "[sweep]\n\"follows.mutual\" = [0.0, 1.0]"] {
+        assert!(
+            with(idle)
+                .unwrap_err()
+                .contains("'follows.mutual' has no effect")
+        );
+    }
+    with("degree = 1\n[sweep]\n\"follows.kind\" = [\"edges\", \"random\"]").unwrap();
+}

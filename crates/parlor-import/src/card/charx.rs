@@ -12,7 +12,7 @@ use std::io::{Cursor, Read};
 use zip::ZipArchive;
 
 /// The card's name in the archive.
-const CARD_FILE: &str = "card.json";
+pub(super) const CARD_FILE: &str = "card.json";
 /// Maximum compression ratio of a file.
 const RATIO_MAX: u64 = 1_000;
 /// Signature at the start of a file in the archive.
@@ -36,9 +36,13 @@ pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError>
         .find(|start| ZipArchive::new(Cursor::new(&bytes[*start..])).is_ok())
     else {
         let kind = media.as_str().trim_start_matches("image/").to_uppercase();
+        let what = if has_card_in_exif(bytes) {
+            "with a card in its EXIF data, which is not read"
+        } else {
+            "without a card in it"
+        };
         return Err(CardError::NoCharacter(format!(
-            "a {kind} picture without a card in it: take the PNG, JSON or CHARX that the card's program \
-             exports"
+            "a {kind} picture {what}: take the PNG, JSON or CHARX that the card's program exports"
         )));
     };
     let mut card = read(&bytes[start..])?;
@@ -46,6 +50,15 @@ pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError>
         card.take_picture(&bytes[..start]);
     }
     Ok(card)
+}
+
+/// Whether there is EXIF data, and a card's JSON: as it is, as decimal bytes, or in base64.
+fn has_card_in_exif(bytes: &[u8]) -> bool {
+    let has = |part: &str| memchr::memmem::find(bytes, part.as_bytes()).is_some();
+    (has("EXIF") || has("Exif"))
+        && ["name\":", "123,34,", "eyJuYW1l", "eyJzcGVj"]
+            .into_iter()
+            .any(has)
 }
 
 pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
@@ -56,6 +69,15 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
         return Err(CardError::Charx(
             "it has two files of the same name".to_owned(),
         ));
+    }
+    let has = |start: &str| {
+        archive
+            .file_names_raw()
+            .any(|name| name.starts_with(start.as_bytes()))
+    };
+    if !has(CARD_FILE) && has("manifest.json") && has("characters/") {
+        let what = "an archive of Backyard AI (.byaf), which is not read: export the character as PNG or JSON";
+        return Err(CardError::NoCharacter(what.to_owned()));
     }
     let json = unpack(&mut archive, CARD_FILE, JSON_BYTES_MAX)?;
     let mut card = super::from_json(&json)?;

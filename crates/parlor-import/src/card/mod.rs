@@ -4,16 +4,21 @@
 //! A card comes from a stranger. Everything here works on bytes in memory, within [`limits`].
 
 mod charx;
+mod file;
 mod foreign;
 mod lorebook;
 mod png;
 mod text;
 mod yaml;
 
+pub use file::{CardFile, without_inline_picture};
 pub use lorebook::read_lorebook;
 
 use parlor_model::card::{Card, CardError, Media, Members, limits};
 use parlor_model::world::check::CardReaders;
+
+/// Largest CHARX. Only its card and one picture are unpacked, so it may be larger than other files.
+pub const ARCHIVE_BYTES_MAX: usize = 512 << 20;
 
 /// For the files that a world file names.
 pub const READERS: CardReaders = CardReaders {
@@ -23,7 +28,7 @@ pub const READERS: CardReaders = CardReaders {
 
 /// Reads a card from a file's bytes: JSON, PNG or CHARX, detected from the content.
 pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
-    limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
+    check_size(bytes)?;
     match Media::of(bytes) {
         Some(Media::Png) => png::read(bytes),
         _ if charx::is_zip(bytes) => charx::read(bytes),
@@ -38,7 +43,7 @@ pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
 /// # Errors
 /// [`CardError`] when the file holds no card; an error in the list is about that one card.
 pub fn read_cards(bytes: &[u8]) -> Result<Vec<Result<Card, CardError>>, CardError> {
-    limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
+    check_size(bytes)?;
     if !text::is_json(bytes) {
         return read_card(bytes).map(|card| vec![Ok(card)]);
     }
@@ -47,6 +52,16 @@ pub fn read_cards(bytes: &[u8]) -> Result<Vec<Result<Card, CardError>>, CardErro
         1 => card_of(objects.remove(0)).map(|card| vec![Ok(card)]),
         _ => Ok(objects.into_iter().map(card_of).collect()),
     }
+}
+
+fn check_size(bytes: &[u8]) -> Result<(), CardError> {
+    let may_be_archive = charx::is_zip(bytes) || Media::of(bytes) == Some(Media::Jpeg);
+    let max = if may_be_archive {
+        ARCHIVE_BYTES_MAX
+    } else {
+        limits::FILE_BYTES_MAX
+    };
+    limits::check("the file", bytes.len(), max)
 }
 
 /// Reads a card from any program's JSON.

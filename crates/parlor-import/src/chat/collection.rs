@@ -12,7 +12,7 @@ const MESSAGES_MAX: usize = 5_000_000;
 /// Maximum total size of their texts, in bytes.
 const TEXT_BYTES_MAX: usize = 1 << 30;
 /// Maximum number of distinct people.
-const PEOPLE_MAX: usize = 100_000;
+pub(super) const PEOPLE_MAX: usize = 100_000;
 /// Texts are stored in pages, so that adding more never moves them.
 const PAGE_BYTES: usize = 1 << 20;
 /// A message after this much silence doesn't count as a reply.

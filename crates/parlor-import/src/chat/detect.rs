@@ -31,7 +31,13 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     }
     let found = match head.as_bytes().first() {
         Some(b'<') => markup(head),
-        Some(b'{' | b'[') => json(head).map(Ok),
+        Some(b'{' | b'[') => match json(head) {
+            // Telegram is known only by keys that others have too.
+            found @ (None | Some(ChatFormat::Telegram)) => {
+                unread_json(head).map(Err).or(found.map(Ok))
+            }
+            found => found.map(Ok),
+        },
         _ => None,
     };
     if let Some(found) = found {
@@ -72,6 +78,32 @@ fn markup(head: &str) -> Option<Result<ChatFormat, &'static str>> {
         ))
     } else {
         has("<?xml").then_some(Ok(ChatFormat::Sms))
+    }
+}
+
+/// Names an export that is known, but not read.
+fn unread_json(head: &str) -> Option<&'static str> {
+    let has = |key: &str| head.contains(&format!("\"{key}\":"));
+    if has("from_id") {
+        None
+    } else if has("mapping") && has("create_time") {
+        Some(
+            "this is an export of ChatGPT, which is not read: write the talk as lines of 'name: text'",
+        )
+    } else if has("chat_messages") {
+        Some(
+            "this is an export of Claude, which is not read: write the talk as lines of 'name: text'",
+        )
+    } else if has("histories") || has("turns") && has("candidates") {
+        Some(
+            "this is an export of Character.AI, which is not read: write the talk as lines of 'name: text'",
+        )
+    } else if has("role") && has("content") {
+        Some(
+            "these are messages in OpenAI's format, which is not read: write them as lines of 'name: text'",
+        )
+    } else {
+        None
     }
 }
 

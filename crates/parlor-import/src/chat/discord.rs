@@ -1,10 +1,10 @@
 //! The JSON of DiscordChatExporter.
 
-use super::ExportMessage;
 use super::json::MessageLocation;
 use super::objects::{JsonFormat, ObjectContent, RichText, moment, name_or};
+use super::{ChatPeople, ExportMessage};
 
-pub(super) struct Discord;
+pub(super) struct Discord(pub(super) ChatPeople);
 
 #[derive(Default, serde::Deserialize)]
 #[serde(default)]
@@ -14,11 +14,15 @@ struct DiscordMessage {
     timestamp: RichText,
     content: RichText,
     author: Author,
+    mentions: Vec<Author>,
 }
 
 #[derive(Default, serde::Deserialize)]
 #[serde(default)]
 struct Author {
+    id: RichText,
+    #[serde(rename = "isBot")]
+    is_bot: bool,
     name: RichText,
     nickname: RichText,
 }
@@ -28,12 +32,21 @@ impl JsonFormat for Discord {
 
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
         let raw: DiscordMessage = serde_json::from_slice(json)?;
+        for one in raw.mentions.iter().chain([&raw.author]) {
+            self.0.note_names([&*one.nickname.0, &*one.name.0]);
+        }
         if !matches!(raw.kind.0.as_str(), "" | "Default" | "Reply" | "0" | "19") {
             return Ok(ObjectContent::Notice);
         }
+        let name = name_or(&raw.author.nickname.0, &raw.author.name.0);
+        let mut id = raw.author.id.0;
+        // The characters of one webhook share its id.
+        if raw.author.is_bot {
+            id += &name;
+        }
         Ok(ObjectContent::Words(ExportMessage {
             thread: array,
-            from: name_or(&raw.author.nickname.0, &raw.author.name.0),
+            from: self.0.name_of(&id, name),
             text: raw.content.0,
             at: moment(&raw.timestamp.0),
         }))

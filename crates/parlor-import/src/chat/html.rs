@@ -1,8 +1,8 @@
 //! Chats as HTML pages, the default export format of Telegram Desktop and DiscordChatExporter.
 
 use super::input::{BoundedReader, markup_reader};
-use super::sms::{entity, unescaped};
-use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use super::{ChatPeople, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use crate::markup::{entity, unescaped};
 use chrono::NaiveDateTime;
 use parlor_model::encoding::Utf8Reader;
 use quick_xml::Reader;
@@ -69,6 +69,8 @@ struct OpenElement {
 
 #[derive(Default)]
 struct PartialMessage {
+    /// The author's id and user name, which only Discord's pages have.
+    author: String,
     name: String,
     text: String,
     at: Option<NaiveDateTime>,
@@ -80,6 +82,7 @@ pub(super) struct HtmlReader<R: Read> {
     reader: Reader<BoundedReader<R>>,
     buffer: Vec<u8>,
     layout: Layout,
+    people: ChatPeople,
     open: Vec<OpenElement>,
     draft: Option<PartialMessage>,
     /// The previous message's author: consecutive messages by one person show the name only once.
@@ -88,13 +91,14 @@ pub(super) struct HtmlReader<R: Read> {
 }
 
 impl<R: Read> HtmlReader<R> {
-    pub(super) fn new(input: Utf8Reader<R>, layout: Layout) -> Self {
+    pub(super) fn new(input: Utf8Reader<R>, layout: Layout, people: ChatPeople) -> Self {
         let mut reader = markup_reader(input, ELEMENT_BYTES_MAX);
         reader.config_mut().allow_dangling_amp = true;
         Self {
             reader,
             buffer: Vec::new(),
             layout,
+            people,
             open: Vec::new(),
             draft: None,
             last_name: String::new(),
@@ -188,7 +192,12 @@ impl<R: Read> HtmlReader<R> {
                 }
                 has(self.layout.aside).then_some(MessagePart::Aside)
             }
-            None if has(self.layout.name) && !draft.is_forwarded => Some(MessagePart::Name),
+            None if has(self.layout.name) && !draft.is_forwarded => {
+                let user_name = attribute("title");
+                self.people.note_names([user_name.as_str()]);
+                draft.author = attribute("data-user-id") + &user_name;
+                Some(MessagePart::Name)
+            }
             None if has(self.layout.text) => Some(MessagePart::Text),
             None => None,
         };
@@ -243,7 +252,7 @@ impl<R: Read> HtmlReader<R> {
         let name = draft.name.split(" via @").next().unwrap_or_default();
         let name = clean_name(name);
         if !name.is_empty() {
-            self.last_name = name;
+            self.last_name = self.people.name_of(&draft.author, name);
         }
         let text = in_one_line(&draft.text, skips);
         if text.is_empty() {

@@ -36,6 +36,7 @@ mod json;
 mod messenger;
 mod objects;
 mod own;
+mod people;
 mod phrases;
 mod plain;
 mod pseudonyms;
@@ -50,6 +51,7 @@ mod whatsapp;
 pub use collection::{Collection, Full};
 pub use detect::detect;
 pub use input::paragraphs;
+pub use people::ChatPeople;
 pub use plain::written_name;
 pub use pseudonyms::Pseudonyms;
 pub use redact::redact;
@@ -212,6 +214,7 @@ pub struct ReadOptions {
     pub me: String,
     /// Maps ids to names, for formats that have no names ([`slack_users`]).
     pub names: HashMap<String, String>,
+    pub people: ChatPeople,
 }
 
 impl Default for ReadOptions {
@@ -220,6 +223,7 @@ impl Default for ReadOptions {
             format: None,
             me: "Me".to_owned(),
             names: HashMap::new(),
+            people: ChatPeople::default(),
         }
     }
 }
@@ -282,17 +286,22 @@ fn source<'a, R: Read + 'a>(
     {
         io::BufRead::consume(&mut input, end + 2);
     }
+    let people = options.people.clone();
     match format {
         ChatFormat::Sms => Box::new(sms::Sms::new(input, &options.me)),
         ChatFormat::WhatsApp => Box::new(whatsapp::WhatsApp::new(input)),
-        ChatFormat::Telegram if is_page => Box::new(html::HtmlReader::new(input, html::TELEGRAM)),
-        ChatFormat::Telegram => json_reader(input, telegram::Telegram),
+        ChatFormat::Telegram if is_page => {
+            Box::new(html::HtmlReader::new(input, html::TELEGRAM, people))
+        }
+        ChatFormat::Telegram => json_reader(input, telegram::Telegram(people)),
         ChatFormat::Messenger => json_reader(input, messenger::Messenger),
-        ChatFormat::Discord if is_page => Box::new(html::HtmlReader::new(input, html::DISCORD)),
-        ChatFormat::Discord => json_reader(input, discord::Discord),
-        ChatFormat::Signal => json_reader(input, signal::Signal::new(&options.me)),
-        ChatFormat::Slack => json_reader(input, slack::Slack::new(options.names.clone())),
-        ChatFormat::SillyTavern => json_reader(input, silly_tavern::SillyTavern::default()),
+        ChatFormat::Discord if is_page => {
+            Box::new(html::HtmlReader::new(input, html::DISCORD, people))
+        }
+        ChatFormat::Discord => json_reader(input, discord::Discord(people)),
+        ChatFormat::Signal => json_reader(input, signal::Signal::new(&options.me, people)),
+        ChatFormat::Slack => json_reader(input, slack::Slack::new(options.names.clone(), people)),
+        ChatFormat::SillyTavern => json_reader(input, silly_tavern::SillyTavern::new(head)),
         ChatFormat::Parlor if start.starts_with('{') => {
             json_reader(input, own::ParlorJson::default())
         }

@@ -53,7 +53,9 @@ impl Pseudonyms {
             };
             // A single letter in message text is not treated as a name.
             let is_distinctive = part.chars().nth(1).is_some() || part.contains(is_wide);
-            if is_distinctive && !WORDS.contains(&lower.as_str()) {
+            // Nor is the number that tells namesakes apart.
+            let is_count = part.parse::<u8>().is_ok();
+            if is_distinctive && !is_count && !WORDS.contains(&lower.as_str()) {
                 let mut forms = vec![part.to_owned(), lower.clone(), part.to_uppercase()];
                 forms.sort_unstable();
                 forms.dedup();

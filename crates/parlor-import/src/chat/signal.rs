@@ -4,12 +4,13 @@ use super::json::MessageLocation;
 use super::objects::{
     JsonFormat, ObjectContent, RichText, Threads, from_milliseconds, moment, name_or,
 };
-use super::{ExportMessage, clean_name};
+use super::{ChatPeople, ExportMessage, clean_name};
 use std::collections::HashMap;
 
 pub(super) struct Signal {
     me: String,
     people: HashMap<String, String>,
+    known: ChatPeople,
     threads: Threads,
 }
 
@@ -53,7 +54,7 @@ struct Nickname {
 }
 
 impl SignalContact {
-    fn name(self) -> Option<String> {
+    fn name(self, known: &ChatPeople) -> Option<String> {
         let names = [
             [self.nickname.given, self.nickname.family],
             [self.system_given_name, self.system_family_name],
@@ -63,6 +64,7 @@ impl SignalContact {
         ];
         let whole =
             names.map(|[given, family]| format!("{} {}", given.0, family.0).trim().to_owned());
+        known.note_names(whole.iter().map(String::as_str));
         whole.into_iter().find(|name| !name.is_empty())
     }
 }
@@ -90,8 +92,9 @@ struct Body {
 
 impl Signal {
     /// `me` is the name of the person who made the export, which the file does not contain.
-    pub(super) fn new(me: &str) -> Self {
+    pub(super) fn new(me: &str, known: ChatPeople) -> Self {
         Self {
+            known,
             me: me.to_owned(),
             people: HashMap::new(),
             threads: Threads::default(),
@@ -108,7 +111,7 @@ impl JsonFormat for Signal {
             let name = if recipient.me.is_some() {
                 Some(self.me.clone())
             } else {
-                recipient.contact.name()
+                recipient.contact.name(&self.known)
             };
             self.people.extend(name.map(|name| (recipient.id.0, name)));
             return Ok(ObjectContent::Nothing);
@@ -129,9 +132,11 @@ impl JsonFormat for Signal {
             return Ok(ObjectContent::Notice);
         };
         let author = item.author_id.0;
+        let name = name_or(self.people.get(&author).unwrap_or(&author), &author);
         Ok(ObjectContent::Words(ExportMessage {
             thread: self.threads.number(item.chat_id.0),
-            from: name_or(self.people.get(&author).unwrap_or(&author), &author),
+            // Ids are counted anew in each file.
+            from: self.known.name_of(&format!("{author} {name}"), name),
             text: message.text.body.0,
             at: from_milliseconds(&item.date_sent.0),
         }))

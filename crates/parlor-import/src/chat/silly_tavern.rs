@@ -1,11 +1,13 @@
 //! A SillyTavern chat (`.jsonl`): a header line naming the two speakers, then one message per line.
 
 use super::json::MessageLocation;
-use super::objects::{JsonFormat, ObjectContent, RichText, from_milliseconds, moment};
+use super::objects::{JsonFormat, ObjectContent, RichText, from_milliseconds, moment, name_or};
 use super::{ExportMessage, clean_name};
 use chrono::NaiveDateTime;
 
-#[derive(Default)]
+/// What newer versions write in the header, in place of both names.
+const UNUSED: &str = "unused";
+
 pub(super) struct SillyTavern {
     user: String,
     character: String,
@@ -18,8 +20,27 @@ struct SillyTavernMessage {
     character_name: Option<RichText>,
     name: RichText,
     is_system: bool,
+    is_user: bool,
     send_date: RichText,
     mes: Option<RichText>,
+}
+
+impl SillyTavern {
+    /// Looks ahead in `head` for the names, since a greeting names the user before they have written.
+    pub(super) fn new(head: &str) -> Self {
+        let first = |is_user: bool, otherwise: &str| {
+            let mut messages = head
+                .lines()
+                .filter_map(|line| serde_json::from_str::<SillyTavernMessage>(line).ok());
+            let found =
+                messages.find(|one| one.mes.is_some() && !one.is_system && one.is_user == is_user);
+            name_or(&found.unwrap_or_default().name.0, otherwise)
+        };
+        Self {
+            user: first(true, "User"),
+            character: first(false, "Character"),
+        }
+    }
 }
 
 impl JsonFormat for SillyTavern {
@@ -28,13 +49,25 @@ impl JsonFormat for SillyTavern {
     fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
         let raw: SillyTavernMessage = serde_json::from_slice(json)?;
         let Some(RichText(words)) = raw.mes else {
-            self.user = clean_name(&raw.user_name.unwrap_or_default().0);
-            self.character = clean_name(&raw.character_name.unwrap_or_default().0);
+            for (known, named) in [
+                (&mut self.user, raw.user_name),
+                (&mut self.character, raw.character_name),
+            ] {
+                if let Some(named) = named.filter(|named| named.0 != UNUSED) {
+                    *known = name_or(&named.0, known);
+                }
+            }
             return Ok(ObjectContent::Nothing);
         };
         if raw.is_system {
             return Ok(ObjectContent::Notice);
         }
+        let speaker = if raw.is_user {
+            &mut self.user
+        } else {
+            &mut self.character
+        };
+        *speaker = name_or(&raw.name.0, speaker);
         Ok(ObjectContent::Words(ExportMessage {
             thread: 0,
             from: clean_name(&raw.name.0),

@@ -1,14 +1,16 @@
 //! One day of a channel in a Slack export. People appear by id; their names are attached to some messages and listed
 //! in the export's `users.json`.
 
-use super::ExportMessage;
 use super::json::MessageLocation;
-use super::objects::{JsonFormat, ObjectContent, RichText, name_or};
+use super::objects::{JsonFormat, ObjectContent, RichText, Threads, name_or};
+use super::{ChatPeople, ExportMessage};
 use chrono::{DateTime, NaiveDateTime};
 use std::collections::HashMap;
 
 pub(super) struct Slack {
     names: HashMap<String, String>,
+    people: ChatPeople,
+    threads: Threads,
 }
 
 #[derive(Default, serde::Deserialize)]
@@ -22,6 +24,8 @@ struct SlackMessage {
     user_profile: SlackProfile,
     text: RichText,
     ts: RichText,
+    /// The `ts` of its thread's first message; empty outside of threads.
+    thread_ts: RichText,
 }
 
 #[derive(Default, serde::Deserialize)]
@@ -33,8 +37,9 @@ struct SlackProfile {
 }
 
 impl SlackProfile {
-    fn best(self) -> Option<String> {
+    fn best(self, people: &ChatPeople) -> Option<String> {
         let names = [self.display_name, self.real_name, self.name];
+        people.note_names(names.iter().map(|name| name.0.as_str()));
         names
             .into_iter()
             .map(|name| name.0)
@@ -44,8 +49,12 @@ impl SlackProfile {
 
 impl Slack {
     /// Starts with the user names that are already known.
-    pub(super) fn new(names: HashMap<String, String>) -> Self {
-        Self { names }
+    pub(super) fn new(names: HashMap<String, String>, people: ChatPeople) -> Self {
+        Self {
+            names,
+            people,
+            threads: Threads::default(),
+        }
     }
 
     fn name(&self, id: &str) -> String {
@@ -95,12 +104,15 @@ impl JsonFormat for Slack {
         if raw.kind.0 != "message" || !is_words {
             return Ok(ObjectContent::Notice);
         }
-        if let Some(name) = raw.user_profile.best() {
+        if let Some(name) = raw.user_profile.best(&self.people) {
             self.names.entry(raw.user.0.clone()).or_insert(name);
         }
         Ok(ObjectContent::Words(ExportMessage {
-            thread: 0,
-            from: name_or(&self.name(&raw.user.0), &raw.username.0),
+            thread: self.threads.number(raw.thread_ts.0),
+            from: self.people.name_of(
+                &raw.user.0,
+                name_or(&self.name(&raw.user.0), &raw.username.0),
+            ),
             text: self.plain(&raw.text.0),
             at: seconds(&raw.ts.0),
         }))
@@ -115,8 +127,11 @@ fn seconds(text: &str) -> Option<NaiveDateTime> {
     Some(at.naive_utc())
 }
 
-/// The names in the `users.json` of an export, by id.
-pub fn slack_users(json: &[u8]) -> serde_json::Result<HashMap<String, String>> {
+/// The names in the `users.json` of an export, by id. `people` learns their other names.
+pub fn slack_users(
+    json: &[u8],
+    people: &ChatPeople,
+) -> serde_json::Result<HashMap<String, String>> {
     #[derive(serde::Deserialize)]
     struct User {
         id: String,
@@ -130,8 +145,9 @@ pub fn slack_users(json: &[u8]) -> serde_json::Result<HashMap<String, String>> {
     let users: Vec<User> = serde_json::from_slice(json)?;
     let names = users.into_iter().filter_map(|user| {
         let others = [user.real_name.0, user.name.0];
+        people.note_names(others.iter().map(String::as_str));
         let other = others.into_iter().find(|name| !name.is_empty());
-        Some((user.id, user.profile.best().or(other)?))
+        Some((user.id, user.profile.best(people).or(other)?))
     });
     Ok(names.collect())
 }
@@ -143,7 +159,7 @@ mod tests {
     #[test]
     fn marks_become_words() {
         let names = HashMap::from([("U1".to_owned(), "Ann".to_owned())]);
-        let slack = Slack::new(names);
+        let slack = Slack::new(names, ChatPeople::default());
         for (text, right) in [
             ("hi <@U1> and <@U2>!", "hi @Ann and @U2!"),
             (

@@ -4,10 +4,10 @@ use super::date::digit;
 use super::input::{BoundedReader, markup_reader};
 use super::objects::{NOBODY, from_milliseconds};
 use super::{BROKEN_OFF, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use crate::markup::unescaped;
 use parlor_model::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
-use std::borrow::Cow;
 use std::collections::HashMap;
 use std::io::Read;
 
@@ -345,78 +345,5 @@ impl Attributes {
     fn get(&self, name: &str) -> &str {
         let found = self.0.iter().find(|(known, _)| *known == name);
         found.map_or("", |(_, value)| value)
-    }
-}
-
-/// Replaces XML's five predefined entities and numeric character references. A character outside the Basic
-/// Multilingual Plane may appear as a UTF-16 surrogate pair, which is how the app writes emoji. Other entities are
-/// left unchanged.
-pub(super) fn unescaped(text: &str) -> Cow<'_, str> {
-    if !text.contains('&') {
-        return Cow::Borrowed(text);
-    }
-    let mut out = String::with_capacity(text.len());
-    let mut rest = text;
-    let mut half: Option<u16> = None;
-    while let Some(at) = rest.find('&') {
-        if at > 0 {
-            half = None;
-        }
-        out.push_str(&rest[..at]);
-        rest = &rest[at..];
-        let end = rest.bytes().take(12).position(|b| b == b';');
-        let Some((c, width)) = end.and_then(|end| Some((entity(&rest[1..end])?, end + 1))) else {
-            out.push('&');
-            rest = &rest[1..];
-            half = None;
-            continue;
-        };
-        rest = &rest[width..];
-        match (half.take(), u16::try_from(c)) {
-            (Some(high), Ok(low @ 0xdc00..=0xdfff)) => {
-                out.extend(char::decode_utf16([high, low]).filter_map(Result::ok));
-            }
-            (_, Ok(high @ 0xd800..=0xdbff)) => half = Some(high),
-            _ => out.extend(char::from_u32(c)),
-        }
-    }
-    out.push_str(rest);
-    Cow::Owned(out)
-}
-
-/// The code point that an entity stands for.
-pub(super) fn entity(name: &str) -> Option<u32> {
-    Some(match name {
-        "amp" => '&'.into(),
-        "lt" => '<'.into(),
-        "gt" => '>'.into(),
-        "quot" => '"'.into(),
-        "apos" => '\''.into(),
-        _ => {
-            let number = name.strip_prefix('#')?;
-            match number.strip_prefix(['x', 'X']) {
-                Some(hex) => u32::from_str_radix(hex, 16).ok()?,
-                None => number.parse().ok()?,
-            }
-        }
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn entities_become_characters_and_emoji_may_be_halves() {
-        for (text, right) in [
-            ("a &amp; b &lt;3 &quot;x&quot; &apos;", "a & b <3 \"x\" '"),
-            ("&#10;&#x41;&#8364;", "\nA€"),
-            ("&#55357;&#56832;!", "😀!"),
-            ("&#128512;", "😀"),
-            ("&#55357;x&#56832;", "x"),
-            ("&lol9; & &; &#; &#xzz;", "&lol9; & &; &#; &#xzz;"),
-        ] {
-            assert_eq!(unescaped(text), right, "{text}");
-        }
     }
 }

@@ -1,13 +1,13 @@
 //! The `result.json` of Telegram Desktop: one chat, or all chats of an account.
 
-use super::ExportMessage;
 use super::json::MessageLocation;
 use super::objects::{JsonFormat, ObjectContent, RichText, moment, name_or};
+use super::{ChatPeople, ExportMessage};
 
 /// The name used for a sender whose account was deleted.
 const GONE: &str = "Deleted account";
 
-pub(super) struct Telegram;
+pub(super) struct Telegram(pub(super) ChatPeople);
 
 #[derive(Default, serde::Deserialize)]
 #[serde(default)]
@@ -18,6 +18,9 @@ struct TelegramMessage {
     from: RichText,
     from_id: RichText,
     text: RichText,
+    actor: RichText,
+    forwarded_from: RichText,
+    members: Vec<RichText>,
 }
 
 impl JsonFormat for Telegram {
@@ -25,6 +28,8 @@ impl JsonFormat for Telegram {
 
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
         let raw: TelegramMessage = serde_json::from_slice(json)?;
+        let named = raw.members.iter().chain([&raw.actor, &raw.forwarded_from]);
+        self.0.note_names(named.map(|name| name.0.as_str()));
         if raw.kind.0 != "message" {
             return Ok(ObjectContent::Notice);
         }
@@ -34,7 +39,7 @@ impl JsonFormat for Telegram {
         };
         Ok(ObjectContent::Words(ExportMessage {
             thread: array,
-            from: name_or(&raw.from.0, id),
+            from: self.0.name_of(&raw.from_id.0, name_or(&raw.from.0, id)),
             text: raw.text.0,
             at: moment(&raw.date.0),
         }))

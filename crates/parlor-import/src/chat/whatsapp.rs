@@ -255,7 +255,16 @@ impl<R: Read> FormatReader for WhatsApp<R> {
                     None => return Ok(None),
                 },
             };
-            let text = in_one_line(words(&pending.text), skips);
+            // Only on iOS does a leading mark say that the app wrote the text.
+            let is_android = self
+                .style
+                .is_some_and(|style| style.bracket == StampDelimiter::Dash);
+            let text = if is_android {
+                bare(&pending.text)
+            } else {
+                &pending.text
+            };
+            let text = in_one_line(words(text), skips);
             if text.is_empty() || pending.from.is_empty() {
                 skips.media += 1;
                 continue;

@@ -1,12 +1,16 @@
 //! Finds the columns of a table that say who follows whom, by their headings or else by their content.
 
+use super::rows::{TableText, is_hashtag};
+use super::{ColumnChoice, NetworkOptions};
 use csv::StringRecord;
 use std::collections::HashSet;
 
 /// Limits how many rows may precede the headings.
 const TITLE_ROWS_MAX: usize = 10;
+/// How many rows are compared to tell a column of times from one of accounts.
+const COMPARED_ROWS_MAX: usize = 5_000;
 /// Pairs of headings for the follower and the followed account.
-const HEADINGS: [(&str, &str); 24] = [
+const HEADINGS: &[(&str, &str)] = &[
     ("source", "target"),
     ("follower", "followed"),
     ("follower", "followee"),
@@ -27,6 +31,17 @@ const HEADINGS: [(&str, &str); 24] = [
     ("id", "following"),
     ("user", "friend"),
     ("id", "friend"),
+    ("follower", "influencer"),
+    ("follower", "leader"),
+    ("quelle", "ziel"),
+    ("von", "nach"),
+    ("source", "cible"),
+    ("origen", "destino"),
+    ("origem", "destino"),
+    ("origine", "destinazione"),
+    ("bron", "doel"),
+    ("источник", "цель"),
+    ("源", "目标"),
     ("1", "2"),
     ("a", "b"),
     ("x", "y"),
@@ -46,57 +61,171 @@ pub(super) struct ColumnLayout {
     /// The column that says whether a follow is mutual, as Gephi writes it.
     pub(super) kind: Option<usize>,
     pub(super) ends: [String; 2],
+    /// How many cells a row has.
+    pub(super) width: usize,
+    /// A row that begins with `#name` is a tie, not a comment.
+    pub(super) may_have_hashtags: bool,
+    /// What was guessed.
+    pub(super) note: Option<&'static str>,
 }
 
 impl ColumnLayout {
-    pub(super) fn find(top: &[StringRecord]) -> Result<Self, String> {
-        for (number, row) in top.iter().enumerate().take(TITLE_ROWS_MAX) {
-            let below = top.get(number + 1);
-            if let Some(columns) = columns_of(row)
-                && below.is_none_or(|below| !is_like(row, below, columns))
-            {
-                return Ok(Self {
-                    kind: row.iter().position(|heading| word(heading) == "type"),
-                    ..Self::under(number, row, columns)
-                });
-            }
-        }
+    /// `top` are the table's first rows. With `has_size_row` the first is no tie, as in Matrix Market.
+    pub(super) fn find(
+        table: &TableText<'_>,
+        top: &[StringRecord],
+        options: &NetworkOptions,
+        has_size_row: bool,
+    ) -> Result<Self, String> {
         let first = top.iter().position(|row| !is_blank(row)).unwrap_or(0);
-        let body = top.get(first + 1..).unwrap_or_default();
-        if let Some(heading) = top.get(first).filter(|row| is_heading(row, body)) {
-            return Ok(Self::under(first, heading, by_content(heading)?));
+        let mut top = top.to_vec();
+        let may_have_headings = options.headings != Some(false) && !has_size_row;
+        let has_row_names = may_have_headings && lacks_corner(&top[first..]);
+        if has_row_names {
+            top[first] = std::iter::once("").chain(&top[first]).collect();
         }
-        let columns = like_columns(top.get(first..).unwrap_or_default());
+        let is_sure = has_row_names || options.headings == Some(true);
+        if may_have_headings
+            && let Some(mut layout) = Self::with_headings(&top, first, options, is_sure)?
+        {
+            layout.note = has_row_names.then_some("the headings are one cell short, so the first column is read as R's row names: set 'columns' if it is not");
+            return Ok(layout);
+        }
+        let first = first + usize::from(has_size_row);
+        let row = top.get(first).cloned().unwrap_or_default();
+        let columns = match &options.columns {
+            Some(choice) => chosen(choice, &row)?,
+            None if has_size_row || row.len() < 3 => [0, 1],
+            None => {
+                let rows = table.trimmed().filter(|row| !is_blank(row));
+                like_columns(&Vec::from_iter(rows.take(COMPARED_ROWS_MAX)))
+            }
+        };
+        let is_guessed = options.columns.is_none() && !has_size_row && row.len() > 2;
         Ok(Self {
             first,
             has_headings: false,
             columns,
             kind: None,
             ends: columns.map(|column| format!("column {}", column + 1)),
+            width: row.len(),
+            may_have_hashtags: top.iter().any(|row| row.get(columns[1]).is_some_and(is_hashtag)),
+            note: is_guessed.then_some("there are no headings, so the two columns are a guess: set them with columns = [1, 2] or the like"),
         })
     }
 
+    /// `None` if there seem to be no headings. With `is_sure`, the row `first` has them unless a later one does.
+    fn with_headings(
+        top: &[StringRecord],
+        first: usize,
+        options: &NetworkOptions,
+        is_sure: bool,
+    ) -> Result<Option<Self>, String> {
+        let choice = options.columns.as_ref();
+        let by_name = choice.filter(|choice| {
+            choice
+                .iter()
+                .any(|one| matches!(one, ColumnChoice::Heading(_)))
+        });
+        let known = top
+            .iter()
+            .enumerate()
+            .take(TITLE_ROWS_MAX)
+            .find_map(|(number, row)| {
+                let differs = |columns: &[usize; 2]| {
+                    top.get(number + 1)
+                        .is_none_or(|below| !is_like(row, below, *columns))
+                };
+                let columns = match by_name {
+                    Some(choice) => chosen(choice, row).ok(),
+                    None => columns_of(row).filter(differs),
+                };
+                Some((number, columns?))
+            });
+        let number = known.map_or(first, |(number, _)| number);
+        let Some(row) = top
+            .get(number)
+            .filter(|row| known.is_some() || is_sure || is_heading(row, &top[number + 1..]))
+        else {
+            return Ok(None);
+        };
+        let columns = match (choice, known) {
+            (Some(choice), _) => chosen(choice, row)?,
+            (None, Some((_, columns))) => columns,
+            (None, None) => by_content(row, &top[number + 1..])?,
+        };
+        Ok(Some(Self::under(number, row, columns)))
+    }
+
     /// These columns, under the headings in the row with this number.
-    fn under(number: usize, headings: &StringRecord, columns: [usize; 2]) -> Self {
+    pub(super) fn under(number: usize, headings: &StringRecord, columns: [usize; 2]) -> Self {
         Self {
             first: number + 1,
             has_headings: true,
             columns,
-            kind: None,
-            ends: columns.map(|column| headings[column].to_owned()),
+            kind: headings.iter().position(|heading| word(heading) == "type"),
+            ends: columns.map(|column| headings.get(column).unwrap_or_default().to_owned()),
+            width: headings.len(),
+            may_have_hashtags: true,
+            note: None,
         }
     }
 }
 
+/// The columns that the user has named, in a table that begins with `row`.
+fn chosen(choice: &[ColumnChoice; 2], row: &StringRecord) -> Result<[usize; 2], String> {
+    let place = |one: &ColumnChoice| match one {
+        ColumnChoice::Number(number) => number.checked_sub(1).filter(|place| *place < row.len()),
+        ColumnChoice::Heading(name) => row
+            .iter()
+            .position(|cell| cell.to_lowercase() == name.trim().to_lowercase()),
+    };
+    match choice.each_ref().map(place) {
+        [Some(follower), Some(followed)] if follower != followed => Ok([follower, followed]),
+        _ => Err(format!(
+            "its first row is {}: give 'columns' two of these headings, or two numbers from 1 to {}",
+            shown(row),
+            row.len()
+        )),
+    }
+}
+
+fn shown(row: &StringRecord) -> String {
+    parlor_model::text::shorten(&super::composed(&Vec::from_iter(row).join(", ")), 200)
+}
+
+/// Whether the first column numbers the rows and has no heading, as R's `write.table` leaves it.
+fn lacks_corner(rows: &[StringRecord]) -> bool {
+    let Some((headings, body)) = rows.split_first() else {
+        return false;
+    };
+    let is_whole = |cell: &str| cell.parse::<u64>().is_ok();
+    let mut numbers = HashSet::new();
+    let mut body = body.iter().filter(|row| !is_blank(row)).peekable();
+    headings.len() > 1
+        && body.peek().is_some()
+        && !headings.iter().any(is_number)
+        && body.all(|row| {
+            row.len() == headings.len() + 1
+                && is_whole(&row[0])
+                && numbers.insert(&row[0])
+                && !row[headings.len()].is_empty()
+                && (headings.len() > 2 || is_whole(&row[1]) == is_whole(&row[2]))
+        })
+}
+
 /// Picks the columns under unrecognized headings. There must be exactly two candidates.
-fn by_content(headings: &StringRecord) -> Result<[usize; 2], String> {
+fn by_content(headings: &StringRecord, body: &[StringRecord]) -> Result<[usize; 2], String> {
     let is_name = |column: &usize| !is_aside(&word(&headings[*column]));
-    let names: Vec<usize> = (0..headings.len()).filter(is_name).collect();
+    let mut names: Vec<usize> = (0..headings.len()).filter(is_name).collect();
+    if names.len() > 2 {
+        let is_word = |cell: &str| !is_number(cell) && !is_time(cell);
+        names.retain(|column| body.iter().any(|row| row.get(*column).is_some_and(is_word)));
+    }
     names.try_into().map_err(|_| {
-        let shown = Vec::from_iter(headings).join(", ");
         format!(
-            "its columns are called {shown}: name the column of the followers 'source', and that of the \
-             followed 'target'"
+            "its columns are called {}: set 'columns' under [follows], or name the column of the followers \
+             'source', and that of the followed 'target'", shown(headings)
         )
     })
 }
@@ -136,7 +265,7 @@ fn is_like(row: &StringRecord, below: &StringRecord, columns: [usize; 2]) -> boo
 }
 
 /// The follower and followed columns, identified by their headings.
-fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
+pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
     let cores: Vec<String> = row.iter().map(core).collect();
     let column = |heading: &str| cores.iter().position(|core| core == heading);
     let pair = |(one, other): &(&str, &str)| Some([column(one)?, column(other)?]);
@@ -160,6 +289,7 @@ fn is_aside(word: &str) -> bool {
             | "value"
             | "strength"
             | "n"
+            | "t"
             | "time"
             | "timestamp"
             | "date"
@@ -183,9 +313,22 @@ fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
     let above_numbers: Vec<usize> = (0..row.len()).filter(is_above_numbers).collect();
     let is_known = |place: usize| is_aside(&word(&row[place]));
     let is_long = |place: usize| row[place].len() > 3;
+    // pandas numbers the columns that have no names.
+    let corner = usize::from(row.get(0) == Some(""));
+    let is_numbered = row
+        .iter()
+        .skip(corner)
+        .zip(0..)
+        .all(|(cell, number)| cell.parse() == Ok(number))
+        && (corner == 1 || !column(0).any(is_number));
+    let is_above_times = (0..row.len()).any(|place| {
+        column(place).next().is_some() && column(place).all(is_time) && !is_time(&row[place])
+    });
     !body.is_empty()
         && row.len() > 1
-        && (above_numbers.len() >= 2
+        && (is_numbered
+            || is_above_times
+            || above_numbers.len() >= 2
             || above_numbers.into_iter().any(is_known)
             || row.len() > 2 && (0..row.len()).any(|place| is_known(place) && is_long(place)))
 }
@@ -195,20 +338,42 @@ pub(super) fn is_number(cell: &str) -> bool {
     cell.is_empty() || cell.replace(',', ".").parse::<f64>().is_ok()
 }
 
-/// Without headings: the first two columns, unless the first is a line number.
+/// A date or a time of day.
+fn is_time(cell: &str) -> bool {
+    let is_part = |c: char| c.is_ascii_digit() || "-/.:+ TZ".contains(c);
+    cell.chars().all(is_part)
+        && (cell.contains(':') || cell.len() <= 10 && cell.matches(['-', '/', '.']).count() == 2)
+}
+
+/// Without headings: the first two columns, unless the first holds times or line numbers.
 fn like_columns(rows: &[StringRecord]) -> [usize; 2] {
     let width = rows.iter().map(StringRecord::len).min().unwrap_or(0);
-    let column = |place: usize| rows.iter().filter_map(move |row| row.get(place));
-    let has_numbers = |place: usize| column(place).all(is_number);
-    let is_serial = {
-        let cells: HashSet<&str> = column(0).collect();
-        has_numbers(0) && cells.len() == rows.len()
-    };
-    if width > 2 && is_serial && !has_numbers(1) && !has_numbers(2) {
-        [1, 2]
-    } else {
-        [0, 1]
+    if width < 3 {
+        return [0, 1];
     }
+    let column = |place: usize| rows.iter().map(move |row| &row[place]);
+    let times = (0..width)
+        .take_while(|place| column(*place).all(is_time))
+        .count();
+    if times > 0 && times + 2 <= width {
+        return [times, times + 1];
+    }
+    // Two columns of accounts have many of them in common.
+    let overlap = |place: usize| {
+        let [one, next] = [place, place + 1].map(|place| column(place).collect::<HashSet<_>>());
+        one.intersection(&next).count() as f64 / one.union(&next).count() as f64
+    };
+    let largest = |place: usize| {
+        column(place)
+            .filter_map(|cell| cell.parse().ok())
+            .fold(0.0, f64::max)
+    };
+    let is_first_aside = match [0, 1, 2].map(|place| column(place).all(is_number)) {
+        [true, false, false] => true,
+        [true, true, true] => overlap(1) > (2.0 * overlap(0)).max(0.2) && largest(0) > largest(1),
+        _ => false,
+    };
+    if is_first_aside { [1, 2] } else { [0, 1] }
 }
 
 pub(super) fn is_blank(row: &StringRecord) -> bool {

@@ -1,6 +1,7 @@
 //! GML: `graph [ node [ id 1 label "Ann" ] edge [ source 1 target 2 ] ]`.
 
-use super::{Edge, GraphBuilder, Nodes, starts_with_word, unescaped};
+use super::{Edge, GraphBuilder, Nodes, starts_with_word};
+use crate::markup::unescaped;
 
 const DEPTH_MAX: usize = 64;
 
@@ -73,7 +74,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
                 continue;
             }
             Some(GmlToken::Word(value)) => value.to_owned(),
-            Some(GmlToken::Text(value)) => unescaped(value),
+            Some(GmlToken::Text(value)) => unescaped(value).into_owned(),
             _ => return Err(format!("the key '{key}' has no value")),
         };
         match (open.as_slice(), key) {

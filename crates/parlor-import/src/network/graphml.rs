@@ -1,8 +1,8 @@
-//! GraphML, as experiments, networkx, igraph, Gephi and yEd write it.
+//! GraphML, as experiments, networkx, igraph, Gephi and yEd write it, and GEXF, which differs in a few names.
 
-use super::{Edge, GraphBuilder, Nodes, unescaped};
+use super::{Edge, GraphBuilder, Nodes};
+use crate::markup::{attribute, unescaped};
 use quick_xml::Reader;
-use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use std::collections::HashMap;
 
@@ -18,6 +18,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut node: Option<(String, Option<(usize, String)>)> = None;
     let mut data: Option<usize> = None;
     let (mut is_graph, mut is_mutual) = (false, false);
+    let mut is_gexf = false;
     loop {
         let event = reader.read_event().map_err(|error| {
             let before = text.bytes().take(reader.error_position() as usize);
@@ -27,6 +28,13 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         let is_empty = matches!(event, Event::Empty(_));
         match event {
             Event::Start(element) | Event::Empty(element) => match element.local_name().as_ref() {
+                "gexf" => is_gexf = true,
+                "graph" if is_gexf => {
+                    is_graph = true;
+                    // GEXF is undirected unless it says otherwise.
+                    is_mutual =
+                        attribute(&element, "defaultedgetype").as_deref() != Some("directed");
+                }
                 "graph" => {
                     is_graph = true;
                     is_mutual = attribute(&element, "edgedefault").as_deref() == Some("undirected");
@@ -38,8 +46,8 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 }
                 "node" => {
                     let id = attribute(&element, "id").ok_or("a node has no id")?;
-                    if is_empty {
-                        nodes.add(&id, None);
+                    if is_empty || is_gexf {
+                        nodes.add(&id, attribute(&element, "label"));
                     } else {
                         node = Some((id, None));
                     }
@@ -54,7 +62,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             Event::CData(words) => label(&mut node, data, &words),
             Event::GeneralRef(name) => {
                 let name = format!("&{};", &*name);
-                label(&mut node, data, &unescape(&name).unwrap_or_default());
+                label(&mut node, data, &unescaped(&name));
             }
             Event::End(element) => match element.local_name().as_ref() {
                 "data" => data = None,
@@ -70,7 +78,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         }
     }
     if !is_graph {
-        return Err("this is XML, but not GraphML".to_owned());
+        return Err("this is XML, but not GraphML or GEXF".to_owned());
     }
     nodes.connect(edges, graph)
 }
@@ -80,18 +88,15 @@ fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
     Ok(Edge {
         source: end("source")?,
         target: end("target")?,
-        is_mutual: match attribute(element, "directed").as_deref() {
-            Some("true") => false,
-            Some("false") => true,
+        is_mutual: match attribute(element, "directed")
+            .or_else(|| attribute(element, "type"))
+            .as_deref()
+        {
+            Some("true" | "directed") => false,
+            Some("false" | "undirected" | "mutual") => true,
             _ => is_mutual,
         },
     })
-}
-
-fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
-    let mut attributes = element.attributes().filter_map(Result::ok);
-    let found = attributes.find(|attribute| attribute.key.as_ref() == name)?;
-    Some(unescaped(&found.value))
 }
 
 /// Appends to a node's label, if the text is inside a label attribute.

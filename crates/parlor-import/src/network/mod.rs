@@ -1,18 +1,19 @@
-//! Reads who follows whom from a file: a table of pairs, GraphML, GML or Pajek's format.
+//! Reads who follows whom from a file: a table of pairs, a matrix, GraphML, GEXF, GML or Pajek's format.
 
 mod columns;
+mod comments;
 mod gml;
 mod graphml;
+mod matrix;
 mod pajek;
+mod rows;
 mod table;
 
-pub(crate) use table::csv_reader;
+pub(crate) use rows::csv_reader;
 
-use crate::encoding_note;
+use crate::packed::FileText;
 use indexmap::IndexSet;
-use parlor_model::encoding;
 use parlor_model::text::grouped;
-use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use unicode_normalization::UnicodeNormalization;
 
@@ -23,11 +24,32 @@ pub const FOLLOWS_MAX: usize = 20_000_000;
 /// Longest name of an account, in bytes.
 pub(crate) const NAME_BYTES_MAX: usize = 200;
 
+/// What the user says about a file. Whatever is `None` is taken from the file, or else guessed.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash, serde::Serialize)]
+pub struct NetworkOptions {
+    pub directed: Option<bool>,
+    /// The follower's column, and that of the followed.
+    pub columns: Option<[ColumnChoice; 2]>,
+    /// Whether a table's first row holds headings.
+    pub headings: Option<bool>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
+#[serde(untagged)]
+pub enum ColumnChoice {
+    /// Counted from 1.
+    Number(usize),
+    Heading(String),
+}
+
 /// Accounts by their names, and who follows whom.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct EdgeList {
     /// In order of first appearance.
     pub names: Vec<String>,
+    /// The file's ids for them, if `names` are its labels.
+    pub(crate) ids: Vec<String>,
+    pub(crate) ties: TieSample,
     /// Follower and followed, as indexes into `names`. Sorted, without duplicates.
     pub follows: Vec<(u32, u32)>,
     /// The file's names for the follower and the followed column.
@@ -38,34 +60,76 @@ pub struct EdgeList {
     pub spelling_note: Option<String>,
 }
 
+/// What is shown of a file's ties, so that the user can see whether it was read as meant.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct TieSample {
+    has_mutual: bool,
+    has_one_way: bool,
+    first: Vec<String>,
+}
+
+impl TieSample {
+    pub(crate) fn add(&mut self, follower: &str, followed: &str, is_mutual: bool) {
+        self.has_mutual |= is_mutual;
+        self.has_one_way |= !is_mutual;
+        if self.first.len() < 3 {
+            let arrow = if is_mutual { '↔' } else { '→' };
+            self.first.push(format!("{follower} {arrow} {followed}"));
+        }
+    }
+}
+
 impl EdgeList {
     /// Parses a graph in any of these formats:
     ///
     /// - A table with one pair per line, separated by commas, semicolons, tabs, bars or spaces, and optionally
     ///   quoted. Headings select the columns ("source" and "target", "follower" and "followed", "from" and "to",
-    ///   "`id_1`" and "`id_2`", ..); without headings the first two are used. Lines that start with `#` or `%` are
-    ///   skipped.
-    /// - GraphML, GML, and Pajek's `.net`. In an undirected graph each edge is a mutual follow.
+    ///   "`id_1`" and "`id_2`", ..); without headings the first two are used. Comments start with `#` or `%`.
+    /// - An adjacency matrix, with or without names, and Matrix Market.
+    /// - GraphML, GEXF, GML, and Pajek's `.net`. In an undirected graph each edge is a mutual follow.
     ///
     /// # Errors
     /// Says what is wrong, and on which line.
-    pub fn parse(bytes: &[u8]) -> Result<Self, String> {
-        let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
-        let mut graph = GraphBuilder::default();
-        graph.notes.extend(decoded.encoding.map(encoding_note));
-        let text = decoded.text.trim_start();
+    pub fn parse(file: &FileText<'_>, options: &NetworkOptions) -> Result<Self, String> {
+        let mut graph = GraphBuilder::new(options);
+        let text = file.text.trim_start();
         if text.starts_with('<') {
             graphml::read(text, &mut graph)?;
-        } else if starts_with_word(text, "*vertices") || starts_with_word(text, "*network") {
+        } else if pajek::is_pajek(text) {
             pajek::read(text, &mut graph)?;
         } else if gml::is_gml(text) {
             gml::read(text, &mut graph)?;
         } else if text.starts_with('{') {
             return Err("graphs in JSON can't be read: save it as CSV or GraphML".to_owned());
         } else {
-            table::read(text, &mut graph)?;
+            graph = table::read(text, options)?;
         }
+        if graph.ends.is_none() && (options.columns.is_some() || options.headings.is_some()) {
+            return Err(
+                "it is no table, so 'columns' and 'headings' have no effect: take them out"
+                    .to_owned(),
+            );
+        }
+        graph.notes.extend(
+            file.note
+                .iter()
+                .map(|(note, help)| format!("{note}: {help}")),
+        );
         graph.finish()
+    }
+
+    /// Which way its ties go: `254 undirected ties`.
+    pub fn direction(&self) -> String {
+        match (self.ties.has_mutual, self.ties.has_one_way) {
+            (true, false) => format!("{} undirected ties", grouped(self.follows.len() / 2)),
+            (true, true) => "both directed and undirected ties".to_owned(),
+            (false, _) => "directed ties".to_owned(),
+        }
+    }
+
+    /// The first three ties of the file: `ann → bo, bo → cy, cy → ann`.
+    pub fn first_ties(&self) -> String {
+        self.ties.first.join(", ")
     }
 
     /// A one-line summary: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
@@ -83,6 +147,10 @@ fn starts_with_word(text: &str, word: &str) -> bool {
 
 #[derive(Debug, Default)]
 struct GraphBuilder {
+    /// Overrides what the file says.
+    directed: Option<bool>,
+    ids: Vec<String>,
+    ties: TieSample,
     names: IndexSet<String, foldhash::fast::FixedState>,
     follows: Vec<(u32, u32)>,
     ends: Option<[String; 2]>,
@@ -92,6 +160,13 @@ struct GraphBuilder {
 }
 
 impl GraphBuilder {
+    fn new(options: &NetworkOptions) -> Self {
+        Self {
+            directed: options.directed,
+            ..Self::default()
+        }
+    }
+
     /// Returns an account's index, adding the account if it is new.
     fn account(&mut self, name: &str) -> Result<u32, String> {
         let name = name.trim_matches(is_space_or_invisible);
@@ -125,6 +200,12 @@ impl GraphBuilder {
             *count += 1;
             return Ok(());
         }
+        let is_mutual = self.directed.map_or(is_mutual, |directed| !directed);
+        self.ties.add(
+            &self.names[follower as usize],
+            &self.names[followed as usize],
+            is_mutual,
+        );
         if self.follows.len() + usize::from(is_mutual) >= FOLLOWS_MAX {
             return Err(format!(
                 "makes more than {FOLLOWS_MAX} follows, which is the limit"
@@ -189,6 +270,8 @@ impl GraphBuilder {
             .unwrap_or_else(|| ["source", "target"].map(str::to_owned));
         Ok(EdgeList {
             names: self.names.into_iter().collect(),
+            ids: self.ids,
+            ties: self.ties,
             follows: self.follows,
             ends,
             notes: self.notes,
@@ -198,12 +281,15 @@ impl GraphBuilder {
 }
 
 pub(crate) fn is_space_or_invisible(c: char) -> bool {
-    c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}' | '\u{feff}')
+    c.is_whitespace()
+        || c.is_control()
+        || matches!(c, '\u{200b}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }
 
 /// Normalizes a name to one line in NFC, so that decomposed letters, as macOS writes them, compare equal.
 pub(crate) fn composed(name: &str) -> String {
-    let line: String = if name.contains(char::is_control) {
+    let is_not_in_xml = |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}');
+    let line: String = if name.contains(is_not_in_xml) {
         name.split(is_space_or_invisible)
             .filter(|part| !part.is_empty())
             .collect::<Vec<_>>()
@@ -238,12 +324,19 @@ impl Nodes {
             .filter_map(|(_, label)| label.as_deref())
             .collect();
         let is_labelled = labels.len() == self.listed.len();
+        if !is_labelled && !labels.is_empty() {
+            let note = "some labels are missing or repeated, so accounts are called by their ids";
+            graph.notes.push(note.to_owned());
+        }
         let mut places = HashMap::with_capacity(self.listed.len());
         for (id, label) in self.listed {
             let name = label.as_deref().filter(|_| is_labelled).unwrap_or(&id);
             let place = graph
                 .account(name)
                 .map_err(|wrong| format!("the account '{id}' {wrong}"))?;
+            if is_labelled && graph.ids.len() == place as usize {
+                graph.ids.push(id.clone());
+            }
             places.insert(id, place);
         }
         Ok(places)
@@ -274,11 +367,6 @@ struct Edge {
     source: String,
     target: String,
     is_mutual: bool,
-}
-
-/// Decodes XML entities, which GML uses too. A text with an unknown one is left as it is.
-fn unescaped(text: &str) -> String {
-    quick_xml::escape::unescape(text).map_or_else(|_| text.to_owned(), Cow::into_owned)
 }
 
 #[cfg(test)]

@@ -14,6 +14,14 @@ enum PajekSection {
     Others,
 }
 
+pub(super) fn is_pajek(text: &str) -> bool {
+    let mut lines = text.split(['\n', '\r']).map(str::trim);
+    let first = lines.find(|line| !line.is_empty() && !line.starts_with('%'));
+    first.is_some_and(|line| {
+        starts_with_word(line, "*vertices") || starts_with_word(line, "*network")
+    })
+}
+
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let end = if text.contains('\n') { '\n' } else { '\r' };
     let mut part = PajekSection::Others;
@@ -56,7 +64,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 let (follower, followed) =
                     line.split_once(char::is_whitespace).unwrap_or((line, ""));
                 let follower = place(follower)?;
-                if followed.is_empty() {
+                if followed.is_empty() && !is_list {
                     return Err(wrong("has one account, but two are needed".to_owned()));
                 }
                 // Anything after a pair is a weight.

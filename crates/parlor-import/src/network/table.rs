@@ -1,43 +1,119 @@
 //! Tables with one follow per line.
 
-use super::GraphBuilder;
 use super::columns::{ColumnLayout, is_blank, is_number};
-use csv::{Reader, ReaderBuilder, StringRecord};
-use std::borrow::Cow;
-use std::collections::HashSet;
-use std::str::Split;
+use super::comments::Declared;
+use super::matrix::MatrixLayout;
+use super::rows::{LOOKED_AT, TableText, with_line_feeds};
+use super::{GraphBuilder, NetworkOptions};
 
-/// How many rows are sampled to detect the separator and the columns.
-const LOOKED_AT: usize = 100;
-/// Possible column separators, starting with the one least likely to occur in a name.
-const SEPARATORS: [char; 4] = ['\t', ';', '|', ','];
-
-pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
+pub(super) fn read(text: &str, options: &NetworkOptions) -> Result<GraphBuilder, String> {
     let text = with_line_feeds(text);
-    let (text, skipped) = without_preamble(&text);
-    let matrix_market = text.starts_with("%%MatrixMarket");
-    let separator = separator(text);
-    let top = top(text, separator);
-    let mut rows = Rows::new(text, separator);
-    if let Some(heading) = matrix_heading(&top) {
-        return read_matrix(rows, heading, &top[heading], graph);
+    let declared = Declared::above(&text)?;
+    let table = TableText::new(&text);
+    let top: Vec<_> = table.trimmed().take(LOOKED_AT).collect();
+    let mut graph = GraphBuilder::new(options);
+    if options.columns.is_none()
+        && declared.size.is_none()
+        && let Some(matrix) = MatrixLayout::find(&table, &top)
+    {
+        if options.headings.is_some() {
+            return Err(
+                "it is a matrix, so 'headings' has no effect: take it out, or add 'columns'"
+                    .to_owned(),
+            );
+        }
+        matrix.read(&table, declared.is_undirected, &mut graph)?;
+        return Ok(graph);
     }
-    let mut plan = ColumnLayout::find(&top)?;
-    if matrix_market && !plan.has_headings {
-        // Its first line has the size of the matrix.
-        plan.first += 1;
+    let mut layout = ColumnLayout::find(&table, &top, options, declared.size.is_some())?;
+    read_pairs(&table, &layout, &declared, &mut graph)?;
+    if let Some(size) = declared.size {
+        // Those without a tie are in no row.
+        for number in 1..=size {
+            graph
+                .account(&number.to_string())
+                .map_err(|wrong| format!("it {wrong}"))?;
+        }
+    } else if !layout.has_headings
+        && options.headings.is_none()
+        && let Some(is_heading) = judge_first_row(&graph)
+    {
+        let names = format!(
+            "'{}' and '{}' are only in the first row",
+            graph.names[0], graph.names[1]
+        );
+        if let Some(row) = top.get(layout.first).filter(|_| is_heading) {
+            layout = ColumnLayout::under(layout.first, row, layout.columns);
+            graph = GraphBuilder::new(options);
+            read_pairs(&table, &layout, &declared, &mut graph)?;
+            graph.notes.push(format!(
+                "{names}, and are read as headings: write headings = false if they are accounts"
+            ));
+        } else {
+            graph.notes.push(format!(
+                "{names}, and are read as accounts: write headings = true if they are not"
+            ));
+        }
     }
-    graph.ends = Some(plan.ends.clone());
+    Ok(graph)
+}
+
+/// Whether a first row whose names never occur again is likely to be headings: it is if they are words, and such
+/// lone pairs are rare below it. `None` if the names do occur again.
+fn judge_first_row(graph: &GraphBuilder) -> Option<bool> {
+    let own = if graph.follows.get(1)? == &(1, 0) && graph.ties.has_mutual {
+        2
+    } else {
+        1
+    };
+    let rest = &graph.follows[own..];
+    if graph.follows[0] != (0, 1)
+        || rest.is_empty()
+        || rest.iter().any(|(one, other)| *one.min(other) < 2)
+    {
+        return None;
+    }
+    let mut ties = vec![0; graph.names.len()];
+    for (one, other) in rest {
+        ties[*one as usize] += 1;
+        ties[*other as usize] += 1;
+    }
+    let is_lone =
+        |(one, other): &&(u32, u32)| ties[*one as usize] + ties[*other as usize] == 2 * own;
+    let are_words = graph.names.iter().take(2).all(|name| !is_number(name));
+    Some(are_words && rest.iter().filter(is_lone).count() * 20 < rest.len())
+}
+
+fn read_pairs(
+    table: &TableText<'_>,
+    layout: &ColumnLayout,
+    declared: &Declared,
+    graph: &mut GraphBuilder,
+) -> Result<(), String> {
+    graph.ends = Some(layout.ends.clone());
+    graph.notes.extend(layout.note.map(str::to_owned));
+    if declared.is_bipartite {
+        let note = "the two columns number different things, so those of the second are called b1, b2 and so on";
+        graph.notes.push(note.to_owned());
+    }
+    let mut rows = table.rows();
+    rows.width = layout.width;
+    if layout.may_have_hashtags {
+        rows.hashtags_from = layout.first;
+    }
+    let mut too_wide = None;
     while let Some((number, line, row)) = rows.next()? {
-        if number <= plan.first || is_blank(row) {
+        if number <= layout.first || is_blank(row) {
             continue;
         }
-        let place = || format!("line {}", line + skipped);
+        let place = || format!("line {}", line + table.skipped);
         let wrong = |what: String| format!("{} {what}", place());
         let cell = |column: usize| row.get(column).unwrap_or_default().trim();
-        let [follower, followed] = plan.columns.map(cell);
+        let [follower, followed] = layout.columns.map(cell);
         let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1;
-        if is_empty || plan.has_headings && [follower, followed] == plan.ends {
+        let is_heading =
+            layout.has_headings && [follower, followed] == layout.ends && !is_number(follower);
+        if is_empty || is_heading {
             // Skip rows of units or only separators, and the headings of a second, concatenated file.
             continue;
         }
@@ -46,35 +122,38 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 "has one name, but needs two: who follows, and who is followed".to_owned(),
             ));
         }
+        if !cell(layout.width).is_empty() {
+            too_wide.get_or_insert_with(place);
+        }
+        let renamed = declared.is_bipartite.then(|| format!("b{followed}"));
         let mut account = |name| graph.account(unquoted(name).map_err(wrong)?).map_err(wrong);
-        let ends = (account(follower)?, account(followed)?);
+        let ends = (
+            account(follower)?,
+            account(renamed.as_deref().unwrap_or(followed))?,
+        );
         let is_undirected = |column| cell(column).eq_ignore_ascii_case("undirected");
-        let is_mutual = plan.kind.is_some_and(is_undirected);
+        let is_mutual = declared.is_undirected
+            || declared.is_bipartite
+            || layout.kind.is_some_and(is_undirected);
         graph.follow(ends, is_mutual, place).map_err(wrong)?;
     }
+    graph.notes.extend(too_wide.map(|place| {
+        format!(
+            "{place} has more cells than the first row, and only two are read: check the separators"
+        )
+    }));
+    graph.notes.extend(rows.doubtful.map(|(line, is_data)| {
+        let how = if is_data {
+            "ties: put a space after the # of a comment"
+        } else {
+            "comments: put headings above them if they are ties"
+        };
+        format!(
+            "rows like line {} begin with #, and are read as {how}",
+            line + table.skipped
+        )
+    }));
     Ok(())
-}
-
-/// Converts old Mac line endings (a lone carriage return), because lines are counted by line feeds.
-fn with_line_feeds(text: &str) -> Cow<'_, str> {
-    if text.contains('\n') {
-        Cow::Borrowed(text)
-    } else {
-        Cow::Owned(text.replace('\r', "\n"))
-    }
-}
-
-/// Strips the dictionary that NetworkX writes after each pair: `ann bo {'weight': 2}`, `ann bo {}`.
-fn without_attributes(line: &str) -> &str {
-    if !line.ends_with('}') {
-        return line;
-    }
-    let pair = line
-        .split_once("{'")
-        .map(|(pair, _)| pair)
-        .or_else(|| line.strip_suffix("{}"));
-    pair.and_then(|pair| pair.strip_suffix(|c| c == ' ' || SEPARATORS.contains(&c)))
-        .unwrap_or(line)
 }
 
 /// Strips quotes that became part of a name because a space preceded them.
@@ -84,195 +163,4 @@ fn unquoted(name: &str) -> Result<&str, String> {
     };
     let inside = inside.strip_suffix('"');
     inside.ok_or_else(|| "has quotes that are not closed: put no space in front of them".to_owned())
-}
-
-fn top(text: &str, separator: Option<char>) -> Vec<StringRecord> {
-    let mut rows = Rows::new(text, separator);
-    let mut top = Vec::new();
-    while let (true, Ok(Some((_, _, row)))) = (top.len() < LOOKED_AT, rows.next()) {
-        let mut row = row.clone();
-        row.trim();
-        top.push(row);
-    }
-    top
-}
-
-/// Skips a first line that is not part of the table: Excel's separator hint, or a code fence.
-fn without_preamble(text: &str) -> (&str, u64) {
-    let is_no_row = |line: &str| {
-        let line = line.trim().to_ascii_lowercase();
-        line.starts_with("sep=") || line.starts_with("\"sep=") || line.starts_with("```")
-    };
-    let end = text.find(['\n', '\r']).unwrap_or(text.len());
-    if is_no_row(&text[..end]) {
-        (text[end..].trim_start_matches(['\n', '\r']), 1)
-    } else {
-        (text, 0)
-    }
-}
-
-/// Detects the column separator, which is the same in all lines. `None` means spaces.
-fn separator(text: &str) -> Option<char> {
-    let lines = text
-        .split(['\n', '\r'])
-        .map(|line| without_attributes(line.trim()))
-        .filter(|line| !is_remark(line));
-    let lines: Vec<&str> = lines.take(LOOKED_AT).collect();
-    let splits = |line: &&&str, separator: char| {
-        let mut is_quoted = false;
-        line.chars().any(|c| {
-            is_quoted ^= c == '"';
-            c == separator && !is_quoted
-        })
-    };
-    // A title above the table may have no separator.
-    let has = |separator: &char| {
-        let with = lines.iter().filter(|line| splits(line, *separator)).count();
-        with > 0 && with * 4 >= lines.len() * 3
-    };
-    let occurs = |separator: &char| lines.iter().any(|line| line.contains(*separator));
-    let is_pair = |line: &&str| line.split_whitespace().nth(1).is_some();
-    match SEPARATORS.into_iter().find(has) {
-        None if !lines.iter().all(is_pair) => SEPARATORS.into_iter().find(occurs),
-        found => found,
-    }
-}
-
-fn is_remark(line: &str) -> bool {
-    line.is_empty() || line.starts_with(['#', '%']) || line.starts_with("```")
-}
-
-/// A reader for which headings are a row like any other, and rows may differ in length.
-pub(crate) fn csv_reader(text: &str, separator: u8) -> Reader<&[u8]> {
-    ReaderBuilder::new()
-        .has_headers(false)
-        .flexible(true)
-        .delimiter(separator)
-        .from_reader(text.as_bytes())
-}
-
-/// The rows of a table, skipping comments.
-struct Rows<'a> {
-    source: RowReader<'a>,
-    row: StringRecord,
-    /// How many rows have been read.
-    number: usize,
-}
-
-enum RowReader<'a> {
-    /// Quotes need a parser.
-    Quoted(Box<Reader<&'a [u8]>>),
-    Lines {
-        lines: Split<'a, char>,
-        line: u64,
-        separator: Option<char>,
-    },
-}
-
-impl<'a> Rows<'a> {
-    fn new(text: &'a str, separator: Option<char>) -> Self {
-        let byte = separator.and_then(|separator| u8::try_from(separator).ok());
-        let byte = byte.filter(|_| memchr::memchr(b'"', text.as_bytes()).is_some());
-        let source = match byte {
-            Some(byte) => RowReader::Quoted(Box::new(csv_reader(text, byte))),
-            None => RowReader::Lines {
-                lines: text.split('\n'),
-                line: 0,
-                separator,
-            },
-        };
-        Self {
-            source,
-            row: StringRecord::new(),
-            number: 0,
-        }
-    }
-
-    /// The next row, with its 1-based number and its line.
-    fn next(&mut self) -> Result<Option<(usize, u64, &StringRecord)>, String> {
-        loop {
-            let line = match &mut self.source {
-                RowReader::Quoted(reader) => {
-                    let read = reader.read_record(&mut self.row);
-                    if !read.map_err(|error| format!("can't be read as a table: {error}"))? {
-                        return Ok(None);
-                    }
-                    self.row.position().map_or(0, csv::Position::line)
-                }
-                RowReader::Lines {
-                    lines,
-                    line,
-                    separator,
-                } => {
-                    let Some(text) = lines.next() else {
-                        return Ok(None);
-                    };
-                    *line += 1;
-                    self.row.clear();
-                    split(text, *separator, &mut self.row);
-                    *line
-                }
-            };
-            let first = self.row.get(0).unwrap_or_default();
-            if self.row.is_empty() || first.starts_with(['#', '%']) {
-                continue;
-            }
-            self.number += 1;
-            return Ok(Some((self.number, line, &self.row)));
-        }
-    }
-}
-
-/// Splits a line that has no quotes, or is separated by spaces, into `row`.
-fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
-    let line = without_attributes(line.trim_end_matches('\r'));
-    let Some(separator) = separator else {
-        let mut is_quoted = false;
-        let names = line.split(|c: char| {
-            is_quoted ^= c == '"';
-            c.is_whitespace() && !is_quoted
-        });
-        let names = names.map(|name| name.trim_matches('"'));
-        row.extend(names.filter(|name| !name.is_empty()));
-        return;
-    };
-    if !line.is_empty() {
-        row.extend(line.split(separator));
-    }
-}
-
-/// The index of the row with the names, if the table has a row and a column for each account.
-fn matrix_heading(top: &[StringRecord]) -> Option<usize> {
-    let heading = top.iter().position(|row| !is_blank(row))?;
-    let (names, rows) = (&top[heading], &top[heading + 1..]);
-    let mut left: HashSet<&str> = names.iter().skip(1).collect();
-    let is_row = |row: &StringRecord| {
-        let is_known = row.get(0).is_some_and(|name| left.remove(name));
-        is_known && row.len() == names.len() && row.iter().skip(1).all(is_number)
-    };
-    (rows.len() > 1 && names.len() > 2 && rows.iter().all(is_row)).then_some(heading)
-}
-
-fn read_matrix(
-    mut rows: Rows<'_>,
-    heading: usize,
-    names: &StringRecord,
-    graph: &mut GraphBuilder,
-) -> Result<(), String> {
-    graph.ends = Some(["the rows", "the columns"].map(str::to_owned));
-    while let Some((number, line, row)) = rows.next()? {
-        if number <= heading + 1 || is_blank(row) {
-            continue;
-        }
-        let place = || format!("line {line}");
-        let wrong = |what: String| format!("line {line} {what}");
-        let follower = graph.account(&row[0]).map_err(wrong)?;
-        for (name, tie) in names.iter().zip(row).skip(1) {
-            if !tie.trim_matches([' ', '0', '.', ',']).is_empty() {
-                let ends = (follower, graph.account(name).map_err(wrong)?);
-                graph.follow(ends, false, place).map_err(wrong)?;
-            }
-        }
-    }
-    Ok(())
 }

@@ -2,8 +2,12 @@ use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
+fn read(bytes: &[u8]) -> Result<EdgeList, String> {
+    EdgeList::parse(&FileText::of(bytes)?, &NetworkOptions::default())
+}
+
 fn parse(text: &str) -> EdgeList {
-    EdgeList::parse(text.as_bytes()).unwrap_or_else(|error| panic!("{error}: {text}"))
+    read(text.as_bytes()).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
 /// Names of each pair.
@@ -182,14 +186,14 @@ fn nonsense_is_told_with_its_line() {
         (b"*Vertices 2\n*Arcs\n1 3\n", "line 3 names '3'"),
         (b"ann,ann\nbo,bo\n", "nobody in it follows anybody"),
     ] {
-        let error = EdgeList::parse(text).unwrap_err();
+        let error = read(text).unwrap_err();
         assert!(error.contains(wrong), "{error}");
     }
     let long = format!("ann,{}\n", "b".repeat(201));
-    assert!(EdgeList::parse(long.as_bytes()).is_err());
+    assert!(read(long.as_bytes()).is_err());
     let many = format!("*Vertices {}\n*Arcs\n1 2\n", u64::MAX);
     assert!(
-        EdgeList::parse(many.as_bytes())
+        read(many.as_bytes())
             .unwrap_err()
             .contains("which is the limit")
     );
@@ -271,7 +275,7 @@ proptest! {
             shown
         };
         for text in written(&names, &right) {
-            let list = EdgeList::parse(text.as_bytes()).map_err(|error| TestCaseError::fail(format!("{error}: {text}")))?;
+            let list = read(text.as_bytes()).map_err(|error| TestCaseError::fail(format!("{error}: {text}")))?;
             prop_assert_eq!(shown(&list.follows, &list.names), shown(&right, &names), "{}", text);
         }
     }
@@ -279,7 +283,7 @@ proptest! {
 
 #[test]
 fn lines_of_old_macs_are_counted() {
-    let error = EdgeList::parse(b"source,target\r\"ann\",bo\rbo,cy\rcy,ann\rdee\r").unwrap_err();
+    let error = read(b"source,target\r\"ann\",bo\rbo,cy\rcy,ann\rdee\r").unwrap_err();
     assert!(error.contains("line 5 has one name"), "{error}");
 }
 
@@ -290,5 +294,127 @@ fn names_that_may_be_one_are_told_of() {
         assert_eq!(list.names.len(), 4);
         let note = list.spelling_note.unwrap();
         assert!(note.contains(&format!("'{other}'")), "{note}");
+    }
+}
+
+fn in_short(list: &EdgeList) -> String {
+    let mut pairs: Vec<_> = pairs(list)
+        .iter()
+        .map(|(one, other)| format!("{one}>{other}"))
+        .collect();
+    pairs.sort();
+    pairs.join(" ")
+}
+
+#[test]
+fn ties_go_both_ways_where_the_file_says_so() {
+    let gexf = "<gexf><graph defaultedgetype='undirected'><node id='a' label='1'/><node id='b' label='2'/><edge source='a' target='b'/></graph></gexf>";
+    for (text, right) in [
+        (gexf, "1>2 2>1"),
+        (&gexf.replace("<edge", "<edge type='directed'"), "1>2"),
+        ("# Undirected graph\n1\t2\n", "1>2 2>1"),
+        ("# Directed graph, made of an undirected one\n1\t2\n", "1>2"),
+        ("% sym unweighted\n1 2\n", "1>2 2>1"),
+        ("% asym unweighted\n1 2\n", "1>2"),
+        ("% bip unweighted\n1 1\n", "1>b1 b1>1"),
+        (
+            "%%MatrixMarket matrix coordinate pattern symmetric\n3 3 1\n2 1\n",
+            "1>2 2>1",
+        ),
+        ("% a comment\n*Vertices 2\n*Edges\n1 2\n", "1>2 2>1"),
+    ] {
+        assert_eq!(in_short(&parse(text)), right, "{text}");
+    }
+}
+
+#[test]
+fn a_guess_about_a_table_comes_with_a_note() {
+    for (text, right, note) in [
+        (
+            "\"from\" \"to\"\n\"1\" \"ann\" \"bo\"\n\"2\" \"bo\" \"cy\"\n",
+            "ann>bo bo>cy",
+            "row names",
+        ),
+        ("0,1,1\n1,0,0\n0,0,0\n", "0>1 0>2 1>0", "matrix"),
+        (",a,b\na,NA,True\nb,False,NA\n", "a>b", "missing"),
+        (
+            "Kuka;Ketä\nann;bo\nbo;cy\n",
+            "ann>bo bo>cy",
+            "read as headings",
+        ),
+        ("ann;bo\ncy;dee\n", "ann>bo cy>dee", "read as accounts"),
+        (
+            "source,target\nann,#tea\n#tea,bo\n# so, far\n",
+            "#tea>bo ann>#tea",
+            "read as ties",
+        ),
+        ("20 1 2\n20 2 3\n40 3 1\n", "1>2 2>3 3>1", "a guess"),
+        ("1 2 1\n2 3 1\n3 1 2\n", "1>2 2>3 3>1", "a guess"),
+        ("2024-01-01 10:00 ann bo\n", "ann>bo", "a guess"),
+        ("source,target\nann,bo,cy\n", "ann>bo", "more cells"),
+    ] {
+        let list = parse(text);
+        assert_eq!(in_short(&list), right, "{text}");
+        assert!(
+            list.notes.concat().contains(note),
+            "{text}: {:?}",
+            list.notes
+        );
+    }
+}
+
+#[test]
+fn settings_settle_every_doubt() {
+    let with = |text: &str, columns: &str, directed| {
+        let options = NetworkOptions {
+            columns: serde_json::from_str(columns).unwrap(),
+            directed,
+            headings: None,
+        };
+        EdgeList::parse(&FileText::of(text.as_bytes()).unwrap(), &options)
+            .map(|list| in_short(&list))
+    };
+    assert_eq!(
+        with("p,q,r\na,b,c\n", r#"["r", "P"]"#, None).unwrap(),
+        "c>a"
+    );
+    assert_eq!(with("a,b,c\n", "[2, 3]", Some(false)).unwrap(), "b>c c>b");
+    assert!(
+        with("a,b\n", "[1, 3]", None)
+            .unwrap_err()
+            .contains("from 1 to 2")
+    );
+    assert!(
+        with("*Vertices 2\n*Arcs\n1 2\n", "[1, 2]", None)
+            .unwrap_err()
+            .contains("no effect")
+    );
+}
+
+#[test]
+fn gzip_and_excel_are_unpacked() {
+    use std::io::{Cursor, Write};
+    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    gzip.write_all(b"a&b,7\n").unwrap();
+    let mut xlsx = zip::ZipWriter::new(Cursor::new(Vec::new()));
+    for (path, xml) in [
+        ("xl/workbook.xml", "<sheet name='Ties' r:id='r1'/>"),
+        (
+            "xl/_rels/workbook.xml.rels",
+            "<Relationship Id='r1' Target='one.xml'/>",
+        ),
+        ("xl/sharedStrings.xml", "<si><t>a&amp;</t><t>b</t></si>"),
+        (
+            "xl/one.xml",
+            "<row><c r='A1' t='s'><v>0</v></c><c r='B1'><f>3+4</f><v>7</v></c></row>",
+        ),
+    ] {
+        xlsx.start_file(path, zip::write::SimpleFileOptions::default())
+            .unwrap();
+        xlsx.write_all(xml.as_bytes()).unwrap();
+    }
+    for file in [gzip.finish().unwrap(), xlsx.finish().unwrap().into_inner()] {
+        assert_eq!(in_short(&read(&file).unwrap()), "a&b>7");
+        assert!(read(&file[..20]).unwrap_err().contains("damaged"));
     }
 }

@@ -3,7 +3,7 @@
 use super::{ProfileRecord, plain_name, values};
 
 /// Headings for an account's name, the likeliest to be unique first.
-const NAMES: [&str; 12] = [
+const NAMES: [&str; 13] = [
     "username",
     "handle",
     "screenname",
@@ -16,7 +16,10 @@ const NAMES: [&str; 12] = [
     "agentid",
     "userid",
     "id",
+    "label",
 ];
+/// Those of them that hold ids.
+const IDS: [&str; 3] = ["agentid", "userid", "id"];
 /// Headings for a persona, the most detailed first.
 const PERSONAS: [&str; 6] = [
     "persona",
@@ -45,16 +48,18 @@ pub(super) enum ProfileField {
     Opinion,
     Threshold,
     Following,
+    Texts,
 }
 
 /// The headings of each [`ProfileField`], in their order.
-const FIELDS: [&[&str]; 6] = [
+const FIELDS: [&[&str]; 7] = [
     &["group", "groups"],
     &["interests", "interest", "interestedtopics", "topics"],
     &["activity"],
     &["opinion"],
     &["threshold"],
     &["followingagentidlist", "following", "follows"],
+    &["previoustweets", "texts"],
 ];
 
 /// Which column of a table holds which field.
@@ -62,6 +67,13 @@ pub(super) struct ProfileLayout {
     pub(super) name: usize,
     /// Other columns by which a network may name accounts.
     pub(super) aliases: Vec<usize>,
+    /// Those of them with row numbers, as pandas and R write them.
+    pub(super) indexes: Vec<usize>,
+    /// Columns of ids.
+    ids: Vec<usize>,
+    /// Whether the follows are OASIS's lists of row numbers.
+    pub(super) follows_by_number: bool,
+    has_followers: bool,
     /// Columns that each hold the interest in one topic: `interests.health`.
     pub(super) topics: Vec<(usize, String)>,
     /// All columns that are used, from left to right.
@@ -70,7 +82,7 @@ pub(super) struct ProfileLayout {
     pub(super) has_self_descriptions: bool,
     personas: Vec<usize>,
     facts: Vec<(usize, &'static str)>,
-    fields: [Option<usize>; 6],
+    fields: [Option<usize>; 7],
 }
 
 impl ProfileLayout {
@@ -82,9 +94,20 @@ impl ProfileLayout {
         let topics = headings.iter().enumerate().filter(|(column, _)| {
             !FIELDS[ProfileField::Interests as usize].contains(&words[*column].as_str())
         });
+        let is_index = |column: &usize| match words[*column].as_str() {
+            "" => *column == 0,
+            // What R makes of an empty heading.
+            "x" => *column < 2 && !words.iter().any(|word| word == "y"),
+            word => word == "index" || word.starts_with("unnamed0"),
+        };
+        let indexes: Vec<usize> = (0..words.len()).filter(is_index).collect();
         let mut layout = Self {
             name: names.next()?,
-            aliases: names.collect(),
+            aliases: names.chain(indexes.iter().copied()).collect(),
+            indexes,
+            ids: IDS.into_iter().filter_map(column).collect(),
+            follows_by_number: column("followingagentidlist").is_some(),
+            has_followers: column("followers").is_some(),
             topics: topics
                 .filter_map(|(column, heading)| Some((column, topic_of(heading)?)))
                 .collect(),
@@ -105,6 +128,44 @@ impl ProfileLayout {
             .collect();
         layout.used.sort_unstable();
         Some(layout)
+    }
+
+    /// Whether a column of ids or row numbers tells apart people of one name.
+    pub(super) fn tells_apart(&self, records: &[ProfileRecord]) -> bool {
+        let is_unique = |column: &usize| {
+            let mut seen = foldhash::HashSet::default();
+            records
+                .iter()
+                .all(|record| seen.insert(record.cell(*column)))
+        };
+        !self.ids.contains(&self.name) && self.ids.iter().chain(&self.indexes).any(is_unique)
+    }
+
+    /// Stops using the column of follows if it says how many they follow, not whom. Returns that column.
+    pub(super) fn drop_counts(&mut self, records: &[ProfileRecord]) -> Option<usize> {
+        let column =
+            self.fields[ProfileField::Following as usize].filter(|_| !self.follows_by_number)?;
+        let cells = || {
+            records
+                .iter()
+                .map(|record| record.cell(column))
+                .filter(|cell| !values::is_missing(cell))
+        };
+        let names_all = |ids: &usize| {
+            let ids: foldhash::HashSet<_> =
+                records.iter().map(|record| record.cell(*ids)).collect();
+            cells()
+                .flat_map(|cell| cell.split(','))
+                .all(|cell| ids.contains(cell))
+        };
+        cells().next()?;
+        if !cells().all(values::is_count)
+            || !self.has_followers && self.ids.iter().chain([&self.name]).any(names_all)
+        {
+            return None;
+        }
+        self.used.retain(|used| *used != column);
+        self.fields[ProfileField::Following as usize].take()
     }
 
     /// Empty if the file has no such column.

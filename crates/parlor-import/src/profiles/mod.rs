@@ -1,16 +1,17 @@
 //! Reads account profiles from a table, JSON Lines or a JSON list, including the OASIS formats.
 
 mod fields;
+mod naming;
 mod network;
 mod records;
 mod values;
 
 use crate::network::{ACCOUNTS_MAX, EdgeList, NAME_BYTES_MAX, composed, is_space_or_invisible};
+use crate::packed::FileText;
 use fields::{ProfileField, ProfileLayout};
 use foldhash::HashMap;
 use indexmap::IndexMap;
-use parlor_model::encoding;
-use parlor_model::text::{grouped, shorten};
+use parlor_model::text::{grouped, searchable, shorten};
 use std::sync::Arc;
 
 const GROUPS_MAX: usize = 200;
@@ -67,6 +68,8 @@ pub struct AccountProfile {
     aliases: Vec<String>,
     /// Who they are, in words.
     pub persona: String,
+    /// What they have posted before.
+    pub texts: Vec<Arc<str>>,
     /// An index into [`Profiles::groups`].
     pub group: Option<usize>,
     /// Indices into [`Profiles::topics`], each with the account's interest in that topic.
@@ -94,6 +97,10 @@ pub struct Profiles {
     /// The personas are self-descriptions, which some people left empty.
     pub may_lack_personas: bool,
     alias_headings: Vec<String>,
+    /// How many of those, at the end, are columns of row numbers.
+    index_columns: usize,
+    /// For each name that several have, the number that the last of them got.
+    namesakes: HashMap<String, u32>,
     /// The headings that are used, and those that are ignored.
     used: Vec<String>,
     unused: Vec<String>,
@@ -103,17 +110,16 @@ pub struct Profiles {
 impl Profiles {
     /// Parses a file into the usable profiles and the problems found, by line. Fails if the file is not text.
     pub fn parse(bytes: &[u8]) -> Result<(Self, Vec<LineFinding>), String> {
-        let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
+        let file = FileText::of(bytes)?;
         let mut reader = ProfileReader::default();
-        if let Some(name) = decoded.encoding {
-            let help = "save it as UTF-8 if letters look wrong";
-            let note = LineFinding::new(1, crate::encoding_note(name), help);
-            reader.profiles.notes.push(note);
-        }
-        let (table, problems) = records::read(&decoded.text);
+        reader.profiles.notes.extend(
+            file.note
+                .map(|(note, help)| LineFinding::new(1, note, help)),
+        );
+        let (table, problems) = records::read(&file.text);
         reader.problems = problems;
         match ProfileLayout::find(&table.headings) {
-            Some(layout) => reader.read(&layout, table),
+            Some(layout) => reader.read(layout, table),
             None if reader.problems.is_empty() => {
                 let headings = shorten(&table.headings.join(", "), 120);
                 let message = format!("no column names the accounts: there is only '{headings}'");
@@ -165,11 +171,26 @@ struct ProfileReader {
     topics: IndexMap<String, String>,
     /// For each account, the names that its profile says it follows.
     following: Vec<Vec<String>>,
+    /// Two profiles may have one name.
+    has_ids: bool,
+    renamed: Vec<LineFinding>,
 }
 
 impl ProfileReader {
-    fn read(&mut self, layout: &ProfileLayout, table: records::ProfileTable) {
+    fn read(&mut self, mut layout: ProfileLayout, table: records::ProfileTable) {
         let heading = |column: &usize| table.headings[*column].clone();
+        if let Some(column) = layout.drop_counts(&table.records) {
+            let message = format!(
+                "'{}' seems to hold counts, and is not used",
+                heading(&column)
+            );
+            let help = "write lists such as [2] if it says whom they follow";
+            self.profiles
+                .notes
+                .push(LineFinding::new(table.line, message, help));
+        }
+        self.has_ids = layout.tells_apart(&table.records);
+        self.profiles.index_columns = layout.indexes.len();
         self.profiles.alias_headings = layout.aliases.iter().map(heading).collect();
         self.profiles.may_lack_personas = layout.has_self_descriptions;
         self.profiles.used = layout.used.iter().map(heading).collect();
@@ -184,7 +205,7 @@ impl ProfileReader {
                 self.problem(record.line, message, "that is the limit");
                 break;
             }
-            self.add(layout, &record);
+            self.add(&layout, &record);
         }
         self.profiles.groups = self.groups.values().cloned().collect();
         self.profiles.topics = self.topics.values().cloned().collect();
@@ -193,9 +214,41 @@ impl ProfileReader {
             self.problem(table.line, message, "write one in each line");
         }
         self.gaps();
-        let (follows, unknown_names) = self.profiles.own_network(&self.following);
+        self.note_names();
+        let (follows, unknown_names) = self
+            .profiles
+            .own_network(&self.following, layout.follows_by_number);
         self.profiles.follows = follows.map(Arc::new);
         self.problems.extend(unknown_names);
+    }
+
+    /// Notes the people who were renamed, and groups that may be one.
+    fn note_names(&mut self) {
+        let Profiles {
+            accounts,
+            groups,
+            notes,
+            ..
+        } = &mut self.profiles;
+        notes.extend(
+            self.renamed
+                .first()
+                .map(|first| first.clone().and_others(self.renamed.len() - 1)),
+        );
+        let mut by_letters = HashMap::default();
+        for (group, name) in groups.iter().enumerate() {
+            let letters = searchable(name).replace(|c: char| !c.is_alphanumeric(), "");
+            if let Some(other) = by_letters.insert(letters, name)
+                && let Some(first) = accounts.iter().find(|own| own.group == Some(group))
+            {
+                let message = format!("'{other}' and '{name}' are two groups");
+                notes.push(LineFinding::new(
+                    first.line,
+                    message,
+                    "spell them alike if they are one",
+                ));
+            }
+        }
     }
 
     fn problem(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {
@@ -223,6 +276,10 @@ impl ProfileReader {
                 .map(|column| record.cell(*column).to_owned())
                 .collect(),
             persona: layout.persona(record),
+            texts: values::texts(cell(ProfileField::Texts))
+                .into_iter()
+                .map(Arc::from)
+                .collect(),
             activity: number(ProfileField::Activity, "activity", 0.0..=100.0),
             opinion: number(ProfileField::Opinion, "opinion", -1.0..=1.0),
             threshold: number(ProfileField::Threshold, "threshold", 0.0..=1.0),
@@ -243,10 +300,21 @@ impl ProfileReader {
         } else if name.len() > NAME_BYTES_MAX {
             let message = format!("the name has more than {NAME_BYTES_MAX} bytes");
             self.problem(line, message, "write a shorter one");
+        } else if self.has_ids && self.profiles.by_name.contains_key(&key) {
+            let count = self.profiles.namesakes.entry(key).or_insert(1);
+            *count += 1;
+            let own = format!("{name} ({count})");
+            let message = format!("another '{name}' with an id of their own is called '{own}'");
+            self.renamed.push(LineFinding::new(
+                line,
+                message,
+                "take the line out if they are one",
+            ));
+            return self.name(&own, line);
         } else if let Some(first) = self.profiles.by_name.get(&key) {
             let first = self.profiles.accounts[*first as usize].line;
             let message = format!("'{name}' is there twice, first in line {first}");
-            let help = "give each a name of its own, or take one out";
+            let help = "give each a name of its own, or add a column 'id'";
             self.problem(line, message, help);
         } else {
             let place = u32::try_from(self.profiles.accounts.len()).ok()?;

@@ -1,24 +1,28 @@
 //! The follow graph among profiles, from a separate graph file or from their own lists.
 
-use super::{AccountProfile, LineFinding, Profiles, name_key};
-use crate::network::EdgeList;
-use foldhash::HashMap;
+use super::{LineFinding, Profiles, name_key};
+use crate::network::{EdgeList, TieSample};
 use parlor_model::spelling::suggest;
 
 /// How many unknown accounts get a line number and a suggested name.
 const LOOKED_UP_MAX: usize = 21;
 
-/// Maps names to accounts under one naming scheme.
-type AccountIndex = HashMap<String, u32>;
-
 impl Profiles {
     /// Maps the graph onto the profiles, and reports its accounts that have no profile. `text` is the content of the
     /// graph file; `file` is the name of the profiles file.
     pub fn network(&self, list: EdgeList, text: &str, file: &str) -> (EdgeList, Vec<LineFinding>) {
-        let index = self.best_index(list.names.iter(), false);
+        let mut names = &list.names;
+        let mut naming = self.naming(names.iter(), false);
+        if naming.misses > 0 && !list.ids.is_empty() {
+            let by_ids = self.naming(list.ids.iter(), false);
+            if by_ids.misses < naming.misses && by_ids.doubt.is_none() {
+                names = &list.ids;
+                naming = by_ids;
+            }
+        }
         let (mut places, mut unknown_names) = (Vec::new(), Vec::new());
-        for name in &list.names {
-            let place = index.get(&name_key(name)).copied();
+        for name in names {
+            let place = naming.accounts.get(&name_key(name)).copied();
             places.push(place);
             if place.is_none() {
                 let message = format!("'{name}' has no profile in '{file}'");
@@ -35,7 +39,10 @@ impl Profiles {
             .filter_map(|(from, to)| places[*from as usize].zip(places[*to as usize]));
         let mut graph = self.graph(follows.collect(), list.ends);
         // The spelling note is dropped: names that differ only in case are one account here.
-        graph.notes.extend(list.notes);
+        graph
+            .notes
+            .extend(list.notes.into_iter().chain(naming.doubt));
+        graph.ties = list.ties;
         (graph, unknown_names)
     }
 
@@ -43,16 +50,26 @@ impl Profiles {
     pub(super) fn own_network(
         &self,
         following: &[Vec<String>],
+        are_numbers: bool,
     ) -> (Option<EdgeList>, Vec<LineFinding>) {
         if following.iter().all(Vec::is_empty) {
             return (None, Vec::new());
         }
-        let index = self.best_index(following.iter().flatten(), true);
+        let naming = self.naming(following.iter().flatten(), are_numbers);
+        let mut ties = TieSample::default();
+        let mut gone = Vec::new();
         let (mut follows, mut unknown_names) = (Vec::new(), Vec::new());
         for ((follower, own), names) in (0..).zip(&self.accounts).zip(following) {
             for name in names {
-                if let Some(followed) = index.get(&name_key(name)) {
+                if let Some(followed) = naming.accounts.get(&name_key(name)) {
                     follows.push((follower, *followed));
+                    if follower != *followed {
+                        ties.add(&own.name, &self.accounts[*followed as usize].name, false);
+                    }
+                    continue;
+                }
+                if naming.is_by_id && name.parse::<u64>().is_ok() {
+                    gone.push(name);
                     continue;
                 }
                 let help = if unknown_names.len() < LOOKED_UP_MAX {
@@ -64,43 +81,26 @@ impl Profiles {
                 unknown_names.push(LineFinding::new(own.line, message, help));
             }
         }
-        let ends = ["each profile", "those in its list"].map(str::to_owned);
-        (Some(self.graph(follows, ends)), unknown_names)
-    }
-
-    /// Picks the naming scheme that resolves the most of `names`: the name column, another column, or the zero-based
-    /// row number that OASIS uses. Row numbers are only used for the profiles' own lists, or if they resolve every
-    /// name.
-    fn best_index<'n>(
-        &self,
-        names: impl Iterator<Item = &'n String>,
-        is_own: bool,
-    ) -> AccountIndex {
-        let keys: Vec<String> = names.map(|name| name_key(name)).collect();
-        let unknown =
-            |index: &AccountIndex| keys.iter().filter(|key| !index.contains_key(*key)).count();
-        let mut best = self.by_name.clone();
-        let mut missed = unknown(&best);
-        for column in 0..=self.alias_headings.len() {
-            if missed == 0 {
-                break;
-            }
-            let key = |row: u32, own: &AccountProfile| match own.aliases.get(column) {
-                Some(alias) => name_key(alias),
-                None => row.to_string(),
-            };
-            let rows = (0..).zip(&self.accounts);
-            let index: AccountIndex = rows.map(|(row, own)| (key(row, own), row)).collect();
-            let misses = unknown(&index);
-            let counts = column < self.alias_headings.len() || is_own || misses == 0;
-            if counts && misses < missed && index.len() == self.accounts.len() {
-                (best, missed) = (index, misses);
-            }
-        }
-        best
+        let ends = [
+            "each profile".to_owned(),
+            format!("those in its list, by {}", naming.title),
+        ];
+        let mut graph = self.graph(follows, ends);
+        graph.ties = ties;
+        graph.notes.extend(naming.doubt);
+        graph.notes.extend(gone.first().map(|first| {
+            format!(
+                "follows of numbers that have no profile ({}, the first of {first}) are left out",
+                gone.len()
+            )
+        }));
+        (Some(graph), unknown_names)
     }
 
     fn remedy(&self, name: &str) -> String {
+        if self.namesakes.contains_key(&name_key(name)) {
+            return "several have this name: name accounts by their ids".to_owned();
+        }
         let names = self
             .accounts
             .iter()
@@ -132,7 +132,7 @@ impl Profiles {
             follows,
             ends,
             notes: note.into_iter().collect(),
-            spelling_note: None,
+            ..EdgeList::default()
         }
     }
 }

@@ -100,3 +100,56 @@ pub(super) fn interests(cell: &str) -> Vec<Result<(String, f64), CellProblem>> {
     };
     list(cell).into_iter().map(interest).collect()
 }
+
+/// `12`, `1,200`, `1.2K`.
+pub(super) fn is_count(cell: &str) -> bool {
+    let number = cell.trim_end_matches(['k', 'K', 'M']);
+    number.split(',').skip(1).all(|group| group.len() == 3)
+        && number.replace(',', "").parse::<f64>().is_ok()
+}
+
+/// The texts of a JSON or Python list. Any other cell is one text.
+pub(super) fn texts(cell: &str) -> Vec<String> {
+    if is_missing(cell) {
+        return Vec::new();
+    }
+    let listed = serde_json::from_str(cell)
+        .ok()
+        .or_else(|| python_texts(cell));
+    let mut texts: Vec<String> = listed.unwrap_or_else(|| vec![cell.to_owned()]);
+    texts.retain(|text| !text.trim().is_empty());
+    texts
+}
+
+fn python_texts(cell: &str) -> Option<Vec<String>> {
+    let mut rest = cell.strip_prefix('[')?.strip_suffix(']')?.chars();
+    let mut texts = Vec::new();
+    while let Some(quote) = rest.find(|c| *c != ',' && !c.is_whitespace()) {
+        if !matches!(quote, '\'' | '"') {
+            return None;
+        }
+        let mut text = String::new();
+        loop {
+            match rest.next()? {
+                '\\' => text.push(escaped(&mut rest)?),
+                c if c == quote => break,
+                c => text.push(c),
+            }
+        }
+        texts.push(text);
+    }
+    Some(texts)
+}
+
+/// The character that follows a backslash in Python.
+fn escaped(rest: &mut std::str::Chars<'_>) -> Option<char> {
+    let digits = match rest.next()? {
+        'n' | 'r' | 't' => return Some(' '),
+        'x' => 2,
+        'u' => 4,
+        'U' => 8,
+        other => return Some(other),
+    };
+    let code = u32::from_str_radix(&String::from_iter(rest.take(digits)), 16).ok()?;
+    Some(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER))
+}

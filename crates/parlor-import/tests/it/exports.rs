@@ -201,7 +201,7 @@ fn slacks_people_have_their_names() {
         {"type": "message", "user": "U3", "user_profile": {"real_name": "Cid"}, "text": "tea &amp; cake", "ts": "1704103202.000100"}
     ]"#;
     let options = ReadOptions {
-        names: slack_users(users).unwrap(),
+        names: slack_users(users, &Default::default()).unwrap(),
         ..ReadOptions::default()
     };
     let read = read_with(day, &options);
@@ -421,4 +421,67 @@ fn a_line_that_may_have_a_speaker_is_not_joined_without_a_note() {
     );
     assert_eq!(read.said.len(), 3);
     assert!(read.notes[0].starts_with("line 3 "), "{:?}", read.notes);
+}
+
+#[test]
+fn people_go_by_their_ids_across_files() {
+    let options = ReadOptions::default();
+    let from = |id: &str, name: &str| {
+        let file = json!({ "messages": [{ "type": "message", "from": name, "from_id": id, "text": "hi" }] });
+        read_with(&file.to_string(), &options).said.remove(0).1
+    };
+    assert_eq!(
+        [from("1", "Alex"), from("2", "Alex"), from("1", "Al")],
+        ["Alex", "Alex (2)", "Alex"]
+    );
+    assert_eq!(options.people.take_notes().len(), 1);
+}
+
+#[test]
+fn user_names_and_those_who_are_only_mentioned_are_known() {
+    let options = ReadOptions::default();
+    let message = json!({ "content": "hi", "author": { "id": "1", "name": "samira", "nickname": "Sam" }, "mentions": [{ "name": "odile" }] });
+    read_with(
+        &json!({ "guild": {}, "channel": {}, "messages": [message] }).to_string(),
+        &options,
+    );
+    assert_eq!(options.people.names(), ["odile", "Sam", "samira"]);
+}
+
+#[test]
+fn silly_tavern_s_names_come_from_its_messages() {
+    let chat = r#"{"chat_metadata":{},"user_name":"unused","character_name":"unused"}
+        {"name":"Odile","is_user":false,"mes":"Hello {{user}}, I am {{char}}."}
+        {"name":"Kit","is_user":true,"mes":"Hi"}"#;
+    assert_eq!(lines(chat)[0], "Odile: Hello Kit, I am Odile.");
+}
+
+#[test]
+fn each_thread_of_slack_is_a_conversation() {
+    let day = ["1", "2", "", "1"].map(|thread| json!({ "type": "message", "user": "U1", "text": "hi", "ts": "3", "thread_ts": thread }));
+    let said = read(&json!(day).to_string()).said;
+    assert_eq!(Vec::from_iter(said.iter().map(|one| one.0)), [0, 1, 2, 0]);
+}
+
+#[test]
+fn on_android_a_message_may_begin_with_a_direction_mark() {
+    assert_eq!(
+        lines("31.12.23, 09:05 - Ana: \u{200e}hi there\n"),
+        ["Ana: hi there"]
+    );
+}
+
+#[test]
+fn an_export_that_is_not_read_is_named() {
+    for (file, name) in [
+        (r#"[{"create_time": 1, "mapping": {}}]"#, "ChatGPT"),
+        (r#"{"histories": {}}"#, "Character.AI"),
+        (
+            r#"{"messages": [{"role": "user", "content": "hi"}]}"#,
+            "OpenAI",
+        ),
+    ] {
+        let error = parlor_import::chat::detect(file.as_bytes()).unwrap_err();
+        assert!(error.to_string().contains(name), "{error}");
+    }
 }

@@ -1,13 +1,12 @@
 //! Parses topics from external text: a feed (RSS, Atom or JSON Feed), or TOML with `[[topics]]`.
 
 use anyhow::{Context, ensure};
+use parlor_import::markup::{attribute, unescaped, without_tags};
 use parlor_model::encoding;
 use parlor_model::world::Topic;
 use quick_xml::NsReader;
-use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::name::ResolveResult;
-use std::borrow::Cow;
 
 pub(crate) const TOPICS_MAX: usize = 1_000;
 /// Longest topic, in characters.
@@ -102,6 +101,8 @@ struct OpenEntry {
     /// How deep inside the entry the reader is.
     depth: usize,
     field: Option<Field>,
+    /// The feed says that the title is not HTML.
+    is_plain_text: bool,
 }
 
 impl OpenEntry {
@@ -117,11 +118,17 @@ impl OpenEntry {
         };
         if self.field == Some(Field::Category) {
             // Atom puts the category in an attribute.
-            let mut attributes = tag.attributes().filter_map(Result::ok);
-            let term = attributes.find(|attribute| attribute.key.as_ref() == "term");
-            let term = term.map(|term| plain(&term.value).into_owned());
-            self.entry.category = term.unwrap_or_default();
+            self.entry.category = attribute(tag, "term").unwrap_or_default();
+        } else if self.field == Some(Field::Title) {
+            self.is_plain_text = attribute(tag, "type").is_some_and(|kind| kind == "text");
         }
+    }
+
+    fn finish(mut self) -> TopicEntry {
+        if !self.is_plain_text {
+            self.entry.title = without_tags(&self.entry.title);
+        }
+        self.entry
     }
 
     fn add(&mut self, words: &str) {
@@ -173,14 +180,14 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
             }
             (Event::End(_), Some(open)) if open.depth > 0 => open.end(),
             (Event::End(_), Some(_)) => {
-                entries.extend(open.take().map(|open| open.entry));
+                entries.extend(open.take().map(OpenEntry::finish));
                 if entries.len() >= TOPICS_MAX {
                     break;
                 }
             }
             (Event::Text(words), Some(open)) => open.add(&words),
             (Event::CData(words), Some(open)) => open.add(&words),
-            (Event::GeneralRef(name), Some(open)) => open.add(&plain(&format!("&{};", &*name))),
+            (Event::GeneralRef(name), Some(open)) => open.add(&unescaped(&format!("&{};", &*name))),
             (Event::Eof, _) => break,
             _ => {}
         }
@@ -189,15 +196,10 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
     Ok(entries)
 }
 
-/// Decodes the entities in a text; a text with an unknown entity is left as it is.
-fn plain(text: &str) -> Cow<'_, str> {
-    unescape(text).unwrap_or(Cow::Borrowed(text))
-}
-
 /// One line of bounded length without control characters; `None` where nothing is left. Many feeds have titles that are
 /// escaped twice.
 pub(crate) fn tidy(text: &str) -> Option<String> {
-    let text = plain(text);
+    let text = unescaped(text);
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
     let line: String = words.join(" ").chars().take(TOPIC_CHARS_MAX).collect();
@@ -221,6 +223,22 @@ mod tests {
     }
 
     #[test]
+    fn html_in_a_title_becomes_plain_words() {
+        for (kind, title, right) in [
+            (
+                "html",
+                "&lt;em>Ferry&lt;/em> &amp;mdash; it&amp;rsquo;s",
+                "Ferry — it’s",
+            ),
+            ("html", "&amp;odd; &amp;amp; Vec&lt;T>", "&odd; & Vec<T>"),
+            ("text", "The &lt;em> tag", "The <em> tag"),
+        ] {
+            let feed = format!("<feed><entry><title type='{kind}'>{title}</title></entry></feed>");
+            assert_eq!(texts(feed.as_bytes(), None), [topic(right, None)]);
+        }
+    }
+
+    #[test]
     fn titles_of_rss_and_atom_are_topics_cl2() {
         let rss = "<?xml version='1.0'?><rss><channel><title>News</title>\
             <item><title>Tea &amp; cake</title><category>Food</category></item>\
@@ -231,7 +249,7 @@ mod tests {
             texts(rss.as_bytes(), Some("news")),
             [
                 topic("Tea & cake", Some("food")),
-                topic("A <b>new</b> moon", Some("news")),
+                topic("A new moon", Some("news")),
                 topic("Ann’s boat", Some("news")),
             ]
         );

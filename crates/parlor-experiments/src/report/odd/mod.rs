@@ -277,7 +277,11 @@ fn inputs(plan: &Experiment) -> Vec<String> {
         all.push(format!("Profiles: {}.", roster.profiles.summary()));
     }
     if let Some(edges) = &plan.follows.edges {
-        all.push(format!("Network: {}.", edges.summary()));
+        all.push(format!(
+            "Network: {}; {}.",
+            edges.summary(),
+            edges.direction()
+        ));
     }
     let rest = "No time series drives the model. manifest.json has every setting, and the SHA-256 of each file that was read.";
     all.push(rest.to_owned());

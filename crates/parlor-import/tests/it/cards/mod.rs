@@ -2,6 +2,7 @@
 //! are made here, byte by byte, without the code under test.
 
 mod export;
+mod files;
 mod foreign;
 mod hostile;
 mod lorebook;

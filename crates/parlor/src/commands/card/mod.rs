@@ -13,7 +13,7 @@ use crate::worlds::read_at_most;
 use anyhow::Context;
 use clap::{Args, Subcommand};
 use parlor_model::Slug;
-use parlor_model::card::{Card, CardError, limits};
+use parlor_model::card::{Card, CardError};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -144,5 +144,5 @@ fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError
 
 /// Reads a file, refusing one that is larger than a card may be.
 fn read_file(path: &Path) -> anyhow::Result<Vec<u8>> {
-    read_at_most(path, limits::FILE_BYTES_MAX as u64)
+    read_at_most(path, parlor_import::card::ARCHIVE_BYTES_MAX as u64)
 }

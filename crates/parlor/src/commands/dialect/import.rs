@@ -8,7 +8,7 @@ use crate::render::plural;
 use anyhow::{Context, bail};
 use parlor_dialect::markov::{Trainer, pack};
 use parlor_import::chat::{
-    Collection, Messages, Pseudonyms, ReadOptions, Skips, slack_users, written_name,
+    ChatPeople, Collection, Messages, Pseudonyms, ReadOptions, Skips, slack_users, written_name,
 };
 use parlor_model::text::grouped;
 use parlor_model::world::file::DIALECT_BYTES_MAX;
@@ -28,13 +28,16 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     if args.format == FormatArg::Text {
         bail!("a text has no messages: 'parlor dialect train' learns from it");
     }
-    let (mut collection, files) = read(args)?;
+    let people = ChatPeople::default();
+    let (mut collection, files) = read(args, &people)?;
     if collection.is_empty() {
         bail!("there are no messages in it: export a chat in which somebody writes");
     }
     let who = args.learning.who.as_deref();
     let who = who.map(|who| find(&collection, who)).transpose()?;
     let names = collection.people().map(|(name, _)| name);
+    let others = people.names();
+    let names = names.chain(others.iter().map(String::as_str));
     let pseudonyms = args.pseudonyms.then(|| Pseudonyms::new(names, &args.me));
     let shown = |name: &str| match &pseudonyms {
         Some(pseudonyms) => pseudonyms.name(name),
@@ -70,7 +73,10 @@ struct ReadFile {
 /// Maps a person's name to the one used in the dialect.
 type ShownName<'a> = dyn Fn(&str) -> String + 'a;
 
-fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)> {
+fn read(
+    args: &DialectImportArgs,
+    people: &ChatPeople,
+) -> anyhow::Result<(Collection, Vec<ReadFile>)> {
     let mut collection = Collection::default();
     let mut files = Vec::new();
     let is_users = |path: &&PathBuf| path.file_name().is_some_and(|name| name == SLACK_USERS);
@@ -78,7 +84,8 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
     let options = ReadOptions {
         format: args.format.format(),
         me: args.me.clone(),
-        names: names(&users)?,
+        names: names(&users, people)?,
+        people: people.clone(),
     };
     for path in chats {
         let file = File::open(path).with_context(|| unreadable(path))?;
@@ -91,20 +98,20 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
         files.push(ReadFile {
             file: name(),
             format: messages.format().to_string(),
-            notes: messages.notes(),
+            notes: [messages.notes(), people.take_notes()].concat(),
         });
     }
     Ok((collection, files))
 }
 
 /// People's names, keyed by the ids that Slack uses in messages.
-fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
+fn names(users: &[&PathBuf], people: &ChatPeople) -> anyhow::Result<HashMap<String, String>> {
     let mut names = HashMap::new();
     for path in users {
         let file = path.display();
         let context = || format!("'{file}' is not a list of people as Slack exports it");
         let bytes = fs::read(path).with_context(|| unreadable(path))?;
-        names.extend(slack_users(&bytes).with_context(context)?);
+        names.extend(slack_users(&bytes, people).with_context(context)?);
     }
     Ok(names)
 }

@@ -24,6 +24,9 @@ pub(crate) fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
     match check(path)? {
         Ok((study, _)) => {
             print_notes(path, &study);
+            for line in summaries(&study) {
+                eprintln!("{line}");
+            }
             Ok(Vec::new())
         }
         Err(FileProblems(problems)) => Ok(problems),
@@ -46,12 +49,26 @@ fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
     distinct(study.plans().filter_map(|plan| plan.follows.edges.as_ref()))
 }
 
-/// A summary line for each set of profiles and each graph that was read.
+/// How each set of profiles and each graph was read.
 pub(super) fn summaries(study: &Study) -> Vec<String> {
     let plans = study.plans();
     let profiles = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
-    let mut lines: Vec<_> = profiles.iter().map(|one| one.summary()).collect();
-    lines.extend(graphs(study).iter().map(|one| one.summary()));
+    let mut lines = Vec::new();
+    for one in profiles {
+        let first: Vec<_> = one
+            .accounts
+            .iter()
+            .take(3)
+            .map(|own| own.name.as_str())
+            .collect();
+        lines.extend([one.summary(), format!("  the first: {}", first.join(", "))]);
+    }
+    for one in graphs(study) {
+        lines.extend([
+            one.summary(),
+            format!("  {}; the first: {}", one.direction(), one.first_ties()),
+        ]);
+    }
     lines
 }
 

@@ -57,7 +57,8 @@ pub(super) fn as_text(text: &str) -> Cow<'_, str> {
         .chars();
     let is_formula = match rest.next() {
         Some('=') => true,
-        Some('+' | '-' | '@') => !rest.all(|c| c.is_alphanumeric() || matches!(c, '_' | '.')),
+        Some('+' | '-') => !rest.all(|c| c.is_ascii_digit() || c == '.'),
+        Some('@') => !rest.all(|c| c.is_alphanumeric() || matches!(c, '_' | '.')),
         _ => false,
     };
     if is_formula {

@@ -1,0 +1,103 @@
+//! Refuses settings that have no effect under any condition, since a reader of the file would assume that they do.
+
+use crate::file::GraphKind;
+use crate::plan::{Experiment, InterventionAction, Study};
+use parlor_engine::settings::feed::By;
+use parlor_model::world::check::LocatedFile;
+
+/// Settings, when they have an effect, and the remedy.
+type Requirement = (
+    &'static [&'static str],
+    fn(&Experiment) -> bool,
+    &'static str,
+);
+
+const REQUIREMENTS: &[Requirement] = &[
+    (
+        &["population.accounts"],
+        |plan| plan.roster.is_none() && plan.follows.edges.is_none(),
+        "a file says who there is: take it out",
+    ),
+    (
+        &["follows.degree"],
+        |plan| plan.follows.edges.is_none(),
+        "a file says who follows whom: take it out, or write a 'kind'",
+    ),
+    (
+        &["follows.mutual"],
+        |plan| plan.follows.edges.is_none(),
+        "take it out; directed = false makes the ties of a file mutual",
+    ),
+    (
+        &["follows.rewire"],
+        |plan| plan.follows.kind == GraphKind::SmallWorld,
+        "take it out, or write kind = \"small-world\"",
+    ),
+    (
+        &[
+            "follows.file",
+            "follows.directed",
+            "follows.columns",
+            "follows.headings",
+        ],
+        |plan| plan.follows.file.is_some(),
+        "take it out, or write kind = \"edges\" and a 'file'",
+    ),
+    (
+        &[
+            "behaviour.threshold",
+            "behaviour.threshold_spread",
+            "behaviour.sources",
+        ],
+        |plan| plan.behaviour.has_thresholds(),
+        "take it out, or write rule = \"threshold\"",
+    ),
+    (
+        &["behaviour.exposures"],
+        |plan| !plan.behaviour.has_thresholds(),
+        "take it out, or write rule = \"chance\"",
+    ),
+    (
+        &["behaviour.reinforcement"],
+        |plan| !plan.behaviour.has_thresholds() && plan.behaviour.exposures > 1,
+        "take it out, or write rule = \"chance\" and 'exposures' above 1",
+    ),
+    (
+        &["feed.weights"],
+        has_recommender,
+        "take it out, or write by = \"interest\"",
+    ),
+    (
+        &["feed.trends_hours"],
+        |_| false,
+        "experiments have no trends: take it out",
+    ),
+];
+
+fn has_recommender(plan: &Experiment) -> bool {
+    plan.feed.by == By::Interest
+        || plan.interventions.iter().any(|one| matches!(&one.act, InterventionAction::Feed(changes) if changes["by"] == "interest"))
+}
+
+pub(super) fn refuse(form: &mut LocatedFile<'_>, study: &Study) {
+    for (paths, has_effect, help) in REQUIREMENTS {
+        if study.plans().any(has_effect) {
+            continue;
+        }
+        for path in *paths {
+            let written = Some(format!("/{}", path.replace('.', "/")))
+                .filter(|pointer| form.json().pointer(pointer).is_some());
+            let swept = study
+                .swept
+                .iter()
+                .filter(|one| one == path || one.starts_with(&format!("{path}.")));
+            for pointer in swept.map(|one| format!("/sweep/{one}")).chain(written) {
+                form.blame(
+                    &pointer,
+                    format!("'{path}' has no effect here"),
+                    Some((*help).to_owned()),
+                );
+            }
+        }
+    }
+}

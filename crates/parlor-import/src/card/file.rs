@@ -1,0 +1,74 @@
+//! Writes a card as a file that [`super::read_card`] reads back whole.
+
+use super::charx::CARD_FILE;
+use parlor_model::card::{Card, CardError, Media, Picture, into_png};
+use serde_json::{Value, json};
+use std::io::{Cursor, Write};
+use zip::write::SimpleFileOptions;
+use zip::{CompressionMethod, ZipWriter};
+
+/// A card in the format that can hold its picture.
+#[derive(Debug)]
+pub struct CardFile {
+    /// `png`, `charx` or `json`.
+    pub ending: &'static str,
+    pub bytes: Vec<u8>,
+}
+
+impl CardFile {
+    pub fn of(card: &Card) -> Result<Self, CardError> {
+        let (ending, bytes) = match card.picture() {
+            None => ("json", card.to_v3_json().into_bytes()),
+            Some(picture) if picture.media() == Media::Png => {
+                ("png", into_png(picture.bytes(), card)?)
+            }
+            Some(picture) => ("charx", archive(card, picture)?),
+        };
+        Ok(Self { ending, bytes })
+    }
+}
+
+/// The JSON of a card whose picture is kept apart from it.
+pub fn without_inline_picture(card: &Card) -> Result<Value, CardError> {
+    let mut json: Value = serde_json::from_str(&card.to_v3_json())
+        .map_err(|error| CardError::Json(error.to_string()))?;
+    let inline = card
+        .fields()
+        .icon()
+        .filter(|icon| icon.uri.starts_with("data:"));
+    let assets = json
+        .pointer_mut("/data/assets")
+        .and_then(Value::as_array_mut);
+    for asset in assets.into_iter().flatten() {
+        if inline.is_some_and(|icon| asset["uri"] == icon.uri) {
+            asset["uri"] = json!("ccdefault:");
+        }
+    }
+    Ok(json)
+}
+
+fn archive(card: &Card, picture: &Picture) -> Result<Vec<u8>, CardError> {
+    let ending = picture.media().as_str().trim_start_matches("image/");
+    let path = format!("assets/icon/images/main.{ending}");
+    let mut json = without_inline_picture(card)?;
+    let mut assets = json["data"]["assets"]
+        .as_array()
+        .cloned()
+        .unwrap_or_default();
+    assets.retain(|asset| asset["type"] != "icon" || asset["name"] != "main");
+    let uri = format!("embeded://{path}");
+    assets.push(json!({ "type": "icon", "name": "main", "ext": ending, "uri": uri }));
+    json["data"]["assets"] = assets.into();
+    let write = || {
+        let options = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
+        let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
+        archive.start_file(CARD_FILE, options)?;
+        archive.write_all(json.to_string().as_bytes())?;
+        archive.start_file(path.as_str(), options)?;
+        archive.write_all(picture.bytes())?;
+        archive.finish()
+    };
+    write()
+        .map(Cursor::into_inner)
+        .map_err(|error| CardError::Charx(error.to_string()))
+}

@@ -1,0 +1,122 @@
+//! Plain text out of XML and HTML.
+
+use quick_xml::events::BytesStart;
+use std::borrow::Cow;
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+/// The code points of HTML 4's entities.
+static NAMED: LazyLock<HashMap<&str, u32>> = LazyLock::new(|| {
+    let pairs = include_str!("entities.txt").split_whitespace();
+    let pairs = pairs.filter_map(|pair| pair.split_once('='));
+    pairs
+        .filter_map(|(name, code)| Some((name, code.parse().ok()?)))
+        .collect()
+});
+const INLINE_TAGS: &str = "a abbr b big cite code del em font i img ins kbd mark q s small span strike strong sub sup time tt u var wbr";
+const BLOCK_TAGS: &str = "blockquote br div h1 h2 h3 h4 h5 h6 hr li ol p pre ul";
+
+/// Takes HTML's tags out of a text. Other angle brackets stay: `Vec<T>`, `1 < 2`.
+pub fn without_tags(text: &str) -> String {
+    let mut parts = text.split('<');
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (tag, rest) = part.split_once('>').unwrap_or_default();
+        let name = tag
+            .trim_start_matches('/')
+            .split([' ', '\n', '\t', '/'])
+            .next()
+            .unwrap_or_default();
+        let is_among = |tags: &str| tags.split(' ').any(|one| one.eq_ignore_ascii_case(name));
+        if is_among(INLINE_TAGS) {
+            plain += rest;
+        } else if is_among(BLOCK_TAGS) {
+            plain.extend([" ", rest]);
+        } else {
+            plain.extend(["<", part]);
+        }
+    }
+    plain
+}
+
+/// The decoded value of an element's attribute.
+pub fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
+    let mut attributes = element.attributes().filter_map(Result::ok);
+    let found = attributes.find(|attribute| attribute.key.as_ref() == name)?;
+    Some(unescaped(&found.value).into_owned())
+}
+
+/// Replaces the entities of XML and HTML 4, and numeric character references. A character outside the Basic
+/// Multilingual Plane may appear as a UTF-16 surrogate pair, which is how SMS Backup & Restore writes emoji. Other entities are
+/// left unchanged.
+pub fn unescaped(text: &str) -> Cow<'_, str> {
+    if !text.contains('&') {
+        return Cow::Borrowed(text);
+    }
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    let mut half: Option<u16> = None;
+    while let Some(at) = rest.find('&') {
+        if at > 0 {
+            half = None;
+        }
+        out.push_str(&rest[..at]);
+        rest = &rest[at..];
+        let end = rest.bytes().take(12).position(|b| b == b';');
+        let Some((c, width)) = end.and_then(|end| Some((entity(&rest[1..end])?, end + 1))) else {
+            out.push('&');
+            rest = &rest[1..];
+            half = None;
+            continue;
+        };
+        rest = &rest[width..];
+        match (half.take(), u16::try_from(c)) {
+            (Some(high), Ok(low @ 0xdc00..=0xdfff)) => {
+                out.extend(char::decode_utf16([high, low]).filter_map(Result::ok));
+            }
+            (_, Ok(high @ 0xd800..=0xdbff)) => half = Some(high),
+            _ => out.extend(char::from_u32(c)),
+        }
+    }
+    out.push_str(rest);
+    Cow::Owned(out)
+}
+
+/// The code point that an entity stands for.
+pub(crate) fn entity(name: &str) -> Option<u32> {
+    Some(match name {
+        "amp" => '&'.into(),
+        "lt" => '<'.into(),
+        "gt" => '>'.into(),
+        "quot" => '"'.into(),
+        "apos" => '\''.into(),
+        _ => {
+            let Some(number) = name.strip_prefix('#') else {
+                return NAMED.get(name).copied();
+            };
+            match number.strip_prefix(['x', 'X']) {
+                Some(hex) => u32::from_str_radix(hex, 16).ok()?,
+                None => number.parse().ok()?,
+            }
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn entities_become_characters_and_emoji_may_be_halves() {
+        for (text, right) in [
+            ("a &amp; b &lt;3 &quot;x&quot; &apos;", "a & b <3 \"x\" '"),
+            ("&#10;&#x41;&#8364;", "\nA€"),
+            ("&#55357;&#56832;!", "😀!"),
+            ("&#128512;", "😀"),
+            ("&#55357;x&#56832;", "x"),
+            ("&lol9; & &; &#; &#xzz;", "&lol9; & &; &#; &#xzz;"),
+        ] {
+            assert_eq!(unescaped(text), right, "{text}");
+        }
+    }
+}

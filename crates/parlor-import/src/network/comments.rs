@@ -1,0 +1,59 @@
+//! What the comments above a table declare, as SNAP, KONECT and Matrix Market write it.
+
+#[derive(Debug, Default)]
+pub(super) struct Declared {
+    pub(super) is_undirected: bool,
+    /// The two columns number different things, such as people and events.
+    pub(super) is_bipartite: bool,
+    /// For Matrix Market, whose first row is no tie: how many rows the matrix has.
+    pub(super) size: Option<u32>,
+}
+
+impl Declared {
+    pub(super) fn above(text: &str) -> Result<Self, String> {
+        let mut lines = text
+            .lines()
+            .map(str::trim)
+            .filter(|line| !line.is_empty())
+            .peekable();
+        let mut comments = String::new();
+        while let Some(line) = lines.next_if(|line| line.starts_with(['#', '%'])) {
+            comments += &line.to_lowercase();
+        }
+        let words = || {
+            comments
+                .split(|c: char| !c.is_alphanumeric())
+                .filter(|word| !word.is_empty())
+        };
+        let mut declared = Self::default();
+        match words().next() {
+            Some("matrixmarket") => {
+                let banner: Vec<_> = words().take(5).collect();
+                if banner.contains(&"array") {
+                    return Err("Matrix Market's 'array' form is not read: save it as a sparse matrix, or as CSV".to_owned());
+                }
+                let mut sizes = lines
+                    .next()
+                    .unwrap_or_default()
+                    .split_whitespace()
+                    .map(|size| size.parse().ok());
+                declared.size = sizes.next().flatten();
+                declared.is_bipartite = declared.size != sizes.next().flatten();
+                declared.is_undirected = ["symmetric", "skew", "hermitian"]
+                    .iter()
+                    .any(|word| banner.contains(word));
+            }
+            Some("bip") => declared.is_bipartite = true,
+            Some("sym" | "symmetric") => declared.is_undirected = true,
+            _ => {
+                let mut said =
+                    words().skip_while(|word| !matches!(*word, "directed" | "undirected"));
+                declared.is_undirected = said.next().is_some_and(|word| {
+                    let is_denied = matches!(said.next(), Some("false" | "no"));
+                    (word == "undirected") != is_denied
+                });
+            }
+        }
+        Ok(declared)
+    }
+}

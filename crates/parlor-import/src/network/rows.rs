@@ -1,0 +1,242 @@
+//! Splits a table into rows and cells.
+
+use csv::{Reader, ReaderBuilder, StringRecord};
+use std::borrow::Cow;
+use std::str::Split;
+
+/// How many rows are sampled to detect the separator and the columns.
+pub(super) const LOOKED_AT: usize = 100;
+/// Possible column separators, starting with the one least likely to occur in a name.
+const SEPARATORS: [char; 4] = ['\t', ';', '|', ','];
+
+/// A table's text, which can be gone through several times.
+pub(super) struct TableText<'a> {
+    text: &'a str,
+    separator: Option<char>,
+    /// How many lines of the file come before it.
+    pub(super) skipped: u64,
+}
+
+impl<'a> TableText<'a> {
+    pub(super) fn new(text: &'a str) -> Self {
+        let (text, skipped) = without_preamble(text);
+        Self {
+            text,
+            separator: separator(text),
+            skipped,
+        }
+    }
+
+    pub(super) fn rows(&self) -> Rows<'a> {
+        Rows::new(self.text, self.separator)
+    }
+
+    /// Its rows with trimmed cells, as far as they can be read.
+    pub(super) fn trimmed(&self) -> impl Iterator<Item = StringRecord> {
+        let mut rows = self.rows();
+        std::iter::from_fn(move || {
+            let (_, _, row) = rows.next().ok()??;
+            Some(row.iter().map(str::trim).collect())
+        })
+    }
+}
+
+pub(super) fn is_hashtag(cell: &str) -> bool {
+    cell.strip_prefix('#')
+        .is_some_and(|rest| rest.starts_with(char::is_alphanumeric))
+}
+
+/// Converts old Mac line endings (a lone carriage return), because lines are counted by line feeds.
+pub(super) fn with_line_feeds(text: &str) -> Cow<'_, str> {
+    if text.contains('\n') {
+        Cow::Borrowed(text)
+    } else {
+        Cow::Owned(text.replace('\r', "\n"))
+    }
+}
+
+/// Strips the dictionary that NetworkX writes after each pair: `ann bo {'weight': 2}`, `ann bo {}`.
+fn without_attributes(line: &str) -> &str {
+    if !line.ends_with('}') {
+        return line;
+    }
+    let pair = line
+        .split_once("{'")
+        .map(|(pair, _)| pair)
+        .or_else(|| line.strip_suffix("{}"));
+    pair.and_then(|pair| pair.strip_suffix(|c| c == ' ' || SEPARATORS.contains(&c)))
+        .unwrap_or(line)
+}
+
+/// Skips a first line that is not part of the table: Excel's separator hint, or a code fence.
+fn without_preamble(text: &str) -> (&str, u64) {
+    let is_no_row = |line: &str| {
+        let line = line.trim().to_ascii_lowercase();
+        line.starts_with("sep=") || line.starts_with("\"sep=") || line.starts_with("```")
+    };
+    let end = text.find(['\n', '\r']).unwrap_or(text.len());
+    if is_no_row(&text[..end]) {
+        (text[end..].trim_start_matches(['\n', '\r']), 1)
+    } else {
+        (text, 0)
+    }
+}
+
+/// Detects the column separator, which is the same in all lines. `None` means spaces.
+fn separator(text: &str) -> Option<char> {
+    let lines = text
+        .split(['\n', '\r'])
+        .map(|line| without_attributes(line.trim()))
+        .filter(|line| !is_remark(line));
+    let lines: Vec<&str> = lines.take(LOOKED_AT).collect();
+    let splits = |line: &&&str, separator: char| {
+        let mut is_quoted = false;
+        line.chars().any(|c| {
+            is_quoted ^= c == '"';
+            c == separator && !is_quoted
+        })
+    };
+    // A title above the table may have no separator.
+    let has = |separator: &char| {
+        let with = lines.iter().filter(|line| splits(line, *separator)).count();
+        with > 0 && with * 4 >= lines.len() * 3
+    };
+    let occurs = |separator: &char| lines.iter().any(|line| line.contains(*separator));
+    let is_pair = |line: &&str| line.split_whitespace().nth(1).is_some();
+    match SEPARATORS.into_iter().find(has) {
+        None if !lines.iter().all(is_pair) => SEPARATORS.into_iter().find(occurs),
+        found => found,
+    }
+}
+
+fn is_remark(line: &str) -> bool {
+    let is_hashtags = is_hashtag(line) && line[1..].contains('#');
+    line.is_empty() || line.starts_with(['#', '%']) && !is_hashtags || line.starts_with("```")
+}
+
+/// A reader for which headings are a row like any other, and rows may differ in length.
+pub(crate) fn csv_reader(text: &str, separator: u8) -> Reader<&[u8]> {
+    ReaderBuilder::new()
+        .has_headers(false)
+        .flexible(true)
+        .delimiter(separator)
+        .from_reader(text.as_bytes())
+}
+
+/// The rows of a table, skipping comments.
+pub(super) struct Rows<'a> {
+    source: RowReader<'a>,
+    row: StringRecord,
+    /// How many rows have been read.
+    number: usize,
+    /// After this many rows, one that begins with a hashtag is data.
+    pub(super) hashtags_from: usize,
+    /// The width that such a row must have.
+    pub(super) width: usize,
+    /// The first line that may be a comment or begin with a hashtag, and whether it was taken as data.
+    pub(super) doubtful: Option<(u64, bool)>,
+}
+
+enum RowReader<'a> {
+    /// Quotes need a parser.
+    Quoted(Box<Reader<&'a [u8]>>),
+    Lines {
+        lines: Split<'a, char>,
+        line: u64,
+        separator: Option<char>,
+    },
+}
+
+impl<'a> Rows<'a> {
+    fn new(text: &'a str, separator: Option<char>) -> Self {
+        let byte = separator.and_then(|separator| u8::try_from(separator).ok());
+        let byte = byte.filter(|_| memchr::memchr(b'"', text.as_bytes()).is_some());
+        let source = match byte {
+            Some(byte) => RowReader::Quoted(Box::new(csv_reader(text, byte))),
+            None => RowReader::Lines {
+                lines: text.split('\n'),
+                line: 0,
+                separator,
+            },
+        };
+        Self {
+            source,
+            row: StringRecord::new(),
+            number: 0,
+            hashtags_from: usize::MAX,
+            width: 0,
+            doubtful: None,
+        }
+    }
+
+    fn is_comment(&mut self, line: u64) -> bool {
+        let first = &self.row[0];
+        if !is_hashtag(first) {
+            return first.starts_with(['#', '%']);
+        }
+        if self
+            .row
+            .get(1)
+            .is_some_and(|second| is_hashtag(second.trim()))
+        {
+            return false;
+        }
+        if self.row.len() != self.width {
+            return true;
+        }
+        let is_data = self.number >= self.hashtags_from;
+        self.doubtful.get_or_insert((line, is_data));
+        !is_data
+    }
+
+    /// The next row, with its 1-based number and its line.
+    pub(super) fn next(&mut self) -> Result<Option<(usize, u64, &StringRecord)>, String> {
+        loop {
+            let line = match &mut self.source {
+                RowReader::Quoted(reader) => {
+                    let read = reader.read_record(&mut self.row);
+                    if !read.map_err(|error| format!("can't be read as a table: {error}"))? {
+                        return Ok(None);
+                    }
+                    self.row.position().map_or(0, csv::Position::line)
+                }
+                RowReader::Lines {
+                    lines,
+                    line,
+                    separator,
+                } => {
+                    let Some(text) = lines.next() else {
+                        return Ok(None);
+                    };
+                    *line += 1;
+                    self.row.clear();
+                    split(text, *separator, &mut self.row);
+                    *line
+                }
+            };
+            if self.row.is_empty() || self.is_comment(line) {
+                continue;
+            }
+            self.number += 1;
+            return Ok(Some((self.number, line, &self.row)));
+        }
+    }
+}
+
+/// Splits a line that has no quotes, or is separated by spaces, into `row`.
+fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
+    let line = without_attributes(line.trim_end_matches('\r'));
+    let Some(separator) = separator else {
+        let mut is_quoted = false;
+        let names = line.split(|c: char| {
+            is_quoted ^= c == '"';
+            c.is_whitespace() && !is_quoted
+        });
+        let names = names.map(|name| name.trim_matches('"'));
+        row.extend(names.filter(|name| !name.is_empty()));
+        return;
+    };
+    if !line.is_empty() {
+        row.extend(line.split(separator));
+    }
+}
