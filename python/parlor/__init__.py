@@ -48,6 +48,13 @@ class Results(Mapping):  # type: ignore[type-arg]  # Python 3.7 can't subscript 
         # CSV goes before Parquet, which needs pyarrow.
         self._files = {file.stem: file for file in sorted(files, key=lambda file: file.suffix == ".csv")}
         self._tables: dict[str, Any] = {}
+        study = self.manifest["study"]
+        if self.manifest.get("models") and study["repeats"] > 1 and study.get("shares_replies", True):
+            warnings.warn(
+                "these results are of an older version, in which repetitions shared the model's replies, "
+                "so intervals may be far too narrow: run it again with force=True",
+                stacklevel=3,
+            )
 
     @property
     def stopped(self) -> str | None:

@@ -2,11 +2,13 @@
 
 use crate::build::{Builder, Mistake};
 use crate::file::{ExperimentFile, feed_defaults};
+use crate::measures::titles;
 use crate::named_files::NamedFiles;
 use crate::parse::parse;
 use crate::plan::{Condition, Study};
 use crate::{idle_settings, sweep};
 use parlor_model::Slug;
+use parlor_model::spelling::suggest;
 use parlor_model::world::check::{FileProblems, LocatedFile, schema_of};
 use serde_json::Value;
 
@@ -20,7 +22,7 @@ pub fn schema() -> Value {
             }
         }
     }
-    for name in ["feed", "experiment", "behaviour"] {
+    for name in ["feed", "experiment", "behaviour", "words"] {
         // Their defaults are given on the individual keys.
         let table = schema.pointer_mut(&format!("/properties/{name}"));
         if let Some(table) = table.and_then(Value::as_object_mut) {
@@ -49,6 +51,7 @@ pub fn load(
     let study = study(&mut form, &schema, &files);
     if let Some(study) = &study {
         idle_settings::refuse(&mut form, study);
+        check_outcome(&mut form, study);
     }
     let (elsewhere, notes) = files.into_findings();
     match study {
@@ -81,6 +84,8 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> 
     Some(Study {
         name: name.ok()?,
         about: file.experiment.about,
+        outcome: file.experiment.outcome,
+        shares_replies: false,
         seed: file.experiment.seed,
         repeats: file.experiment.repeats,
         swept: axes.into_iter().map(|axis| axis.path).collect(),
@@ -91,4 +96,30 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> 
 
 fn blame(form: &mut LocatedFile<'_>, mistake: Mistake) {
     form.blame(&mistake.pointer, mistake.message, mistake.help);
+}
+
+fn check_outcome(form: &mut LocatedFile<'_>, study: &Study) {
+    let Some(outcome) = &study.outcome else {
+        return;
+    };
+    let all = titles(study);
+    if all.contains_key(outcome) {
+        return;
+    }
+    let subjects: indexmap::IndexSet<_> = all.keys().map(|one| one.about.as_str()).collect();
+    let help = if subjects.contains(outcome.about.as_str()) {
+        let own = all.keys().filter(|one| one.about == outcome.about);
+        suggest(
+            &outcome.name,
+            "its measures",
+            own.map(|one| one.name.as_str()),
+        )
+    } else {
+        suggest(&outcome.about, "it can be about", subjects.iter().copied())
+    };
+    form.blame(
+        "/experiment/outcome",
+        "this experiment has no such measure",
+        help,
+    );
 }

@@ -1,5 +1,7 @@
 //! The results of all runs of a study: each measure by condition and repetition, and how the conditions differ.
 
+use crate::file::Measure;
+use crate::measures::{CROWD, question_subject};
 use crate::outcome::{FinishedRun, RunOutcome};
 use crate::plan::{Experiment, Study};
 use crate::questions::AnswerForm;
@@ -7,37 +9,6 @@ use crate::statistics::{MeanEstimate, RunningMean};
 use indexmap::IndexMap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::zip;
-
-/// The subject name for measures of the whole crowd. No post can have this name.
-pub(crate) const CROWD: &str = "(crowd)";
-
-/// A quantity for which each run yields one number.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct Measure {
-    /// A post, `(crowd)`, or a survey question at a given time: `trust.believes@12h`.
-    pub about: String,
-    /// `reached`, `mean`, `share:yes`.
-    pub name: String,
-}
-
-impl Measure {
-    fn new(about: &str, name: &str) -> Self {
-        Self {
-            about: about.to_owned(),
-            name: name.to_owned(),
-        }
-    }
-
-    pub(crate) fn title(&self) -> String {
-        format!("{}: {}", self.about, self.name)
-    }
-
-    /// Whether it is one of the few measures shown in a short summary of the results.
-    pub fn is_headline(&self) -> bool {
-        ["reached", "scale", "opinion", "opinion_sd", "mean"].contains(&self.name.as_str())
-            || self.name.starts_with("share:")
-    }
-}
 
 /// How much higher a measure is under one condition than under another, in the same crowds.
 #[derive(Debug, Clone)]
@@ -61,6 +32,8 @@ pub struct Comparison {
     /// By measure and condition.
     pub(crate) curves: IndexMap<Measure, BTreeMap<usize, MeanCurve>>,
     pub(crate) runs: u32,
+    /// How many answered and how many were asked in all repetitions, by question and condition.
+    pub(crate) turnout: BTreeMap<String, BTreeMap<usize, [usize; 2]>>,
 }
 
 impl Comparison {
@@ -79,6 +52,29 @@ impl Comparison {
             values.entry(measure).or_default().insert(run.repeat, value);
         }
         self.add_curves(run.condition, plan, outcome);
+        self.add_turnout(run);
+    }
+
+    fn add_turnout(&mut self, run: &FinishedRun<'_>) {
+        let mut counts: BTreeMap<_, [usize; 2]> = BTreeMap::new();
+        for one in &run.outcome.answers {
+            let [answered, asked] = counts
+                .entry((one.survey, one.question, one.at_ms))
+                .or_default();
+            *answered += usize::from(one.status == "answered");
+            *asked += 1;
+        }
+        for ((survey, question, at_ms), [answered, asked]) in counts {
+            let survey = &run.plan.surveys[survey];
+            let about = question_subject(survey, &survey.questions[question], at_ms);
+            let sums = self
+                .turnout
+                .entry(about)
+                .or_default()
+                .entry(run.condition)
+                .or_default();
+            *sums = [sums[0] + answered, sums[1] + asked];
+        }
     }
 
     fn add_curves(&mut self, condition: usize, plan: &Experiment, outcome: &RunOutcome) {
@@ -212,8 +208,7 @@ fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     for ((survey, question, at_ms), values) in asked {
         let (survey, count) = (&plan.surveys[survey], values.len() as f64);
         let question = &survey.questions[question];
-        let hours = at_ms as f64 / 3_600_000.0;
-        let about = format!("{}.{}@{hours}h", survey.name, question.name);
+        let about = question_subject(survey, question, at_ms);
         let AnswerForm::Options(options) = &question.form else {
             let mean = values.iter().sum::<f64>() / count;
             measures.push((Measure::new(&about, "mean"), mean));

@@ -20,6 +20,7 @@ mod crowd;
 mod file;
 mod graph;
 mod idle_settings;
+mod measures;
 mod named_files;
 mod outcome;
 mod parse;
@@ -33,6 +34,7 @@ mod statistics;
 mod sweep;
 pub mod tables;
 mod timeline;
+mod words;
 
 pub use cascade::Sharer;
 pub use check::{load, schema};

@@ -3,6 +3,7 @@
 use parlor_import::network::{EdgeList, NetworkOptions};
 use parlor_import::packed::FileText;
 use parlor_import::profiles::{LineFinding, Profiles};
+use parlor_import::texts::{StockText, read_texts};
 use parlor_model::world::check::FileProblem;
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -22,6 +23,7 @@ pub(super) struct NamedFiles<'a> {
     /// Keyed by the names of the graph file and the profiles file.
     edges: ByName<(String, Option<String>, NetworkOptions), Arc<EdgeList>>,
     profiles: ByName<String, Option<Arc<Profiles>>>,
+    texts: ByName<String, Arc<[StockText]>>,
     problems: RefCell<Vec<FileProblem>>,
     notes: RefCell<Vec<String>>,
 }
@@ -33,6 +35,7 @@ impl<'a> NamedFiles<'a> {
             read,
             edges: RefCell::default(),
             profiles: RefCell::default(),
+            texts: RefCell::default(),
             problems: RefCell::default(),
             notes: RefCell::default(),
         }
@@ -75,6 +78,19 @@ impl<'a> NamedFiles<'a> {
             }
             self.blame(file, problems);
             Ok((profiles.accounts.len() >= 2).then(|| Arc::new(profiles)))
+        });
+        known.clone()
+    }
+
+    pub(super) fn texts(&self, file: &str) -> Result<Arc<[StockText]>, String> {
+        let mut texts = self.texts.borrow_mut();
+        let known = texts.entry(file.to_owned()).or_insert_with(|| {
+            let bytes = (self.read)(file)?;
+            let FileText { text, note } = FileText::of(&bytes)?;
+            if let Some((note, help)) = note {
+                self.note_at(file, &LineFinding::new(1, note, help));
+            }
+            Ok(read_texts(&text)?.into())
         });
         known.clone()
     }

@@ -35,6 +35,9 @@ pub struct RunOutcome {
     pub climate: Vec<OpinionSample>,
     /// What language models and people did.
     pub decisions: Vec<DecisionRecord>,
+    /// How many posts they were shown, and how many of those had no text.
+    pub shown_to_thinking: usize,
+    pub shown_without_words: usize,
     pub answers: Vec<SurveyAnswer>,
     /// The end time in milliseconds; earlier than planned if the run was stopped.
     pub ended_ms: u64,
@@ -92,7 +95,7 @@ pub struct SurveyAnswer {
     pub question: usize,
     /// Who answered: `model`, `person`, or `state` if the value was read from the account's state.
     pub by: &'static str,
-    /// `answered`, `unreadable` or `absent`.
+    /// `answered`, `unreadable`, `refused` or `absent`.
     pub status: &'static str,
     pub text: String,
     /// The answer as a number, if it is numeric.

@@ -1,7 +1,8 @@
 //! A validated experiment: every name it uses exists and every number is in range.
 
-use crate::file::{Behaviour, GraphKind};
+use crate::file::{Behaviour, GraphKind, Measure, ReplyReach};
 use crate::questions::{Participants, Survey, Thinking};
+use crate::words::CrowdWords;
 use parlor_engine::settings::feed::Feed;
 use parlor_import::network::{EdgeList, NetworkOptions};
 use parlor_import::profiles::{AccountProfile, Profiles};
@@ -16,6 +17,10 @@ pub struct Study {
     pub name: Slug,
     /// The research question.
     pub about: String,
+    /// The measure that answers it, if the file names one.
+    pub outcome: Option<Measure>,
+    /// It is replayed from the replies of an older version, which repetitions share.
+    pub shares_replies: bool,
     pub seed: u64,
     /// How many times each condition is run.
     pub repeats: u32,
@@ -29,6 +34,17 @@ pub struct Study {
 }
 
 impl Study {
+    /// Runs it as older versions did, so that their stored replies fit its prompts.
+    pub fn replay_shared_replies(&mut self) {
+        self.shares_replies = true;
+        for condition in &mut self.conditions {
+            let words = &mut condition.experiment.words.settings;
+            words.profiles = false;
+            words.replies = ReplyReach::None;
+            words.remembers = 0;
+        }
+    }
+
     /// The experiment of each condition.
     pub fn plans(&self) -> impl Iterator<Item = &Experiment> + Clone {
         self.conditions.iter().map(|one| &one.experiment)
@@ -79,6 +95,7 @@ pub struct Experiment {
     /// Whether to record who saw which tracked post.
     pub record_exposure: bool,
     pub behaviour: Behaviour,
+    pub words: CrowdWords,
     pub thinking: Thinking,
     pub participants: Option<Participants>,
     pub surveys: Vec<Survey>,
@@ -270,6 +287,11 @@ impl Experiment {
     pub(crate) fn profiles(&self) -> &[AccountProfile] {
         let roster = self.roster.as_ref();
         roster.map_or(&[], |roster| &roster.profiles.accounts)
+    }
+
+    /// Whether a model or a person decides for some accounts.
+    pub(crate) fn has_thinkers(&self) -> bool {
+        !self.thinking.who.is_nobody() || self.participants.is_some()
     }
 
     /// Whether the experiment needs a language model.

@@ -60,6 +60,11 @@ pub struct Thinking {
     pub temperature: Option<f64>,
     /// Where and when the crowd lives.
     pub setting: String,
+    /// Replaces the first sentence of a prompt.
+    pub frame: Option<String>,
+    pub language: Option<String>,
+    /// Asked after reading, on a scale from 1 to 5. The answer replaces the rule by which opinions move.
+    pub opinion_question: Option<String>,
     /// The delay from reading to acting, in simulated milliseconds. Also applies to people.
     pub takes_ms: u64,
     pub price: Option<TokenPrice>,
@@ -125,6 +130,8 @@ impl AnswerForm {
 /// A question for the model or person that decides for an account.
 #[derive(Debug, Clone)]
 pub struct CrowdQuestion {
+    /// The seed of its repetition. Repetitions must not share answers, or their spread would be too small.
+    pub seed: u64,
     /// The index of the participant who is asked, or `None` for the language model.
     pub participant: Option<usize>,
     /// When, in simulated milliseconds.
@@ -148,6 +155,8 @@ pub struct AccountPortrait {
     pub opinion: Option<(String, f64)>,
     /// The latest tracked posts it has seen, and whether it reposted each.
     pub seen: Vec<(ShownPost, bool)>,
+    /// The latest other posts it has read, oldest first. Only when it is asked for an answer.
+    pub read: Vec<ShownPost>,
     /// The latest texts it wrote.
     pub wrote: Vec<Arc<str>>,
 }
@@ -158,9 +167,11 @@ pub struct ShownPost {
     pub author: String,
     /// The account whose repost brought it to the reader.
     pub via: Option<String>,
+    /// For a reply: to whom, and their words unless the post is a tracked one.
+    pub answers: Option<(String, Option<Arc<str>>)>,
     /// The topic; may be empty.
     pub topic: String,
-    /// The text. Posts by rule-driven accounts have none.
+    /// The text. Posts by rule-driven accounts may have none.
     pub text: Option<Arc<str>>,
     /// The opinion it expresses.
     pub stance: Option<f64>,
@@ -232,6 +243,10 @@ pub struct ReaderAction {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CrowdAnswer {
     Actions(Vec<ReaderAction>),
+    /// The actions that were understood, and the others as they were written.
+    SomeActions(Vec<ReaderAction>, Vec<String>),
+    /// The model declined the task.
+    Refused,
     /// A post (empty to post nothing), or the answer to a question in the required form.
     Words(String),
     /// There was a reply, but it was unusable.

@@ -66,16 +66,24 @@ impl MeanEstimate {
         self.interval.unwrap_or((self.mean, self.mean))
     }
 
-    /// Formats as `12.3 [10.1, 14.5]`, with more decimals for smaller values.
-    pub fn in_words(&self) -> String {
-        let (mean, (low, high)) = (self.mean, self.ends());
+    /// How many decimals are shown: more for smaller values, and enough to keep the interval's ends apart.
+    pub(crate) fn digits(&self) -> usize {
+        let (low, high) = self.ends();
         let size = low.abs().max(high.abs());
-        let digits = [100.0, 10.0, 1.0]
+        let by_size = [100.0, 10.0, 1.0]
             .iter()
             .filter(|step| size < **step && size > 0.0)
             .count();
+        (by_size..7)
+            .find(|digits| (high - low) * 10_f64.powi(*digits as i32) >= 1.0)
+            .unwrap_or(by_size)
+    }
+
+    /// Formats as `12.3 [10.1, 14.5]`.
+    pub fn in_words(&self) -> String {
+        let (mean, digits) = (self.mean, self.digits());
         match self.interval {
-            Some(_) => format!("{mean:.digits$} [{low:.digits$}, {high:.digits$}]"),
+            Some((low, high)) => format!("{mean:.digits$} [{low:.digits$}, {high:.digits$}]"),
             None => format!("{mean:.digits$}"),
         }
     }

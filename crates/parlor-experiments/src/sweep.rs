@@ -14,12 +14,13 @@ const CONDITIONS_MAX: usize = 1_000;
 /// Maximum number of runs over all combinations.
 const RUNS_MAX: usize = 100_000;
 /// The tables whose settings can be swept.
-const TABLES: [&str; 9] = [
+const TABLES: [&str; 10] = [
     "population",
     "groups",
     "follows",
     "feed",
     "behaviour",
+    "words",
     "thinking",
     "survey",
     "posts",

@@ -60,6 +60,23 @@ impl Timelines {
         self.latest.put(0, act);
     }
 
+    /// Adds an act to the timeline of somebody who doesn't follow its account.
+    pub(super) fn notify(&mut self, account: u32, act: u32) {
+        self.unread.put(account as usize, act);
+    }
+
+    /// The posts that an account remembers having read.
+    pub(super) fn read_latest_first(&self, account: u32) -> impl Iterator<Item = u32> {
+        let next = self.read.next[account as usize];
+        let (newer, older) = self.read.of(account as usize).split_at(next.into());
+        older
+            .iter()
+            .chain(newer)
+            .rev()
+            .copied()
+            .filter(|post| *post != NONE)
+    }
+
     /// An account's unread acts with their slots, in slot order: oldest first, except where the ring wraps.
     pub(super) fn unread(&self, account: u32) -> impl Iterator<Item = (u8, u32)> {
         entries(self.unread.of(account as usize))

@@ -2,7 +2,7 @@
 //!
 //! - [`card`]: character cards and lorebooks;
 //! - [`chat`]: the chats that messengers export;
-//! - [`network`], [`profiles`]: who follows whom in an experiment, and who they are.
+//! - [`network`], [`profiles`], [`texts`]: who follows whom in an experiment, who they are, and what they post.
 
 pub mod card;
 pub mod chat;
@@ -10,6 +10,7 @@ pub mod markup;
 pub mod network;
 pub mod packed;
 pub mod profiles;
+pub mod texts;
 
 /// Tells the user in which other encoding a file was read.
 fn encoding_note(name: &str) -> String {

@@ -96,14 +96,18 @@ impl ThinkingTown {
             .collect()
     }
 
+    /// How many calls there were beyond one for each repetition and prompt.
     fn asked_again(&self) -> usize {
-        let asked = self.model.requests();
-        asked.len()
-            - asked
-                .iter()
-                .map(|one| (&one.system, &one.user))
-                .collect::<BTreeSet<_>>()
-                .len()
+        let question = |line| {
+            let reply: Value = serde_json::from_str(line).unwrap();
+            ["seed", "system", "prompt"].map(|key| reply[key].to_string())
+        };
+        let replies = self.text("town/replies.jsonl");
+        self.model.requests().len() - BTreeSet::from_iter(replies.lines().map(question)).len()
+    }
+
+    fn manifest(&self, out: &str) -> Value {
+        serde_json::from_str(&self.text(&format!("{out}/manifest.json"))).unwrap()
     }
 
     /// Begins a run, and sends it a signal once the model has been asked 50 times more.
@@ -142,7 +146,15 @@ async fn a_run_that_is_stopped_or_killed_goes_on_to_the_same_bytes_without_askin
     // Only what was under way when it was killed.
     assert!(town.asked_again() <= AT_ONCE, "{}", town.asked_again());
     town.summary(&["--out=whole", "--threads=1"]).await;
-    assert!(town.results("town") == town.results("whole"));
+    let (resumed, whole) = (town.results("town"), town.results("whole"));
+    // If midnight has passed, the files that have dates differ.
+    let is_same_day = town.manifest("town")["calls"] == town.manifest("whole")["calls"];
+    for (name, text) in whole
+        .iter()
+        .filter(|(name, _)| is_same_day || name.ends_with(".csv"))
+    {
+        assert!(resumed[name] == *text, "{name}");
+    }
     assert!(town.text("town/decisions.csv").contains(",'=1+1\n"));
 }
 
@@ -293,4 +305,24 @@ async fn an_interview_asks_its_question_of_somebody_as_they_were_then() {
         );
     }
     assert_eq!(town.text("town/interviews.csv").lines().count(), 3);
+}
+
+#[tokio::test]
+async fn each_repetition_asks_for_itself_unless_the_results_are_of_an_older_version() {
+    let town = ThinkingTown::new().await;
+    town.change("town.toml", "share = 0.5", "share = 0.0");
+    town.change("town.toml", r#"["0", "12h"]"#, r#"["0"]"#);
+    assert_eq!(town.summary(&[]).await["asked"]["calls"], 3 * 16);
+    assert!(town.manifest("town")["calls"][0]["date"].is_string());
+    let old = json!({ "key": "0", "model": "m", "system": "", "prompt": "", "reply": "", "tokens_in": 1, "tokens_out": 1 });
+    fs::write(
+        town.dir.path().join("town/replies.jsonl"),
+        format!("{old}\n"),
+    )
+    .unwrap();
+    assert_eq!(town.summary(&["--resume"]).await["asked"]["calls"], 16);
+    assert!(
+        town.text("town/report.html")
+            .contains("repetitions shared them")
+    );
 }

@@ -5,12 +5,14 @@ mod follows;
 mod interventions;
 mod people;
 mod questions;
+mod words;
 
 use crate::file::{ExperimentFile, PostTable, SharingRule, What};
 use crate::named_files::NamedFiles;
 use crate::plan::{AccountSelection, Experiment, InterventionAction, Pick, TrackedPost};
 use crate::questions::Thinking;
 use crate::span::millis;
+use crate::words::CrowdWords;
 use parlor_import::profiles::Profiles;
 use parlor_model::spelling::suggest;
 use people::is_same_name;
@@ -88,6 +90,7 @@ impl<'a> Builder<'a> {
             interventions: Vec::new(),
             record_exposure: self.file.experiment.record_exposure,
             behaviour: self.file.behaviour.clone(),
+            words: CrowdWords::default(),
             thinking: Thinking::default(),
             participants: None,
             surveys: Vec::new(),
@@ -106,6 +109,7 @@ impl<'a> Builder<'a> {
         self.posts(&mut experiment);
         self.interventions(&mut experiment);
         self.questions(&mut experiment);
+        self.words(&mut experiment);
         self.check_limits(&experiment);
         if self.mistakes.is_empty() {
             Ok(experiment)

@@ -48,6 +48,20 @@ impl Builder<'_> {
             let help = "add share = 0.05, a group or accounts; share = 0 if that is meant";
             self.report(at, "nobody thinks", help);
         }
+        if table
+            .frame
+            .as_ref()
+            .is_some_and(|frame| !frame.contains("{name}"))
+        {
+            self.report(
+                "/thinking/frame",
+                "the frame does not say who is asked",
+                "put {name} in it",
+            );
+        }
+        if table.opinion_question.is_some() {
+            self.needs_opinions("/thinking/opinion_question".to_owned());
+        }
         let takes = table
             .takes
             .and_then(|takes| self.moment("/thinking/takes", &takes));
@@ -61,6 +75,9 @@ impl Builder<'_> {
             model: table.model,
             temperature: table.temperature,
             setting: table.setting,
+            frame: table.frame,
+            language: table.language,
+            opinion_question: table.opinion_question,
             takes_ms: takes.unwrap_or(TAKES_MS),
             price: table.price,
             calls_max: table.calls_max,

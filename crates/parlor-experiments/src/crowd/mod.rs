@@ -5,6 +5,7 @@ mod portrait;
 mod ranking;
 mod reacting;
 mod reading;
+mod writing;
 
 use crate::graph::Graph;
 use crate::outcome::{
@@ -97,6 +98,8 @@ pub(super) struct Crowd<'a> {
     words: HashMap<u32, Arc<str>>,
     /// The latest texts of the accounts that wrote any.
     wrote: HashMap<u32, Vec<Arc<str>>>,
+    /// For each reply that is a post, the post that it answers.
+    parents: HashMap<u32, u32>,
     acts: Vec<PostEvent>,
     trackers: Vec<PostTracker>,
     /// Whether each account is muted. Empty while none is.
@@ -130,6 +133,7 @@ impl<'a> Crowd<'a> {
             posts: Vec::new(),
             words: HashMap::default(),
             wrote: HashMap::default(),
+            parents: HashMap::default(),
             acts: Vec::new(),
             trackers: vec![tracker; plan.posts.len()],
             muted: Vec::new(),
@@ -161,6 +165,7 @@ impl<'a> Crowd<'a> {
     /// An account makes a post of its own. `number` counts the opportunities to post.
     pub(super) fn chat(&mut self, author: u32, topic: usize, number: u32, text: &str, at_ms: u64) {
         self.outcome.chatter += 1;
+        self.outcome.activity[author as usize].posted += 1;
         let post = self.post(author, topic, None, number, text);
         self.spread(author, post, at_ms);
     }
@@ -174,6 +179,7 @@ impl<'a> Crowd<'a> {
         outcome.cascade.add(author, author, at_ms);
         let kind = CrowdEventKind::Post;
         self.note(at_ms, kind, Some(author), None, Some(number));
+        self.outcome.activity[author as usize].posted += 1;
         let post = self.post(author, plan.topic, Some(tracked), number, &plan.text);
         self.trackers[index].note_seen(author);
         self.trackers[index].post = Some(post);
@@ -207,10 +213,7 @@ impl<'a> Crowd<'a> {
             let stance = tracked.and_then(|index| self.plan.posts[usize::from(index)].stance);
             opinions.note_post(author, topic, stance);
         }
-        if let Some(text) = self.note_words(author, text) {
-            self.words.insert(post, text);
-        }
-        self.outcome.activity[author as usize].posted += 1;
+        self.give_words(post, text);
         post
     }
 

@@ -86,8 +86,13 @@ impl Opinions {
         } else {
             -self.rules.backfire
         };
-        self.now[reader as usize] = bounded(before + part * way);
-        self.sum += self.of(reader) - before;
+        self.set(reader, before + part * way);
+    }
+
+    pub(crate) fn set(&mut self, account: u32, opinion: f64) {
+        let before = self.of(account);
+        self.now[account as usize] = bounded(opinion);
+        self.sum += self.of(account) - before;
     }
 
     pub(super) fn mean(&self) -> f64 {

@@ -5,7 +5,6 @@
 
 use super::{Crowd, PostEvent};
 use crate::questions::{AccountPortrait, ShownPost};
-use std::sync::Arc;
 
 /// Maximum number of interests named in a portrait.
 const INTERESTS_MAX: usize = 5;
@@ -13,8 +12,6 @@ const INTERESTS_MAX: usize = 5;
 const INTEREST_MIN: f64 = 0.2;
 /// How many tracked posts an account remembers.
 const SEEN_MAX: usize = 3;
-/// How many of its own texts an account remembers.
-const WROTE_MAX: usize = 2;
 
 impl Crowd<'_> {
     pub(crate) fn portrait(&self, account: u32) -> AccountPortrait {
@@ -32,6 +29,7 @@ impl Crowd<'_> {
             interests: self.strongest_interests(account),
             opinion: opinion.map(|opinion| (topic.unwrap_or_default(), opinion)),
             seen: self.remembered(account),
+            read: Vec::new(),
             wrote: self.wrote.get(&account).cloned().unwrap_or_default(),
         }
     }
@@ -61,6 +59,20 @@ impl Crowd<'_> {
             .collect()
     }
 
+    /// The latest untracked posts that said something to an account, oldest first.
+    pub(crate) fn recently_read(&self, account: u32) -> Vec<ShownPost> {
+        let read = self
+            .timelines
+            .read_latest_first(account)
+            .map(|post| self.post_in_words(post));
+        let telling = read.filter(|post| post.text.is_some() || post.stance.is_some());
+        let mut latest: Vec<_> = telling
+            .take(self.plan.words.settings.remembers as usize)
+            .collect();
+        latest.reverse();
+        latest
+    }
+
     pub(crate) fn shown(&self, act: PostEvent) -> ShownPost {
         let is_repost = act.by != self.posts[act.post as usize].author;
         ShownPost {
@@ -74,23 +86,18 @@ impl Crowd<'_> {
         ShownPost {
             author: self.plan.name_of(post.author),
             via: None,
+            answers: self.parents.get(&number).map(|parent| {
+                let answered = &self.posts[*parent as usize];
+                // Quoting a tracked post would spread it uncounted.
+                let words = self
+                    .words
+                    .get(parent)
+                    .filter(|_| answered.tracked.is_none());
+                (self.plan.name_of(answered.author), words.cloned())
+            }),
             topic: self.plan.topics[usize::from(post.topic)].clone(),
             text: self.words.get(&number).cloned(),
             stance: self.opinions.as_ref().and_then(|all| all.stance(number)),
         }
-    }
-
-    /// Remembers that an account wrote this text, unless it is empty.
-    pub(super) fn note_words(&mut self, account: u32, text: &str) -> Option<Arc<str>> {
-        if text.is_empty() {
-            return None;
-        }
-        let text = Arc::<str>::from(text);
-        let wrote = self.wrote.entry(account).or_default();
-        if wrote.len() == WROTE_MAX {
-            wrote.remove(0);
-        }
-        wrote.push(Arc::clone(&text));
-        Some(text)
     }
 }

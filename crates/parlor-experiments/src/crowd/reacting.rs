@@ -3,7 +3,7 @@
 use super::ranking::popularity;
 use super::{Crowd, CrowdPost, PostEvent, narrow};
 use crate::outcome::CrowdEventKind;
-use crate::questions::ReaderDeed;
+use crate::questions::{AccountKind, ReaderDeed};
 use parlor_engine::settings::feed::Reaction;
 use parlor_model::Dice;
 use uuid::Uuid;
@@ -25,6 +25,9 @@ impl Crowd<'_> {
             other => other,
         };
         self.react(reader, act, reaction, at_ms);
+        if reaction == Reaction::Reply {
+            self.reply(reader, act.post, "", at_ms);
+        }
         if times == 1 && self.follows_change() {
             let before = self.graph.follows(reader, post.author);
             let after = self.rules.follows_after(dice, interest, before);
@@ -65,7 +68,9 @@ impl Crowd<'_> {
         if is_hidden || is_blocked {
             return false;
         }
-        self.note_words(reader, text);
+        if reaction == Reaction::Reply && !text.is_empty() {
+            self.reply(reader, act.post, text, at_ms);
+        }
         self.react(reader, act, reaction, at_ms);
         true
     }
@@ -128,7 +133,10 @@ impl Crowd<'_> {
         exposure.seen += 1;
         exposure.own_group += u64::from(self.people.groups[post.author as usize] == group);
         self.outcome.activity[reader as usize].seen += 1;
-        if let Some(opinions) = &mut self.opinions {
+        if let Some(opinions) = &mut self.opinions
+            && (self.plan.thinking.opinion_question.is_none()
+                || self.people.kinds[reader as usize] == AccountKind::Rules)
+        {
             opinions.sway(reader, act.post);
         }
         let Some(index) = post.tracked else {
@@ -247,7 +255,7 @@ impl Crowd<'_> {
     }
 
     /// The dice for one exposure of a reader to a post. They are the same under all conditions of an experiment.
-    fn dice(&self, reader: u32, post: &CrowdPost, times: u32) -> Dice {
+    pub(super) fn dice(&self, reader: u32, post: &CrowdPost, times: u32) -> Dice {
         let kind = if post.tracked.is_some() {
             TRACKED
         } else {

@@ -3,11 +3,13 @@
 
 mod behaviour;
 mod questions;
+mod words;
 
 pub(super) use behaviour::{Behaviour, OpinionRules, SharingRule};
 pub(super) use questions::{
     AccountState, ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable,
 };
+pub(super) use words::{ReplyReach, WordsTable};
 
 use parlor_engine::settings::feed::Feed;
 use parlor_import::network::{ACCOUNTS_MAX, ColumnChoice};
@@ -42,6 +44,8 @@ pub(super) struct ExperimentFile {
     pub(super) feed: Feed,
     /// Thresholds, repeated exposure, and opinions that move.
     pub(super) behaviour: Behaviour,
+    /// What accounts that follow the rules write, and who reads replies.
+    pub(super) words: WordsTable,
     /// The accounts for which a language model decides and writes.
     #[schemars(with = "ThinkingTable")]
     pub(super) thinking: Option<ThinkingTable>,
@@ -75,6 +79,10 @@ pub(super) struct AboutTable {
     /// The research question.
     #[schemars(length(max = 2000))]
     pub(super) about: String,
+    /// The measure that the report opens with: { about = "rumour", measure = "scale" }. Default: the first survey
+    /// question at its last time, else the first post's reach, else the spread of opinions.
+    #[schemars(with = "Measure")]
+    pub(super) outcome: Option<Measure>,
     /// Seed of the dice: the same file and seed give the same results, to the byte.
     pub(super) seed: u64,
     /// How often it is run, each time with dice of its own.
@@ -94,6 +102,7 @@ impl Default for AboutTable {
         Self {
             name: String::new(),
             about: String::new(),
+            outcome: None,
             seed: 1,
             repeats: 1,
             hours: 48,
@@ -101,6 +110,17 @@ impl Default for AboutTable {
             record_exposure: true,
         }
     }
+}
+
+/// A quantity for which each run yields one number, named as in the table 'summary'.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Measure {
+    /// A post, "(crowd)", or a survey question at a given time: "trust.believes@12h".
+    pub about: String,
+    /// Such as "reached", "opinion_sd", "mean" or "share:yes".
+    #[serde(rename = "measure")]
+    pub name: String,
 }
 
 /// [population]: how many, and how much they differ.

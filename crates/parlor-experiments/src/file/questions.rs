@@ -27,6 +27,16 @@ pub(crate) struct ThinkingTable {
     /// What every prompt says of the place and time in which the crowd lives.
     #[schemars(length(max = 400))]
     pub(crate) setting: String,
+    /// The beginning of every prompt. Default: "You are {name}, a user of a social network."
+    #[schemars(with = "String", length(min = 1, max = 400))]
+    pub(crate) frame: Option<String>,
+    /// The language in which the model is told to write: "German".
+    #[schemars(with = "String", length(min = 1, max = 40))]
+    pub(crate) language: Option<String>,
+    /// With [behaviour.opinion]: a question from 1 (against) to 5 (in favour), put to those who think each time that
+    /// they have read opinions. The answer becomes their opinion. Default: the rules move it.
+    #[schemars(with = "String", length(min = 1, max = 600))]
+    pub(crate) opinion_question: Option<String>,
     /// Simulated time from reading to acting. What is read within it is asked at once. Default: "10m".
     #[schemars(with = "String")]
     pub(crate) takes: Option<String>,

@@ -1,14 +1,17 @@
 //! Charts as SVG: means over time with their intervals, and differences between conditions.
 
-use super::{COLOURS, colour, condition_name, figure, key};
-use crate::comparison::{MeanCurve, Measure, PairedDifference};
-use crate::plan::{Study, text_of};
+use super::conditions::condition_name;
+use super::markup::{COLOURS, LABEL_CHARS_MAX, colour, figure};
+use crate::comparison::MeanCurve;
+use crate::plan::Study;
+use crate::statistics::MeanEstimate;
 use parlor_model::text::shorten;
 use quick_xml::escape::escape;
 use std::collections::BTreeMap;
 
-const WIDTH: f64 = 500.0;
-const HEIGHT: f64 = 300.0;
+const WIDTH: f64 = 400.0;
+const HEIGHT: f64 = 240.0;
+const BAR_HEIGHT: f64 = 44.0;
 /// Maximum number of points on a curve.
 const POINTS_MAX: usize = 200;
 /// Maximum number of differences in one chart.
@@ -30,7 +33,7 @@ impl ChartAxis {
             (low.min(value), high.max(value))
         });
         let high = if high - low > 1e-9 { high } else { low + 1.0 };
-        let rough = (high - low) / 6.0;
+        let rough = (high - low) / 5.0;
         let unit = 10_f64.powf(rough.log10().floor());
         let is_enough = |times: &f64| times * unit >= rough;
         let step = unit * [1.0, 2.0, 5.0].into_iter().find(is_enough).unwrap_or(10.0);
@@ -66,7 +69,7 @@ impl ChartAxis {
             r#"{}<text x="{middle}" y="{}" text-anchor="middle">{}</text>"#,
             ticks.collect::<String>(),
             foot + 34.0,
-            escape(title)
+            escape(shorten(title, LABEL_CHARS_MAX))
         )
     }
 }
@@ -87,7 +90,7 @@ fn points(curve: &MeanCurve) -> Vec<[f64; 4]> {
 }
 
 /// Charts a measure over time for the first few conditions.
-pub(super) fn curves(study: &Study, measure: &Measure, all: &BTreeMap<usize, MeanCurve>) -> String {
+pub(super) fn curves(study: &Study, title: &str, all: &BTreeMap<usize, MeanCurve>) -> String {
     let curves: Vec<_> = all
         .iter()
         .filter(|(condition, _)| **condition < COLOURS.len())
@@ -111,53 +114,66 @@ pub(super) fn curves(study: &Study, measure: &Measure, all: &BTreeMap<usize, Mea
             r#"<polygon points="{band}" fill="{colour}" opacity=".15"/><polyline points="{mean}" fill="none" stroke="{colour}" stroke-width="2"/>"#
         );
     }
-    let title = measure.title();
-    let keys: String = curves
-        .iter()
-        .map(|(condition, _)| key(*condition, &condition_name(study, *condition)))
+    let named = curves.iter().filter(|_| !study.swept.is_empty());
+    let legend: Vec<_> = named
+        .map(|(condition, _)| (*condition, condition_name(study, *condition)))
         .collect();
-    let some = if curves.len() < all.len() {
-        " of the first conditions"
+    figure(
+        title,
+        &about(study, "mean", curves.len() < all.len()),
+        (WIDTH, HEIGHT),
+        drawing,
+        &legend,
+    )
+}
+
+fn about(study: &Study, what: &str, is_cut: bool) -> String {
+    let interval = if study.repeats > 1 {
+        ", with its 95% interval"
     } else {
         ""
     };
-    let name = escape(&title);
-    let caption = format!("<b>{name}</b>, mean and 95% interval{some}<br>{keys}");
-    figure(&title, (WIDTH, HEIGHT), &drawing, &caption)
+    let some = if is_cut {
+        ", for the first conditions"
+    } else {
+        ""
+    };
+    format!("{what}{interval}{some}")
 }
 
-/// Charts the differences in one measure, each as a dot on its interval.
-pub(super) fn differences(
+/// Charts a figure for each condition, as a dot on its interval. `axis` says what the figures are.
+pub(super) fn intervals(
     study: &Study,
-    measure: &Measure,
-    all: &[PairedDifference<'_>],
+    title: &str,
+    axis: &str,
+    all: &[(usize, MeanEstimate)],
 ) -> String {
-    let all = &all[..all.len().min(BARS_MAX)];
-    let ends = all.iter().map(|one| one.estimate.ends());
-    let across = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (200.0, WIDTH - 20.0));
-    let foot = all.iter().fold(14.0, |foot, _| foot + 24.0);
-    let mut drawing = across.below(foot, "difference");
-    let zero = across.at(0.0);
-    drawing += &format!(r##"<path d="M{zero:.1} 10V{foot}" stroke="#333"/>"##);
-    let values = |condition: usize| {
-        let values = study.conditions[condition].values.iter();
-        values.map(text_of).collect::<Vec<_>>().join(", ")
-    };
-    for (row, one) in (1..).zip(all) {
-        let (y, colour) = (f64::from(row) * 24.0, colour(one.condition));
-        let (low, high) = one.estimate.ends();
-        let label = format!("{} − {}", values(one.condition), values(one.against));
+    let shown = &all[..all.len().min(BARS_MAX)];
+    let ends = shown.iter().map(|(_, one)| one.ends());
+    let across = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (28.0, WIDTH - 28.0));
+    let foot = 16.0 + shown.len() as f64 * BAR_HEIGHT;
+    let mut drawing = across.below(foot, axis);
+    drawing += &format!(
+        r##"<path d="M{:.1} 10V{foot}" stroke="#75857a"/>"##,
+        across.at(0.0)
+    );
+    for (row, (condition, one)) in (1..).zip(shown) {
+        let (y, colour) = (f64::from(row) * BAR_HEIGHT, colour(*condition));
+        let (low, high) = one.ends();
         drawing += &format!(
-            r#"<text x="190" y="{}" text-anchor="end">{}</text><path d="M{:.1} {y}H{:.1}" stroke="{colour}" stroke-width="2"/><circle cx="{:.1}" cy="{y}" r="4" fill="{colour}"/>"#,
-            y + 4.0,
-            escape(shorten(&label, 32)),
+            r#"<text x="34" y="{}">{}</text><path d="M{:.1} {y}H{:.1}" stroke="{colour}" stroke-width="3"/><circle cx="{:.1}" cy="{y}" r="5" fill="{colour}"/>"#,
+            y - 13.0,
+            escape(shorten(&condition_name(study, *condition), LABEL_CHARS_MAX)),
             across.at(low),
             across.at(high),
-            across.at(one.estimate.mean)
+            across.at(one.mean)
         );
     }
-    let title = measure.title();
-    let name = escape(&title);
-    let caption = format!("<b>{name}</b>, paired difference and 95% interval");
-    figure(&title, (WIDTH, foot + 42.0), &drawing, &caption)
+    figure(
+        title,
+        &about(study, axis, shown.len() < all.len()),
+        (WIDTH, foot + 42.0),
+        drawing,
+        &[],
+    )
 }

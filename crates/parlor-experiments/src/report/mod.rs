@@ -2,35 +2,27 @@
 //! scripts or other files.
 
 mod chart;
+mod conditions;
+mod markup;
+mod methods;
 mod network;
 mod odd;
+mod results;
 
+pub use methods::ReplyOrigin;
 pub use odd::ModelDescription;
 
-use crate::comparison::{CROWD, Comparison, Measure, PairedDifference};
+use crate::comparison::Comparison;
 use crate::outcome::FinishedRun;
 use crate::plan::Study;
-use indexmap::IndexMap;
+use markup::{grid, section};
 use quick_xml::escape::escape;
+use results::StudyResults;
 
-/// Maximum number of time charts.
-const CURVES_MAX: usize = 24;
 /// Maximum number of cascades drawn.
 const CASCADES_MAX: usize = 12;
-/// Maximum number of rows in a table.
-const ROWS_MAX: usize = 400;
-/// Colours that are distinguishable with any kind of colour vision (Okabe and Ito).
-const COLOURS: [&str; 8] = [
-    "#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000", "#999999",
-];
-
-const STYLE: &str = "body{font:16px/1.5 system-ui,sans-serif;color:#1a1a1a;background:#fff;max-width:66rem;margin:2rem auto;padding:0 1rem}\
-p,li{max-width:48rem}h2{margin-top:2.5rem}.wide{overflow-x:auto;margin:1rem 0}table{border-collapse:collapse;font-size:14px;font-variant-numeric:tabular-nums}\
-caption{text-align:left;font-weight:600}th,td{padding:.25rem .6rem;border-bottom:1px solid #ddd;text-align:right;white-space:pre}\
-th:first-child,td:first-child{text-align:left}.figures{display:flex;flex-wrap:wrap;gap:1.5rem}figure{margin:0;width:min(31rem,100%)}\
-figcaption{font-size:14px;color:#444}svg{width:100%;height:auto}svg text{font:12px system-ui,sans-serif;fill:#333}\
-.key{display:inline-block;margin-right:1rem}.key i{display:inline-block;width:.8em;height:.8em;margin-right:.3em}\
-.warning{border-left:4px solid #d55e00;padding-left:.8rem}";
+const STYLE: &str = include_str!("report.css");
+const NO_FINDING: &str = "<p class=\"finding\">No run gave a value for the main measure.</p>";
 
 /// Collects the pictures of individual runs, and writes the page.
 #[derive(Debug, Default)]
@@ -52,184 +44,49 @@ impl StudyReport {
         }
     }
 
-    /// Renders the page, with `warnings` at the top.
+    /// Renders the page. It opens with the finding, and the `warnings` about it.
     pub fn html(
         &self,
         study: &Study,
         comparison: &Comparison,
         description: &ModelDescription,
+        origins: &[ReplyOrigin],
         warnings: &[String],
     ) -> String {
-        let name = escape(study.name.as_str());
-        let warnings: String = warnings
-            .iter()
-            .map(|one| format!("<p class=\"warning\">{}</p>\n", escape(one)))
-            .collect();
-        let curves = comparison
-            .curves
-            .iter()
-            .take(CURVES_MAX)
-            .map(|(measure, curves)| chart::curves(study, measure, curves));
-        let networks = self.network.iter().chain(&self.cascades).cloned();
+        let name = study.name.as_str();
+        let question = escape(if study.about.is_empty() {
+            name
+        } else {
+            &study.about
+        });
+        let results = StudyResults::new(study, comparison);
+        let warning = |one| format!("<p class=\"warning\"><b>Note:</b> {}.</p>\n", escape(one));
+        let methods = format!(
+            "<p class=\"soft\">Click the paragraph to select it.</p><p class=\"methods panel\">{}</p>\n\
+             <details><summary>The whole model, by the ODD protocol</summary>{}</details>",
+            escape(methods::paragraph(study, comparison.runs, origins)),
+            description.html()
+        );
         [
             format!(
                 "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
                  <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\
-                 <title>{name}</title><style>{STYLE}</style></head><body>\n<h1>{name}</h1>\n<p>{}</p>\n{warnings}\
-                 <p>{} runs came to their end; the seed is {}. Figures are means over the repetitions, with 95% confidence \
-                 intervals by Student's t in brackets. One repetition gives no interval.</p>\n",
-                escape(&study.about),
-                comparison.runs,
-                study.seed
+                 <title>{name}</title><style>{STYLE}</style></head><body><main>\n\
+                 <p class=\"brand\">Parlor experiment · {name}</p><h1>{question}</h1>\n"
             ),
-            section("Results", &means(study, comparison)),
-            section("Differences between conditions", &differences(study, comparison)),
-            section("Over time", &figures(curves)),
-            section("Networks", &figures(networks)),
-            section("The model, by the ODD protocol", &description.html()),
-            "</body></html>\n".to_owned(),
+            results.finding().unwrap_or_else(|| NO_FINDING.to_owned()),
+            warnings.iter().map(warning).collect(),
+            section("Results", &results.means()),
+            section("Who answered", &results.turnout()),
+            section("Differences between conditions", &results.differences()),
+            section("Over time", &results.over_time()),
+            section("Methods", &methods),
+            section(
+                "Networks",
+                &grid(self.network.iter().chain(&self.cascades).cloned()),
+            ),
+            "</main></body></html>\n".to_owned(),
         ]
         .concat()
     }
-}
-
-fn section(title: &str, body: &str) -> String {
-    if body.is_empty() {
-        String::new()
-    } else {
-        format!("<h2>{title}</h2>\n{body}\n")
-    }
-}
-
-fn figures(all: impl Iterator<Item = String>) -> String {
-    let all: String = all.collect();
-    if all.is_empty() {
-        all
-    } else {
-        format!("<div class=\"figures\">{all}</div>")
-    }
-}
-
-/// A picture of the given size with an HTML caption. `title` is for screen readers.
-fn figure(title: &str, (width, height): (f64, f64), drawing: &str, caption: &str) -> String {
-    format!(
-        "<figure><svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{}\">\
-         {drawing}</svg><figcaption>{caption}</figcaption></figure>\n",
-        escape(title)
-    )
-}
-
-fn colour(index: usize) -> &'static str {
-    COLOURS[index % COLOURS.len()]
-}
-
-/// A legend entry for a colour.
-fn key(index: usize, name: &str) -> String {
-    format!(
-        "<span class=\"key\"><i style=\"background:{}\"></i>{}</span>",
-        colour(index),
-        escape(name)
-    )
-}
-
-fn condition_name(study: &Study, condition: usize) -> String {
-    Some(study.label_of(condition))
-        .filter(|label| !label.is_empty())
-        .unwrap_or_else(|| "all runs".to_owned())
-}
-
-fn table(caption: &str, headings: &[&str], mut rows: impl Iterator<Item = Vec<String>>) -> String {
-    let first = rows.by_ref().take(ROWS_MAX);
-    let body: String = first.map(|cells| table_row("td", &cells)).collect();
-    let more = match rows.next() {
-        Some(_) => " (the first rows; the result tables have all)",
-        None => "",
-    };
-    let (caption, head) = (escape(caption), table_row("th", headings));
-    format!(
-        "<div class=\"wide\"><table><caption>{caption}{more}</caption>\n{head}{body}</table></div>\n"
-    )
-}
-
-fn table_row(tag: &str, cells: &[impl AsRef<str>]) -> String {
-    let cells: String = cells
-        .iter()
-        .map(|cell| format!("<{tag}>{}</{tag}>", escape(cell.as_ref())))
-        .collect();
-    format!("<tr>{cells}</tr>\n")
-}
-
-/// One table per post and question, and one for the crowd, with conditions as rows and measures as columns.
-fn means(study: &Study, comparison: &Comparison) -> String {
-    let mut subjects: IndexMap<&str, IndexMap<usize, IndexMap<&str, String>>> = IndexMap::new();
-    for (condition, measure, estimate) in comparison.means() {
-        let conditions = subjects.entry(&measure.about).or_default();
-        let row = conditions.entry(condition).or_default();
-        row.entry("runs").or_insert_with(|| estimate.n.to_string());
-        row.insert(&measure.name, estimate.in_words().replace(" [", "\n["));
-    }
-    subjects.sort_by_cached_key(|about, _| *about == CROWD);
-    let tables = subjects.iter().map(|(about, conditions)| {
-        let names: indexmap::IndexSet<&str> = conditions
-            .values()
-            .flat_map(|row| row.keys().copied())
-            .collect();
-        let mut headings = vec!["condition"];
-        headings.extend(&names);
-        let rows = conditions.iter().map(|(condition, row)| {
-            let cells = names
-                .iter()
-                .map(|name| row.get(name).cloned().unwrap_or_default());
-            std::iter::once(condition_name(study, *condition))
-                .chain(cells)
-                .collect()
-        });
-        table(about, &headings, rows)
-    });
-    tables.collect()
-}
-
-fn differences(study: &Study, comparison: &Comparison) -> String {
-    let mut measures: IndexMap<&Measure, Vec<PairedDifference<'_>>> = IndexMap::new();
-    for one in comparison.differences(study) {
-        if one.measure.is_headline() {
-            measures.entry(one.measure).or_default().push(one);
-        }
-    }
-    if measures.is_empty() {
-        return String::new();
-    }
-    let headings = [
-        "condition",
-        "against",
-        "measure",
-        "pairs",
-        "difference",
-        "p",
-    ];
-    let rows = measures.values().flatten().map(|one| {
-        let p = match one.estimate.p() {
-            Some(p) if p < 0.001 => "< 0.001".to_owned(),
-            Some(p) => format!("{p:.3}"),
-            None => String::new(),
-        };
-        vec![
-            study.label_of(one.condition),
-            study.label_of(one.against),
-            one.measure.title(),
-            one.estimate.n.to_string(),
-            one.estimate.in_words(),
-            p,
-        ]
-    });
-    let charts = measures
-        .iter()
-        .take(CURVES_MAX)
-        .map(|(measure, all)| chart::differences(study, measure, all));
-    format!(
-        "<p>A repetition has the same crowd under every condition, so conditions are compared repetition by repetition \
-         (paired t-test, two-sided, not corrected for the number of comparisons).</p>\n{}{}",
-        figures(charts),
-        table("Paired differences", &headings, rows)
-    )
 }

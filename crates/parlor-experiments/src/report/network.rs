@@ -1,6 +1,7 @@
 //! Networks as SVG: the follow graph, and a post's cascade.
 
-use super::{COLOURS, colour, figure, key};
+use super::conditions::condition_name;
+use super::markup::{COLOURS, colour, figure};
 use crate::graph::Graph;
 use crate::outcome::FinishedRun;
 use foldhash::HashMap;
@@ -145,14 +146,14 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     } else {
         String::new()
     };
-    let label = Some(run.study.label_of(run.condition)).filter(|label| !label.is_empty());
+    let label = (!run.study.swept.is_empty()).then(|| condition_name(run.study, run.condition));
     let label = label.map(|label| format!(" ({label})")).unwrap_or_default();
     let about = format!(
         "in run {}{label}: {first}{} accounts, the author in the middle",
         run.number,
         grouped(all.len())
     );
-    let title = format!("The way of {}", run.plan.posts[post].name);
+    let title = format!("How “{}” spread", run.plan.posts[post].name);
     draw(run, &drawn, &ties, &title, &about)
 }
 
@@ -180,10 +181,12 @@ fn draw(
         let name = run.plan.name_of(one.account);
         format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
     }));
-    let mut caption = format!("<b>{}</b> {}<br>", escape(title), escape(about));
-    if run.plan.groups.len() > 1 {
-        let groups = run.plan.groups.iter().enumerate().take(COLOURS.len());
-        caption.extend(groups.map(|(place, group)| key(place, &group.name)));
-    }
-    figure(title, (SIZE, SIZE), &drawing, &caption)
+    let groups = run
+        .plan
+        .groups
+        .iter()
+        .filter(|_| run.plan.groups.len() > 1)
+        .take(COLOURS.len());
+    let legend: Vec<_> = groups.map(|group| group.name.clone()).enumerate().collect();
+    figure(title, about, (SIZE, SIZE), drawing, &legend)
 }

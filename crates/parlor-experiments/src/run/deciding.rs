@@ -8,7 +8,7 @@ use super::{RunStop, Simulation};
 use crate::crowd::PostEvent;
 use crate::outcome::DecisionRecord;
 use crate::questions::{
-    AccountKind, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
+    AccountKind, AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
 };
 use std::collections::VecDeque;
 
@@ -21,6 +21,7 @@ enum DecisionSubject {
     Timeline(Vec<PostEvent>),
     /// A topic, and the sequence number of this chance to post.
     Post(usize, u32),
+    Opinion,
 }
 
 struct OpenDecision {
@@ -63,10 +64,15 @@ impl Deliberation {
 
 impl Simulation<'_> {
     pub(super) fn question(&self, account: u32, task: CrowdTask) -> CrowdQuestion {
+        let mut portrait = self.crowd.portrait(account);
+        if matches!(task, CrowdTask::Answer(..)) {
+            portrait.read = self.crowd.recently_read(account);
+        }
         CrowdQuestion {
+            seed: self.seed,
             participant: self.deliberation.participants.binary_search(&account).ok(),
             at_ms: self.now_ms,
-            portrait: self.crowd.portrait(account),
+            portrait,
             task,
         }
     }
@@ -86,8 +92,13 @@ impl Simulation<'_> {
         let acts = self.shown.clone();
         // Capture the account's portrait before it sees these posts.
         let mut question = self.question(account, CrowdTask::Write(String::new()));
+        let posts: Vec<_> = acts.iter().map(|act| self.crowd.shown(*act)).collect();
+        let has_opinions = posts.iter().any(|post| post.stance.is_some());
+        self.crowd.outcome.shown_to_thinking += posts.len();
+        self.crowd.outcome.shown_without_words +=
+            posts.iter().filter(|post| post.text.is_none()).count();
         question.task = CrowdTask::Read {
-            posts: acts.iter().map(|act| self.crowd.shown(*act)).collect(),
+            posts,
             by_rules: acts
                 .iter()
                 .map(|act| self.crowd.show(account, *act, self.now_ms))
@@ -95,6 +106,19 @@ impl Simulation<'_> {
             may_follow: self.crowd.follows_change(),
         };
         self.open(account, DecisionSubject::Timeline(acts), question);
+        if let Some(text) = self
+            .plan
+            .thinking
+            .opinion_question
+            .as_ref()
+            .filter(|_| has_opinions)
+        {
+            let question = self.question(
+                account,
+                CrowdTask::Answer(text.clone(), AnswerForm::Scale(1, 5)),
+            );
+            self.open(account, DecisionSubject::Opinion, question);
+        }
     }
 
     /// Queues a decision, unless it would take effect after the run ends.
@@ -144,6 +168,25 @@ impl Simulation<'_> {
                     .chat(decision.account, topic, number, &text, self.now_ms);
                 (record.action, record.topic, record.text) = ("post", Some(topic), text);
             }
+            (DecisionSubject::Timeline(acts), CrowdAnswer::SomeActions(actions, others)) => {
+                self.act(&record, &acts, actions);
+                let unread = |text| DecisionRecord {
+                    action: "unreadable-action",
+                    text,
+                    ..record
+                };
+                self.deliberation
+                    .records
+                    .extend(others.into_iter().map(unread));
+            }
+            (DecisionSubject::Opinion, CrowdAnswer::Words(text)) => {
+                if let (Some(opinions), Ok(point)) = (&mut self.crowd.opinions, text.parse::<f64>())
+                {
+                    opinions.set(decision.account, (point - 3.0) / 2.0);
+                }
+                (record.action, record.text) = ("opinion", text);
+            }
+            (_, CrowdAnswer::Refused) => record.action = "refused",
             (_, CrowdAnswer::Unreadable) => record.action = "unreadable",
             (_, CrowdAnswer::Absent) => record.action = "absent",
             _ => {}

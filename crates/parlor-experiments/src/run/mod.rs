@@ -65,6 +65,7 @@ impl Experiment {
 struct Simulation<'a> {
     plan: &'a Experiment,
     respondents: &'a dyn Respondents,
+    seed: u64,
     dice: Dice,
     clock: Roll,
     topics: Roll,
@@ -86,6 +87,7 @@ impl<'a> Simulation<'a> {
         let mut run = Self {
             plan,
             respondents,
+            seed,
             dice,
             clock: dice.roll("experiment.clock"),
             topics: dice.roll("experiment.topics"),

@@ -82,7 +82,10 @@ impl Simulation<'_> {
                 (answer.value, answer.text) = (question.form.value_of(&text), text)
             }
             CrowdAnswer::Absent => answer.status = "absent",
-            CrowdAnswer::Unreadable | CrowdAnswer::Actions(_) => answer.status = "unreadable",
+            CrowdAnswer::Refused => answer.status = "refused",
+            CrowdAnswer::Unreadable | CrowdAnswer::SomeActions(..) | CrowdAnswer::Actions(_) => {
+                answer.status = "unreadable"
+            }
         }
     }
 }

@@ -4,7 +4,8 @@
 mod columns;
 mod rows;
 
-use crate::comparison::{Comparison, Measure};
+use crate::comparison::Comparison;
+use crate::file::Measure;
 use crate::outcome::FinishedRun;
 use crate::plan::{Study, text_of};
 use crate::statistics::MeanEstimate;
@@ -119,9 +120,7 @@ impl Table {
     pub fn all_of(study: &Study) -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().filter(|table| match table {
             Self::Opinions => study.plans().any(|plan| plan.behaviour.opinion.is_some()),
-            Self::Decisions => study
-                .plans()
-                .any(|plan| !plan.thinking.who.is_nobody() || plan.participants.is_some()),
+            Self::Decisions => study.plans().any(|plan| plan.has_thinkers()),
             Self::Answers => study.plans().any(|plan| !plan.surveys.is_empty()),
             Self::Differences => study.conditions.len() > 1,
             _ => true,

@@ -3,7 +3,9 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't go on fails")]
 
 mod behaviour;
+mod debate;
 mod profiles;
+mod report;
 mod thinking;
 
 use parlor_experiments::questions::NoRespondents;

@@ -6,6 +6,8 @@ mod network;
 mod records;
 mod values;
 
+pub(crate) use values::number as number_in;
+
 use crate::network::{ACCOUNTS_MAX, EdgeList, NAME_BYTES_MAX, composed, is_space_or_invisible};
 use crate::packed::FileText;
 use fields::{ProfileField, ProfileLayout};

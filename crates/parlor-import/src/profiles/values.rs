@@ -17,7 +17,7 @@ pub(super) fn is_missing(cell: &str) -> bool {
 }
 
 /// Parses a number within `range`, accepting a decimal comma or a percentage; `None` if it is missing.
-pub(super) fn number(
+pub(crate) fn number(
     cell: &str,
     what: &str,
     range: RangeInclusive<f64>,

@@ -8,9 +8,10 @@ use crate::file::GraphKind;
 use crate::plan::{Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of};
 use crate::timeline::{READ_MAX, UNREAD_MAX};
 use parlor_model::text::grouped;
-use phrases::{question, sample, time, when, who};
+pub(super) use phrases::sample;
+use phrases::{question, time, when, who};
 use quick_xml::escape::escape;
-use submodels::{behaviour, reading, thinking};
+use submodels::{behaviour, reading, thinking, words};
 
 /// A description of a study's model: titled elements, each a list of statements.
 #[derive(Debug, Clone)]
@@ -34,7 +35,13 @@ impl ModelDescription {
                 ("6. Input data", inputs(plan)),
                 (
                     "7. Submodels",
-                    [reading(plan), behaviour(study), thinking(study, models)].concat(),
+                    [
+                        reading(plan),
+                        behaviour(study),
+                        words(plan),
+                        thinking(study, models),
+                    ]
+                    .concat(),
                 ),
             ],
         }
@@ -108,7 +115,7 @@ fn entities(plan: &Experiment) -> Vec<String> {
             if plan.behaviour.opinion.is_some() { " Each has an opinion from -1 to 1." } else { "" }
         ),
         "Posts have an author, a topic, and counts of likes, replies and reposts. Tracked posts are set by the experiment; \
-         all others are the accounts' own. Replies are counted and reach no timeline.".to_owned(),
+         all others are the accounts' own.".to_owned(),
         format!("Time is continuous, kept to the millisecond, and lasts {}. There is no space but the network.", time(plan.length_ms)),
     ]
 }
@@ -228,7 +235,7 @@ fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
     all
 }
 
-fn initialisation(plan: &Experiment) -> Vec<String> {
+pub(super) fn network(plan: &Experiment) -> String {
     let graph = &plan.follows;
     let model = match graph.kind {
         GraphKind::Edges => None,
@@ -239,10 +246,24 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
             graph.rewire
         )),
     };
+    match &graph.edges {
+        Some(edges) => format!(
+            "The network is read from a file ({} follows; {}), and is the same in every repetition.",
+            grouped(edges.follows.len()),
+            edges.direction()
+        ),
+        None => format!(
+            "The network is {} of mean degree {}, drawn anew for each repetition; a tie is mutual with probability {}.",
+            model.unwrap_or_default(),
+            graph.degree,
+            graph.mutual
+        ),
+    }
+}
+
+fn initialisation(plan: &Experiment) -> Vec<String> {
     let mut all = vec![
-        model.map_or("The network is read from a file, and is the same in every repetition.".to_owned(), |model| {
-            format!("The network is {model} of mean degree {}, drawn anew for each repetition; a tie is mutual with probability {}.", graph.degree, graph.mutual)
-        }),
+        network(plan),
         format!(
             "Timelines begin empty. Where no profile says otherwise, an account's group is drawn by the groups' shares, and its \
              interests lie uniformly within {} of its group's.",

@@ -32,7 +32,7 @@ fn of_group(plan: &Experiment, group: Option<usize>) -> String {
         .unwrap_or_default()
 }
 
-pub(super) fn sample(plan: &Experiment, who: &AccountSample) -> String {
+pub(in crate::report) fn sample(plan: &Experiment, who: &AccountSample) -> String {
     let group = of_group(plan, who.group);
     match who.count {
         _ if !who.named.is_empty() => format!("{} named accounts", who.named.len()),

@@ -1,6 +1,7 @@
 //! Describes the rules by which accounts read, react and think, with the effective values.
 
 use super::phrases::{sample, time};
+use crate::file::ReplyReach;
 use crate::plan::{Experiment, Study};
 use crate::timeline::LATEST_MAX;
 use parlor_engine::settings::feed::By;
@@ -77,22 +78,53 @@ pub(super) fn behaviour(study: &Study) -> Vec<String> {
         .collect()
 }
 
+pub(super) fn words(plan: &Experiment) -> Vec<String> {
+    let settings = &plan.words.settings;
+    let has_own = settings.profiles && plan.profiles().iter().any(|own| !own.texts.is_empty());
+    let sources = [
+        has_own.then_some("their profiles"),
+        settings.file.as_deref(),
+        settings.dialect.as_deref(),
+    ];
+    let texts = match Vec::from_iter(sources.into_iter().flatten())
+        .join(" and ")
+        .as_str()
+    {
+        "" => "have none, and are shown by their topic".to_owned(),
+        sources => format!("draw them from {sources}; the rules read no words"),
+    };
+    let replies = match settings.replies {
+        ReplyReach::None => "none",
+        ReplyReach::Written => "those that a model or a person wrote",
+        ReplyReach::All => "all",
+    };
+    vec![
+        format!("Words: posts of accounts that follow the rules {texts}."),
+        format!(
+            "Replies are counted, and {replies} reach their writer's followers and the one who is answered."
+        ),
+    ]
+}
+
 pub(super) fn thinking(study: &Study, models: &[String]) -> Vec<String> {
     let thinkers = first_with(study, |plan| !plan.thinking.who.is_nobody()).map(|(plan, label)| {
         format!(
             "Thinking{label}: for {} a language model decides in place of the rules of reacting, and writes their posts. They read and post at the same \
-             moments as others, are shown at most 10 posts, and act {} later. Posts of accounts that follow the rules have no words and are shown by their topic.",
+             moments as others, are shown at most 10 posts, and act {} later.{}",
             sample(plan, &plan.thinking.who),
-            time(plan.thinking.takes_ms)
+            time(plan.thinking.takes_ms),
+            plan.thinking.opinion_question.as_ref().map(|text| format!(" Their opinion is their latest answer, after reading, to \"{text}\" (1 to 5).")).unwrap_or_default()
         )
     });
     let model = first_with(study, Experiment::asks_model).map(|(plan, _)| {
         format!(
             "Language model: {}, at temperature {}. It is told the time, an account's persona, group, strongest interests and opinion, the last three tracked \
-             posts it saw and the last two texts it wrote, and answers surveys for it. A reply that can't be read counts as doing nothing. Every prompt and \
-             reply is kept, and the same prompt is never asked twice.",
+             posts it saw and the last two texts it wrote, and answers surveys for it with the last {} other posts it read. A reply that can't be read counts as doing nothing. Every prompt and \
+             reply is kept, and the same prompt is never asked twice{}.",
             models.join(", "),
-            plan.thinking.temperature.map_or("as its provider sets it".to_owned(), |temperature| temperature.to_string())
+            plan.thinking.temperature.map_or("as its provider sets it".to_owned(), |temperature| temperature.to_string()),
+            plan.words.settings.remembers,
+            if study.shares_replies { "" } else { " within a repetition" }
         )
     });
     let plan = &study.conditions[0].experiment;

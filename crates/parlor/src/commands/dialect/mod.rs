@@ -5,6 +5,8 @@ mod output;
 mod train;
 mod trial;
 
+pub(crate) use trial::openings;
+
 use crate::ExitStatus;
 use clap::{Args, Subcommand, ValueEnum};
 use parlor_dialect::markov::MarkovOrder;

@@ -28,7 +28,12 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
         Some(kind) => kind,
         None => kind_of(&bytes).with_context(|| args.file.display().to_string())?,
     };
-    let world = world(args, kind, bytes)?;
+    let world = world(
+        &args.file.display().to_string(),
+        args.who.as_ref(),
+        kind,
+        bytes,
+    )?;
     let dialects = registry::build(&world, None)?;
     let dialect = dialects.get(NAME).context("the dialect was built")?;
     let seed = seed.unwrap_or_else(|| random_id().as_u64_pair().0);
@@ -57,6 +62,33 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
         memory.drain(..memory.len().saturating_sub(WINDOW));
     }
     Ok(ExitStatus::Well)
+}
+
+/// `count` lines with which a dialect opens each of `topics`, always the same. An empty topic is none.
+pub(crate) fn openings(
+    file: &str,
+    bytes: Vec<u8>,
+    topics: &[String],
+    count: usize,
+) -> anyhow::Result<Vec<Vec<Arc<str>>>> {
+    let kind = kind_of(&bytes)
+        .ok()
+        .context("this is no dialect: make one with 'parlor dialect train'")?;
+    let world = world(file, None, kind, bytes)?;
+    let dialects = registry::build(&world, None)?;
+    let dialect = dialects.get(NAME).context("the dialect was built")?;
+    let opening = |topic: usize, number: usize| {
+        let dice = Dice::new(topic as u64, Uuid::from_u128(number as u128));
+        let prompt = Prompt {
+            to: vec!["everybody".into()],
+            topic: Some(topics[topic].clone()).filter(|topic| !topic.is_empty()),
+            ..Prompt::new(Arc::clone(&world.cast[0]), Purpose::Open, dice)
+        };
+        Ok(block_on(dialect.speak(&prompt))?.text.into())
+    };
+    (0..topics.len())
+        .map(|topic| (0..count).map(|number| opening(topic, number)).collect())
+        .collect()
 }
 
 fn line(from: &str, text: &str) -> PromptLine {
@@ -88,10 +120,10 @@ fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
 }
 
 /// A world with two characters who speak the dialect.
-fn world(args: &TryArgs, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World> {
+fn world(file: &str, who: Option<&String>, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World> {
     let value = kind.to_possible_value().context("every kind has a name")?;
     let kind = value.get_name();
-    let who = args.who.as_ref().map_or_else(String::new, |who| {
+    let who = who.map_or_else(String::new, |who| {
         format!("who = {}\n", toml::Value::String(who.clone()))
     });
     let source = format!(
@@ -101,8 +133,7 @@ fn world(args: &TryArgs, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World>
     // The file is read only once, and copying a large one would be noticeably slow.
     let bytes = Cell::new(Some(bytes));
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());
-    let file = args.file.display().to_string();
-    check::load(&source, &file, &worlds::vocabulary(), &read).map_err(|problems| {
+    check::load(&source, file, &worlds::vocabulary(), &read).map_err(|problems| {
         let messages: Vec<_> = problems.0.into_iter().map(|one| one.message).collect();
         anyhow::anyhow!("{file}: {}", messages.join("; "))
     })

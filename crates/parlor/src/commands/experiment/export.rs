@@ -6,7 +6,7 @@ use super::parquet::Parquet;
 use super::table_writer::{Csv, TableWriter, create};
 use anyhow::{Context, bail};
 use clap::ValueEnum;
-use parlor_experiments::report::{ModelDescription, StudyReport};
+use parlor_experiments::report::{ModelDescription, ReplyOrigin, StudyReport};
 use parlor_experiments::tables::Table;
 use parlor_experiments::{Comparison, FinishedRun, Study};
 use serde::Serialize;
@@ -151,13 +151,14 @@ impl Export {
         study: &Study,
         comparison: &Comparison,
         models: &[String],
+        origins: &[ReplyOrigin],
         warnings: &[String],
     ) -> anyhow::Result<()> {
         let Some(report) = &self.report else {
             return Ok(());
         };
         let description = ModelDescription::of(study, models);
-        let html = report.html(study, comparison, &description, warnings);
+        let html = report.html(study, comparison, &description, origins, warnings);
         for (file, text) in [(REPORT, html), (DESCRIPTION, description.markdown())] {
             create(&self.dir.join(file))?.write_all(text.as_bytes())?;
             self.written.push(file.to_owned());

@@ -1,11 +1,11 @@
 //! `parlor experiment interview`: replays a run from its stored replies up to a given moment, and asks some of its
 //! accounts questions.
 
-use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels};
+use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels, are_shared};
 use super::runs::{self, StudyRespondents};
 use super::stop::StopSignal;
 use super::table_writer::as_text;
-use super::{manifest, read};
+use super::{manifest, read, summary};
 use crate::ExitStatus;
 use crate::args::SettingsArgs;
 use crate::output::{say, unwritable};
@@ -163,6 +163,10 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let (seed, repeats, models) = manifest::settings_of(&out);
     study.seed = flags.seed.or(seed).unwrap_or(study.seed);
     study.repeats = repeats.unwrap_or(study.repeats);
+    if are_shared(&out) == Some(true) {
+        study.replay_shared_replies();
+        eprintln!("warning: {}", summary::SHARED_REPLIES);
+    }
     let count = runs::count(&study);
     ensure!(
         (1..=count).contains(&args.run),

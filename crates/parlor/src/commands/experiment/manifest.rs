@@ -6,6 +6,7 @@ use super::read::Inputs;
 use super::runs;
 use anyhow::Context;
 use parlor_experiments::Study;
+use parlor_experiments::report::ReplyOrigin;
 use parlor_experiments::tables::Table;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -23,6 +24,9 @@ struct Manifest<'a> {
     /// The language models that answered.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     models: Vec<String>,
+    /// Their versions, and the days on which they were asked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    calls: Vec<ReplyOrigin>,
     /// All effective settings, including defaults.
     study: &'a Study,
     results: Vec<FileDigest>,
@@ -50,6 +54,7 @@ pub(super) fn write(
         runs: runs::count(study),
         stopped: service.stop.reason().map(ToString::to_string),
         models: service.choice.names(),
+        calls: service.origins(),
         study,
         results,
         columns,

@@ -1,6 +1,8 @@
 //! `parlor experiment`: simulates a crowd described by a file, and writes results that other programs can read.
 
 mod asking;
+#[cfg(test)]
+mod calibration;
 mod estimate;
 mod export;
 mod graphml;

@@ -1,12 +1,18 @@
 //! Reads an experiment's file and the files that it names.
 
+use crate::commands::dialect::openings;
 use crate::worlds::{read_inside, read_text};
+use anyhow::Context;
 use parlor_experiments::Study;
 use parlor_import::network::EdgeList;
 use parlor_model::world::check::{FileProblem, FileProblems};
 use std::cell::RefCell;
+use std::collections::{BTreeSet, HashMap};
 use std::path::Path;
 use std::sync::Arc;
+
+/// How many texts a dialect writes for an experiment, over all topics.
+const DIALECT_TEXTS: usize = 4_000;
 
 /// Names and bytes of the files that an experiment is made of, its own first.
 pub(super) type Inputs = Vec<(String, Vec<u8>)>;
@@ -69,6 +75,9 @@ pub(super) fn summaries(study: &Study) -> Vec<String> {
             format!("  {}; the first: {}", one.direction(), one.first_ties()),
         ]);
     }
+    lines.extend(BTreeSet::from_iter(
+        study.plans().filter_map(|plan| plan.words.summary()),
+    ));
     lines
 }
 
@@ -102,11 +111,47 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
         named.borrow_mut().push((file.to_owned(), bytes.clone()));
         Ok(bytes)
     };
-    let study = parlor_experiments::load(&text, &path.display().to_string(), &read);
+    let mut study = parlor_experiments::load(&text, &path.display().to_string(), &read);
+    if let Ok(study) = &mut study {
+        add_dialect_texts(study, &read)?;
+    }
     Ok(study.map(|study| {
         let own = path.file_name().unwrap_or_default().to_string_lossy();
         let mut inputs = vec![(own.into_owned(), text.into_bytes())];
         inputs.append(&mut named.borrow_mut());
         (study, inputs)
     }))
+}
+
+/// Has the dialect under `[words]` write the crowd's texts.
+fn add_dialect_texts(
+    study: &mut Study,
+    read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
+) -> anyhow::Result<()> {
+    let mut written = HashMap::new();
+    for condition in &mut study.conditions {
+        let plan = &mut condition.experiment;
+        let Some(file) = plan.words.settings.dialect.clone() else {
+            continue;
+        };
+        let key = (file.clone(), plan.topics.clone());
+        if !written.contains_key(&key) {
+            let count = DIALECT_TEXTS.div_ceil(plan.topics.len());
+            let texts = read(&file)
+                .map_err(anyhow::Error::msg)
+                .and_then(|bytes| openings(&file, bytes, &plan.topics, count));
+            written.insert(
+                key.clone(),
+                texts.with_context(|| format!("'{file}' under [words] can't be used"))?,
+            );
+        }
+        for (topic, texts) in written[&key].iter().enumerate() {
+            plan.words.add(
+                texts
+                    .iter()
+                    .map(|text| (Arc::clone(text), Some(topic), None)),
+            );
+        }
+    }
+    Ok(())
 }

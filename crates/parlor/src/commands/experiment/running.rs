@@ -1,7 +1,7 @@
 //! `parlor experiment run`.
 
 use super::asking::page::ParticipantPage;
-use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels};
+use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels, are_shared};
 use super::estimate;
 use super::export::{Export, REPORT, ResultFormat, prepare_dir};
 use super::manifest;
@@ -95,6 +95,10 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     study.seed = flags.seed.unwrap_or(study.seed);
     study.repeats = args.repeats.unwrap_or(study.repeats);
     let out = args.out.clone().unwrap_or(study.name.as_str().into());
+    let mut stored = args.resume.then_some(&out).into_iter().chain(&args.replies);
+    if stored.find_map(|path| are_shared(path)) == Some(true) {
+        study.replay_shared_replies();
+    }
     read::print_notes(&args.file, &study);
     for line in read::summaries(&study) {
         args.print(&line)?;
@@ -197,8 +201,19 @@ async fn write(
     .await;
     service.close().await?;
     ended?;
-    let warnings = warnings.lines(study);
-    export.report(study, &comparison, &service.choice.names(), &warnings)?;
+    let origins = service.origins();
+    let warnings = [
+        summary::reply_warnings(study, &origins),
+        warnings.lines(study),
+    ]
+    .concat();
+    export.report(
+        study,
+        &comparison,
+        &service.choice.names(),
+        &origins,
+        &warnings,
+    )?;
     let results = export.close(study, &comparison)?;
     manifest::write(out, study, inputs, results, service)?;
     Ok((comparison, warnings))

@@ -2,6 +2,7 @@
 
 use super::runs;
 use crate::render::plural;
+use parlor_experiments::report::ReplyOrigin;
 use parlor_experiments::{Comparison, CrowdEventKind, FinishedRun, MeanEstimate, Study};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -82,6 +83,12 @@ pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec
 
 fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     if study.plans().all(|plan| plan.posts.is_empty()) {
+        if study
+            .plans()
+            .any(|plan| !plan.surveys.is_empty() || plan.behaviour.opinion.is_some())
+        {
+            return Vec::new();
+        }
         return vec!["no post was followed: add [[posts]]".to_owned()];
     }
     let widths = posted(comparison).map(|(_, post)| post.chars().count().max(12));
@@ -136,6 +143,31 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     lines
 }
 
+pub(super) const SHARED_REPLIES: &str = "these replies are of an older version, in which repetitions shared them, so intervals may be far too narrow: run it again with --force, and without --replies";
+
+/// What is doubtful about where the replies came from.
+pub(super) fn reply_warnings(study: &Study, origins: &[ReplyOrigin]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if study.shares_replies {
+        warnings.push(SHARED_REPLIES);
+    } else if study
+        .plans()
+        .all(|plan| plan.thinking.temperature.is_some())
+        && origins.iter().any(|one| one.temperature.is_none())
+    {
+        warnings.push("the model refused 'temperature' and used its own: take the setting out, or use another model");
+    }
+    let known = origins.iter().filter(|one| one.version.is_some());
+    if known.clone().any(|one| {
+        known
+            .clone()
+            .any(|other| one.model == other.model && one.version != other.version)
+    }) {
+        warnings.push("several versions of one model have answered: see 'calls' in manifest.json");
+    }
+    warnings.into_iter().map(str::to_owned).collect()
+}
+
 /// Warnings without which the results would be misleading.
 #[derive(Debug, Default)]
 pub(super) struct RunWarnings {
@@ -143,8 +175,10 @@ pub(super) struct RunWarnings {
     /// For each warning, the number of runs that it applies to.
     in_runs: BTreeMap<String, u32>,
     asked: usize,
-    unreadable: usize,
-    absent: usize,
+    /// How often each action or status occurred.
+    statuses: BTreeMap<&'static str, usize>,
+    shown: usize,
+    without_words: usize,
 }
 
 impl RunWarnings {
@@ -152,8 +186,11 @@ impl RunWarnings {
         let outcome = run.outcome;
         let decided = outcome.decisions.iter().map(|one| one.action);
         let all = decided.chain(outcome.answers.iter().map(|one| one.status));
-        self.unreadable += all.clone().filter(|status| *status == "unreadable").count();
-        self.absent += all.filter(|status| *status == "absent").count();
+        for status in all {
+            *self.statuses.entry(status).or_default() += 1;
+        }
+        self.shown += outcome.shown_to_thinking;
+        self.without_words += outcome.shown_without_words;
         let last = outcome.decisions.last();
         self.asked += last.map_or(0, |last| last.number as usize);
         let answers = outcome.answers.iter();
@@ -191,7 +228,15 @@ impl RunWarnings {
 
     pub(super) fn lines(&self, study: &Study) -> Vec<String> {
         let (runs, whole) = (runs::count(study), self.whole_runs);
-        let (asked, unreadable, absent) = (self.asked, self.unreadable, self.absent);
+        let Self {
+            asked,
+            shown,
+            without_words,
+            ..
+        } = *self;
+        let [unreadable, refused, actions, absent] =
+            ["unreadable", "refused", "unreadable-action", "absent"]
+                .map(|status| self.statuses.get(status).copied().unwrap_or(0));
         let mut lines = Vec::new();
         if whole < runs {
             lines.push(format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got"));
@@ -201,6 +246,15 @@ impl RunWarnings {
         }
         if unreadable > 0 {
             lines.push(format!("{unreadable} of {asked} replies could not be read and count as doing nothing: see replies.jsonl, or use another model"));
+        }
+        if refused > 0 {
+            lines.push(format!("{refused} of {asked} replies were refusals and count as doing nothing: see replies.jsonl"));
+        }
+        if actions > 0 {
+            lines.push(format!("{actions} actions in other replies were not understood and are left out: see 'unreadable-action' in the table 'decisions'"));
+        }
+        if without_words > 0 {
+            lines.push(format!("{without_words} of {shown} posts that models or people read had no words: name a 'file' or a 'dialect' under [words]"));
         }
         if absent > 0 {
             lines.push(format!(

@@ -9,7 +9,7 @@ use crate::server::models;
 use anyhow::{Context, bail, ensure};
 use parlor_dialect::llm::model::Model;
 use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models};
-use parlor_experiments::questions::CrowdQuestion;
+use parlor_experiments::questions::{CrowdQuestion, Thinking};
 use parlor_experiments::{Experiment, Study};
 use parlor_model::{SystemClock, TokenCount, TokenPrice};
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +27,7 @@ pub(crate) struct ChosenModel {
     pub(super) temperature: Option<f64>,
     is_asked: bool,
     price: Option<TokenPrice>,
-    setting: String,
+    thinking: Thinking,
 }
 
 impl ChosenModel {
@@ -38,7 +38,7 @@ impl ChosenModel {
             temperature: plan.thinking.temperature,
             is_asked: plan.asks_model(),
             price: plan.thinking.price,
-            setting: plan.thinking.setting.clone(),
+            thinking: plan.thinking.clone(),
         }
     }
 
@@ -59,19 +59,26 @@ pub(crate) struct StudyModels {
     models: Vec<ChosenModel>,
     /// The prices from the settings.
     prices: BTreeMap<String, TokenPrice>,
+    shares_replies: bool,
     pub(crate) caps: CapArgs,
     pub(super) concurrency_max: usize,
 }
 
 impl StudyModels {
-    /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
-    pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
-        let mut choice = Self {
+    /// Without any model that could be called.
+    pub(crate) fn unconnected(study: &Study, caps: CapArgs) -> Self {
+        Self {
             models: study.plans().map(ChosenModel::none).collect(),
             prices: BTreeMap::new(),
             caps: caps.with_defaults_of(study),
             concurrency_max: 1,
-        };
+            shares_replies: study.shares_replies,
+        }
+    }
+
+    /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
+    pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
+        let mut choice = Self::unconnected(study, caps);
         if !study.plans().any(Experiment::asks_model) {
             return Ok(choice);
         }
@@ -146,6 +153,11 @@ impl StudyModels {
         whole
     }
 
+    /// What keeps the replies of repetitions apart.
+    pub(super) fn seed_of(&self, question: &CrowdQuestion) -> Option<u64> {
+        (!self.shares_replies).then_some(question.seed)
+    }
+
     /// Returns the model for a question, its prompt, and the key under which the reply is stored.
     pub(crate) fn prepare(
         &self,
@@ -153,10 +165,11 @@ impl StudyModels {
         question: &CrowdQuestion,
     ) -> (&ChosenModel, CrowdPrompt, ReplyKey) {
         let model = &self.models[condition];
-        let prompt = CrowdPrompt::of(question, &model.setting);
+        let prompt = CrowdPrompt::of(question, &model.thinking);
+        let seed = self.seed_of(question);
         let key = match question.participant {
-            Some(_) => ReplyKey::of(PERSON, None, &prompt),
-            None => ReplyKey::of(&model.name, model.temperature, &prompt),
+            Some(_) => ReplyKey::of(PERSON, None, seed, &prompt),
+            None => ReplyKey::of(&model.name, model.temperature, seed, &prompt),
         };
         (model, prompt, key)
     }

@@ -5,6 +5,7 @@ use super::caps::ModelSpending;
 use super::prompt::CrowdPrompt;
 use crate::output::{unreadable, unwritable};
 use anyhow::{Context, bail, ensure};
+use parlor_experiments::report::ReplyOrigin;
 use parlor_model::TokenCount;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -26,13 +27,21 @@ pub(super) const PERSON: &str = "person";
 pub(crate) struct ReplyKey(u128);
 
 impl ReplyKey {
-    pub(super) fn of(model: &str, temperature: Option<f64>, prompt: &CrowdPrompt) -> Self {
+    pub(super) fn of(
+        model: &str,
+        temperature: Option<f64>,
+        seed: Option<u64>,
+        prompt: &CrowdPrompt,
+    ) -> Self {
         let temperature = temperature.map(|it| it.to_string()).unwrap_or_default();
         let mut hash = Sha256::new();
         let (system, user, schema) = (&prompt.system, &prompt.user, &prompt.schema);
         for part in [model, &temperature, system, user, schema] {
             hash.update(part);
             hash.update([0]);
+        }
+        if let Some(seed) = seed {
+            hash.update(seed.to_be_bytes());
         }
         let mut half = [0; 16];
         half.copy_from_slice(&hash.finalize()[..16]);
@@ -44,9 +53,17 @@ impl ReplyKey {
 #[derive(Serialize, Deserialize)]
 struct StoredReply<'a> {
     key: Cow<'a, str>,
-    model: Cow<'a, str>,
+    /// That of its repetition, as in the table of runs. Absent where repetitions share their replies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    seed: Option<String>,
+    #[serde(flatten)]
+    origin: ReplyOrigin,
     system: Cow<'a, str>,
     prompt: Cow<'a, str>,
+    #[serde(default)]
+    schema: Cow<'a, str>,
+    #[serde(default)]
+    tokens_out_max: u32,
     reply: Cow<'a, str>,
     tokens_in: u64,
     tokens_out: u64,
@@ -63,6 +80,7 @@ fn is_zero(tokens: &u64) -> bool {
 
 /// A reply, and where its line is in its file.
 struct JournalEntry {
+    origin: ReplyOrigin,
     reply: String,
     start: u64,
     length: usize,
@@ -90,15 +108,16 @@ impl JournalFile {
             if let Ok(kept) = serde_json::from_slice::<StoredReply<'_>>(&line)
                 && let Ok(key) = u128::from_str_radix(&kept.key, 16)
             {
-                if kept.model != PERSON {
+                if kept.origin.model != PERSON {
                     let spending = ModelSpending::of_call(TokenCount {
                         cached: kept.tokens_cached,
                         cache_written: kept.tokens_cache_written,
                         ..TokenCount::new(kept.tokens_in, kept.tokens_out)
                     });
-                    *spent.entry(kept.model.into_owned()).or_default() += spending;
+                    *spent.entry(kept.origin.model.clone()).or_default() += spending;
                 }
                 let entry = JournalEntry {
+                    origin: kept.origin,
                     reply: kept.reply.into_owned(),
                     start: end,
                     length: line.len(),
@@ -133,10 +152,17 @@ impl JournalFile {
         Ok(line)
     }
 
-    fn append(&mut self, key: ReplyKey, reply: &str, line: &[u8]) -> anyhow::Result<()> {
+    fn append(
+        &mut self,
+        key: ReplyKey,
+        origin: ReplyOrigin,
+        reply: &str,
+        line: &[u8],
+    ) -> anyhow::Result<()> {
         let written = self.file.write_all_at(line, self.end);
         written.with_context(|| unwritable(&self.path))?;
         let entry = JournalEntry {
+            origin,
             reply: reply.to_owned(),
             start: self.end,
             length: line.len(),
@@ -152,6 +178,8 @@ impl JournalFile {
 pub(crate) struct ReplyJournal {
     own: Option<JournalFile>,
     borrowed: Option<JournalFile>,
+    /// Where the replies that were used came from.
+    origins: Vec<ReplyOrigin>,
 }
 
 impl ReplyJournal {
@@ -185,11 +213,7 @@ impl ReplyJournal {
 
     /// Reads the replies of other results, given their file or their directory.
     pub(crate) fn borrow(&mut self, path: &Path) -> anyhow::Result<()> {
-        let path = if path.is_dir() {
-            path.join(REPLIES)
-        } else {
-            path.to_path_buf()
-        };
+        let path = file_of(path);
         let file = File::open(&path)
             .with_context(|| format!("--replies: '{}' can't be read", path.display()))?;
         self.borrowed = Some(JournalFile::read(path, file)?);
@@ -209,22 +233,48 @@ impl ReplyJournal {
             && let Some(entry) = other.entries.get(key)
             && !own.entries.contains_key(key)
         {
-            own.append(*key, &entry.reply, &other.line(entry)?)?;
+            own.append(
+                *key,
+                entry.origin.clone(),
+                &entry.reply,
+                &other.line(entry)?,
+            )?;
         }
+        self.note_use(key);
         Ok(self.get(key).map(str::to_owned))
+    }
+
+    fn note_use(&mut self, key: &ReplyKey) {
+        if let Some(entry) = self.own.as_ref().and_then(|own| own.entries.get(key))
+            && entry.origin.model != PERSON
+            && !self.origins.contains(&entry.origin)
+        {
+            self.origins.push(entry.origin.clone());
+        }
+    }
+
+    /// In an order that doesn't depend on when the replies arrived.
+    pub(super) fn origins(&self) -> Vec<ReplyOrigin> {
+        let mut origins = self.origins.clone();
+        origins.sort_by_cached_key(|origin| format!("{origin:?}"));
+        origins
     }
 
     pub(super) fn add(
         &mut self,
         key: ReplyKey,
-        model: &str,
+        seed: Option<u64>,
+        origin: ReplyOrigin,
         prompt: &CrowdPrompt,
         reply: &str,
         spending: ModelSpending,
     ) -> anyhow::Result<()> {
         let mut line = serde_json::to_vec(&StoredReply {
             key: format!("{:032x}", key.0).into(),
-            model: model.into(),
+            seed: seed.map(|seed| seed.to_string()),
+            origin: origin.clone(),
+            schema: prompt.schema.as_str().into(),
+            tokens_out_max: prompt.tokens_out_max,
             system: prompt.system.as_str().into(),
             prompt: prompt.user.as_str().into(),
             reply: reply.into(),
@@ -235,7 +285,9 @@ impl ReplyJournal {
         })?;
         line.push(b'\n');
         let own = self.own.as_mut().context("there is no file for replies")?;
-        own.append(key, reply, &line)
+        own.append(key, origin, reply, &line)?;
+        self.note_use(&key);
+        Ok(())
     }
 
     /// Rewrites the file sorted by key, so that it doesn't depend on the order in which replies arrived. No replies
@@ -257,6 +309,30 @@ impl ReplyJournal {
         };
         write().with_context(|| unwritable(&next))
     }
+}
+
+fn file_of(path: &Path) -> PathBuf {
+    if path.is_dir() {
+        path.join(REPLIES)
+    } else {
+        path.to_path_buf()
+    }
+}
+
+/// Whether the replies in this file or directory are of a version in which repetitions shared them; `None` if there
+/// are none.
+pub(crate) fn are_shared(path: &Path) -> Option<bool> {
+    let mut lines = BufReader::new(File::open(file_of(path)).ok()?)
+        .lines()
+        .map_while(Result::ok);
+    lines.find_map(|line| {
+        Some(
+            serde_json::from_str::<StoredReply<'_>>(&line)
+                .ok()?
+                .seed
+                .is_none(),
+        )
+    })
 }
 
 fn locked(path: &Path) -> anyhow::Result<File> {

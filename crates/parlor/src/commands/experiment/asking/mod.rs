@@ -13,7 +13,7 @@ pub(super) mod reply;
 
 pub(super) use caps::{CapArgs, ModelSpending};
 pub(super) use choice::StudyModels;
-pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey};
+pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey, are_shared};
 
 use super::runs::StudyRespondents;
 use super::stop::{StopReason, StopSignal};
@@ -25,8 +25,9 @@ use parking_lot::Mutex;
 use parlor_dialect::llm::call::Call;
 use parlor_dialect::llm::model::ModelFault;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
-use parlor_model::Sampling;
+use parlor_experiments::report::ReplyOrigin;
 use parlor_model::text::grouped;
+use parlor_model::{Clock, Sampling, SystemClock};
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -146,20 +147,24 @@ impl AnswerService {
                 CallVerdict::Stop => return None,
             }
         }
-        let (name, got) = match self.page.as_ref().filter(|_| is_person) {
+        let got = match self.page.as_ref().filter(|_| is_person) {
             Some(page) => {
                 let text = page.ask(question, &self.stop).await;
-                (PERSON, text.map(|text| (text, ModelSpending::default())))
+                text.map(|text| (text, ModelSpending::default(), today_by(PERSON)))
             }
-            None => (model.name.as_str(), self.call(model, &prompt).await),
+            None => self.call(model, &prompt).await,
         };
         let mut ledger = self.ledger.lock();
         ledger.in_flight.remove(&key);
         ledger.reserved -= most;
         self.call_ended.notify_waiters();
-        let (text, spending) = got?;
+        let (text, spending, origin) = got?;
+        let seed = self.choice.seed_of(question);
         ledger.asked += spending;
-        if let Err(error) = ledger.journal.add(key, name, &prompt, &text, spending) {
+        if let Err(error) = ledger
+            .journal
+            .add(key, seed, origin, &prompt, &text, spending)
+        {
             self.stop.give(StopReason::Failure(format!("{error:#}")));
         }
         Some(text)
@@ -205,7 +210,7 @@ impl AnswerService {
         &self,
         model: &ChosenModel,
         prompt: &CrowdPrompt,
-    ) -> Option<(String, ModelSpending)> {
+    ) -> Option<(String, ModelSpending, ReplyOrigin)> {
         let fail = |why: String| self.stop.give(StopReason::Failure(why));
         let client = model.client.clone().map_err(fail).ok()?;
         let _slot = self.slots.acquire().await.ok()?;
@@ -221,17 +226,28 @@ impl AnswerService {
             .patient_until(self.stop.token());
         // The prompt is never shortened: that would change the experiment.
         let answer = call.text(|_| prompt.request(), |text| Ok(text.to_owned()));
-        let (text, spent) = match answer.await {
-            Ok(answer) => (answer.value, answer.spent),
+        let (text, spent, version) = match answer.await {
+            Ok(answer) => (answer.value, answer.spent, answer.version),
             Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
-                (String::new(), error.spent)
+                (String::new(), error.spent, None)
             }
             Err(error) => {
                 fail(error.message);
                 return None;
             }
         };
-        Some((text, model.spending(spent)))
+        let is_refused = client.habits().refused_settings.contains(&"temperature");
+        let origin = ReplyOrigin {
+            version,
+            temperature: model.temperature.filter(|_| !is_refused),
+            ..today_by(&model.name)
+        };
+        Some((text, model.spending(spent), origin))
+    }
+
+    /// Which models gave the replies that were used, and when.
+    pub(super) fn origins(&self) -> Vec<ReplyOrigin> {
+        self.ledger.lock().journal.origins()
     }
 
     /// Tells the participants that the experiment is over, and sorts the replies.
@@ -263,5 +279,14 @@ impl AnswerService {
         Some(format!(
             "{names}: {calls} calls, {read} tokens in, {written} out{cost}; stored replies were used {reused} times"
         ))
+    }
+}
+
+/// Only the day is kept, so that a run and its resumed twin have the same bytes.
+fn today_by(model: &str) -> ReplyOrigin {
+    ReplyOrigin {
+        model: model.to_owned(),
+        date: Some(SystemClock.now().date_naive().to_string()),
+        ..ReplyOrigin::default()
     }
 }

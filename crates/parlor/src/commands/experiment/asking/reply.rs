@@ -5,6 +5,7 @@ use parlor_dialect::llm::clean::without_reasoning;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
 };
+use parlor_model::refusal::is_refusal;
 use parlor_model::text::{is_invisible, shorten};
 use serde_json::{Value, json};
 
@@ -40,16 +41,25 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
     // Replies that earlier versions stored still hold the model's reasoning.
     let reply = without_reasoning(reply);
     let reply = reply.trim();
+    // People may say what they like.
+    let refuses = |text: &str| question.participant.is_none() && is_refusal(text);
+    let words = words(reply);
+    let is_refused = words.as_deref().is_some_and(refuses);
     let answer = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
-        } => actions(reply, posts.len(), *may_follow).map(CrowdAnswer::Actions),
-        CrowdTask::Write(_) => words(reply).map(CrowdAnswer::Words),
-        CrowdTask::Answer(_, form) => words(reply)
+        } => actions(reply, posts.len(), *may_follow, refuses),
+        CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free) if is_refused => None,
+        CrowdTask::Write(_) => words.map(CrowdAnswer::Words),
+        CrowdTask::Answer(_, form) => words
             .and_then(|words| in_form(&words, form))
             .map(CrowdAnswer::Words),
     };
-    answer.unwrap_or(CrowdAnswer::Unreadable)
+    answer.unwrap_or(if is_refused {
+        CrowdAnswer::Refused
+    } else {
+        CrowdAnswer::Unreadable
+    })
 }
 
 /// The first JSON value that begins with one of `opens` and that `fits`.
@@ -65,7 +75,12 @@ fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
     names.iter().find_map(|name| object.get(name))
 }
 
-fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<Vec<ReaderAction>> {
+fn actions(
+    reply: &str,
+    posts: usize,
+    may_follow: bool,
+    refuses: impl Fn(&str) -> bool,
+) -> Option<CrowdAnswer> {
     // Don't accept a single action from a truncated list: the others would be lost silently.
     let fits = |value: &Value| match value.as_array() {
         Some(list) => list.iter().all(Value::is_object),
@@ -77,10 +92,17 @@ fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<Vec<ReaderActi
         .as_array()
         .map_or(std::slice::from_ref(listed), Vec::as_slice);
     let is_meant = |entry: &&Value| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&&*deed));
-    let meant: Vec<_> = listed.iter().filter(is_meant).collect();
-    let action = |entry: &&Value| action(entry, posts, may_follow);
-    let actions: Vec<_> = meant.iter().filter_map(action).collect();
-    (meant.is_empty() || !actions.is_empty()).then_some(actions)
+    let (mut actions, mut others) = (Vec::new(), Vec::new());
+    for entry in listed.iter().filter(is_meant) {
+        match action(entry, posts, may_follow).filter(|action| !refuses(&action.text)) {
+            Some(action) => actions.push(action),
+            None => others.push(tidy(&entry.to_string())),
+        }
+    }
+    if others.is_empty() {
+        return Some(CrowdAnswer::Actions(actions));
+    }
+    (!actions.is_empty()).then_some(CrowdAnswer::SomeActions(actions, others))
 }
 
 fn deed_of(entry: &Value) -> Option<String> {
@@ -132,7 +154,9 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
             .to_lowercase()
     };
     // In "Yes, I do" and "4 (rather so)" the answer comes before the first punctuation mark.
-    let clause = words.split([',', '!', ';', ':', '(', '/']).next()?;
+    let (clause, rest) = words
+        .split_once([',', '!', ';', ':', '(', '/'])
+        .unwrap_or((words, ""));
     let start = clause.split(". ").next()?.trim().trim_end_matches('.');
     match form {
         AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
@@ -144,10 +168,19 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
             let exact = options.iter().find(|option| tidy(option) == words);
             exact
                 .or_else(|| like(words))
-                .or_else(|| like(start))
+                .or_else(|| like(start).filter(|_| like(rest).is_none()))
                 .cloned()
         }
         AnswerForm::Scale(least, most) => {
+            // "3,5" and "3, 4" are not 3, but "3/5" is on a scale to 5.
+            let next = rest
+                .trim_start()
+                .split(|c: char| !c.is_ascii_digit())
+                .next()?;
+            let is_out_of = words[clause.len()..].starts_with('/') && next == most.to_string();
+            if !next.is_empty() && !is_out_of {
+                return None;
+            }
             let number: i32 = start.trim_end_matches(".0").parse().ok()?;
             (*least..=*most)
                 .contains(&number)
@@ -168,12 +201,37 @@ mod tests {
     use super::*;
 
     #[test]
+    fn neither_reasoning_nor_a_refusal_is_a_post() {
+        let question = CrowdQuestion {
+            seed: 0,
+            participant: None,
+            at_ms: 0,
+            portrait: Default::default(),
+            task: CrowdTask::Write(String::new()),
+        };
+        let reasoned = r#"[THINK]{"text":"No."}[/THINK]{"text":"Tea."}"#;
+        assert_eq!(
+            read(&question, reasoned),
+            CrowdAnswer::Words("Tea.".to_owned())
+        );
+        let refusal = "I'm sorry, but I can't help with that request.";
+        for reply in [refusal, &of_words(&question.task, refusal)] {
+            assert_eq!(read(&question, reply), CrowdAnswer::Refused);
+        }
+    }
+
+    #[test]
     fn actions_are_found_however_they_are_wrapped() {
-        let like = Some(vec![ReaderAction {
+        let liked = vec![ReaderAction {
             post: 1,
             deed: ReaderDeed::Like,
             text: String::new(),
-        }]);
+        }];
+        let like = Some(CrowdAnswer::Actions(liked.clone()));
+        let partly = Some(CrowdAnswer::SomeActions(
+            liked,
+            vec![r#"{"post":9,"do":"like"}"#.to_owned()],
+        ));
         for (reply, expected) in [
             (r#"{"actions":[{"post":2,"do":"like","text":""}]}"#, &like),
             (
@@ -186,18 +244,18 @@ mod tests {
             ),
             (
                 r#"{"actions":[{"post":2,"do":"like"},{"post":9,"do":"like"}]}"#,
-                &like,
+                &partly,
             ),
-            (r#"{"actions":[]}"#, &Some(Vec::new())),
+            (r#"{"actions":[]}"#, &Some(CrowdAnswer::Actions(Vec::new()))),
             (
                 r#"{"actions":[{"post":1,"do":"ignore"}]}"#,
-                &Some(Vec::new()),
+                &Some(CrowdAnswer::Actions(Vec::new())),
             ),
             (r#"{"actions":[{"post":0,"do":"like"}]}"#, &None),
             (r#"{"actions":[{"post":1,"do":"follow"}]}"#, &None),
             ("I like it.", &None),
         ] {
-            assert_eq!(&actions(reply, 3, false), expected, "{reply}");
+            assert_eq!(&actions(reply, 3, false, is_refusal), expected, "{reply}");
         }
     }
 
@@ -215,6 +273,11 @@ mod tests {
             ("yes and no", &options, None),
             (r#"{"answer":-2}"#, &scale, Some("-2")),
             ("1 (rather so)", &scale, Some("1")),
+            ("1,5", &scale, None),
+            ("1, 2", &scale, None),
+            ("1/2", &scale, Some("1")),
+            ("1/10", &scale, None),
+            ("yes/no", &options, None),
             ("1.5", &scale, None),
             ("3", &scale, None),
             (r#"{"answer":"cut o"#, &AnswerForm::Free, None),

@@ -100,6 +100,12 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
         .via
         .as_ref()
         .map(|via| format!(", reposted by {}", escape(via)))
+        .or_else(|| {
+            Some(format!(
+                ", replying to {}",
+                escape(&post.answers.as_ref()?.0)
+            ))
+        })
         .unwrap_or_default();
     let text = match &post.text {
         Some(text) => escape(&**text).into_owned(),

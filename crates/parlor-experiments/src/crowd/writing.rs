@@ -1,0 +1,69 @@
+//! The words of posts, and replies that become posts.
+
+use super::Crowd;
+use crate::file::ReplyReach;
+use parlor_model::Dice;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of its own texts an account remembers.
+const WROTE_MAX: usize = 2;
+/// Keeps the numbers of replies apart from those of other posts.
+const REPLY_BIT: u32 = 1 << 31;
+
+impl Crowd<'_> {
+    /// Gives a new post its text. An untracked one without any draws it from the experiment's words.
+    pub(super) fn give_words(&mut self, index: u32, text: &str) {
+        let post = self.posts[index as usize];
+        let text = if !text.is_empty() {
+            Some(text.into())
+        } else if post.tracked.is_none() {
+            let own = self
+                .plan
+                .profile(post.author)
+                .map_or(&[][..], |own| &own.texts);
+            let stance = self.opinions.as_ref().and_then(|all| all.stance(index));
+            let roll = || {
+                Dice::new(self.seed, Uuid::from_u128(post.number.into())).roll("experiment.words")
+            };
+            self.plan.words.draw(own, post.topic.into(), stance, roll)
+        } else {
+            None
+        };
+        if let Some(text) = text {
+            self.note_words(post.author, Arc::clone(&text));
+            self.words.insert(index, text);
+        }
+    }
+
+    fn note_words(&mut self, account: u32, text: Arc<str>) {
+        let wrote = self.wrote.entry(account).or_default();
+        if wrote.len() == WROTE_MAX {
+            wrote.remove(0);
+        }
+        wrote.push(text);
+    }
+
+    /// Sends a reply to its writer's followers and to whom it answers, if such replies reach timelines.
+    pub(super) fn reply(&mut self, writer: u32, parent: u32, text: &str, at_ms: u64) {
+        match self.plan.words.settings.replies {
+            ReplyReach::None | ReplyReach::Written if text.is_empty() => return,
+            ReplyReach::None => return self.note_words(writer, text.into()),
+            ReplyReach::Written | ReplyReach::All => {}
+        }
+        let answered = self.posts[parent as usize];
+        // A count of replies would differ between conditions, and with it their dice.
+        let number = self
+            .dice(writer, &answered, 1)
+            .roll("experiment.reply")
+            .bits() as u32
+            | REPLY_BIT;
+        let post = self.post(writer, answered.topic.into(), None, number, text);
+        self.parents.insert(post, parent);
+        let act = self.acts.len() as u32;
+        self.spread(writer, post, at_ms);
+        if !self.is_muted(writer) && !self.graph.follows(answered.author, writer) {
+            self.timelines.notify(answered.author, act);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! The pieces of the page: figures that can be saved, and tables.
+
+use parlor_model::text::shorten;
+use quick_xml::escape::escape;
+
+/// Maximum number of rows in a table.
+const ROWS_MAX: usize = 100;
+/// Colours that are distinguishable with any kind of colour vision (Okabe and Ito).
+pub(super) const COLOURS: [&str; 8] = [
+    "#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000", "#999999",
+];
+/// How many characters fit across a picture.
+pub(super) const LABEL_CHARS_MAX: usize = 52;
+
+pub(super) fn colour(index: usize) -> &'static str {
+    COLOURS[index % COLOURS.len()]
+}
+
+pub(super) fn section(title: &str, body: &str) -> String {
+    if body.is_empty() {
+        String::new()
+    } else {
+        format!("<h2>{title}</h2>\n{body}\n")
+    }
+}
+
+pub(super) fn grid(all: impl IntoIterator<Item = String>) -> String {
+    let all = String::from_iter(all);
+    if all.is_empty() {
+        all
+    } else {
+        format!("<div class=\"grid\">{all}</div>\n")
+    }
+}
+
+/// A picture of the given size. `legend` names its colours, inside the picture so that it is saved with it.
+pub(super) fn figure(
+    title: &str,
+    about: &str,
+    (width, mut height): (f64, f64),
+    mut drawing: String,
+    legend: &[(usize, String)],
+) -> String {
+    for (index, name) in legend {
+        drawing += &format!(
+            r#"<rect x="16" y="{height}" width="11" height="11" fill="{}"/><text x="33" y="{}">{}</text>"#,
+            colour(*index),
+            height + 10.0,
+            escape(shorten(name, LABEL_CHARS_MAX))
+        );
+        height += 20.0;
+    }
+    let words = title
+        .split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty());
+    let file = Vec::from_iter(words.take(10)).join("-").to_lowercase();
+    let (title, about) = (escape(title), escape(about));
+    let svg = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{title}\" \
+         font-family=\"Helvetica, Arial, sans-serif\" font-size=\"13\" fill=\"#14231d\">\
+         <rect width=\"{width}\" height=\"{height}\" fill=\"#fff\"/>{drawing}</svg>"
+    );
+    format!(
+        "<figure>{svg}<figcaption><b>{title}</b>: {about}. \
+         <a download=\"{file}.svg\" href=\"data:image/svg+xml,{}\">Save as SVG</a></figcaption></figure>\n",
+        percent_encoded(&svg)
+    )
+}
+
+fn percent_encoded(text: &str) -> String {
+    let mut encoded = String::with_capacity(text.len() * 2);
+    for byte in text.bytes() {
+        if byte.is_ascii_alphanumeric() || b"-.,/=:".contains(&byte) {
+            encoded.push(byte.into());
+        } else {
+            encoded += &format!("%{byte:02X}");
+        }
+    }
+    encoded
+}
+
+/// Each row has a name and figures. With more than three figures it no longer fits a phone.
+pub(super) fn table(
+    caption: &str,
+    headings: &[&str],
+    mut rows: impl Iterator<Item = (String, Vec<String>)>,
+) -> String {
+    let mut body = String::new();
+    for (name, cells) in rows.by_ref().take(ROWS_MAX) {
+        let cell = |cell: &String| {
+            format!(
+                "<td>{}</td>",
+                escape(cell)
+                    .replace('[', "<span>[")
+                    .replace(']', "]</span>")
+            )
+        };
+        body += &format!(
+            "<tr><th scope=\"row\">{}</th>{}</tr>\n",
+            escape(name),
+            String::from_iter(cells.iter().map(cell))
+        );
+    }
+    if body.is_empty() {
+        return body;
+    }
+    let more = rows
+        .next()
+        .map_or("", |_| " (the first rows; the result tables have all)");
+    let head = String::from_iter(
+        headings
+            .iter()
+            .map(|one| format!("<th scope=\"col\">{one}</th>")),
+    );
+    format!(
+        "<div class=\"panel\"><table><caption>{}{more}</caption>\n<thead><tr>{head}</tr></thead>\n{body}</table></div>\n",
+        escape(caption)
+    )
+}

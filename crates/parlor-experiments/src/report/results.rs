@@ -1,0 +1,253 @@
+//! The figures of a study: its finding in a sentence, and every measure as a table.
+
+use super::chart;
+use super::conditions::condition_name;
+use super::markup::{grid, table};
+use crate::comparison::{Comparison, PairedDifference};
+use crate::file::Measure;
+use crate::measures::{questions, titles};
+use crate::plan::Study;
+use crate::statistics::MeanEstimate;
+use indexmap::IndexMap;
+use parlor_model::text::grouped;
+use quick_xml::escape::escape;
+
+/// Maximum number of charts in a section.
+const CHARTS_MAX: usize = 24;
+
+pub(super) struct StudyResults<'a> {
+    study: &'a Study,
+    comparison: &'a Comparison,
+    /// The study's outcome comes first.
+    titles: IndexMap<Measure, String>,
+    differences: IndexMap<&'a Measure, Vec<PairedDifference<'a>>>,
+}
+
+impl<'a> StudyResults<'a> {
+    pub(super) fn new(study: &'a Study, comparison: &'a Comparison) -> Self {
+        let mut titles = titles(study);
+        titles.sort_by_cached_key(|measure, _| Some(measure) != study.outcome.as_ref());
+        let mut differences: IndexMap<_, Vec<_>> = IndexMap::new();
+        for one in comparison.differences(study) {
+            differences.entry(one.measure).or_default().push(one);
+        }
+        Self {
+            study,
+            comparison,
+            titles,
+            differences,
+        }
+    }
+
+    fn name(&self, condition: usize) -> String {
+        condition_name(self.study, condition)
+    }
+
+    fn means_of(&self, measure: &Measure) -> impl Iterator<Item = (usize, MeanEstimate)> {
+        (0..self.study.conditions.len()).filter_map(|condition| {
+            Some((
+                condition,
+                self.comparison
+                    .mean(condition, &measure.about, &measure.name)?,
+            ))
+        })
+    }
+
+    fn against_first(&self, measure: &Measure) -> Vec<(usize, MeanEstimate)> {
+        let all = self.differences.get(measure).into_iter().flatten();
+        all.filter(|one| one.against == 0)
+            .map(|one| (one.condition, one.estimate))
+            .collect()
+    }
+
+    fn is_main(&self, measure: &Measure) -> bool {
+        measure.is_headline() || Some(measure) == self.study.outcome.as_ref()
+    }
+
+    /// The outcome under the last condition against the first, whatever its size, beside the chart of all conditions.
+    pub(super) fn finding(&self) -> Option<String> {
+        let (measure, title) = self.titles.first()?;
+        let subject = format!("he {}{}", title[..1].to_lowercase(), escape(&title[1..]));
+        let (first, base) = self.means_of(measure).next()?;
+        let baseline = escape(self.name(first));
+        let (sentence, estimate) = match self.against_first(measure).pop() {
+            Some((condition, estimate)) => {
+                let name = escape(self.name(condition));
+                (
+                    format!(
+                        "With {name}, t{subject} {}",
+                        difference_in_words(&estimate, &baseline)
+                    ),
+                    estimate,
+                )
+            }
+            None => {
+                let (mean, digits) = (base.mean, base.digits());
+                let with = if self.study.swept.is_empty() {
+                    String::new()
+                } else {
+                    format!(" with {baseline}")
+                };
+                (
+                    format!(
+                        "T{subject} was <b>{mean:.digits$}</b>{with} ({})",
+                        interval_in_words(&base)
+                    ),
+                    base,
+                )
+            }
+        };
+        let basis = match estimate.sd {
+            None => "This may be chance: raise 'repeats' to find out.".to_owned(),
+            Some(sd) if sd < 1e-12 => format!(
+                "All {} repetitions gave this same figure, so the interval says nothing about chance.",
+                estimate.n
+            ),
+            Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
+        };
+        let text =
+            format!("<div><p class=\"finding\">{sentence}.</p><p class=\"soft\">{basis}</p></div>");
+        Some(grid([text, self.chart(measure, title)]))
+    }
+
+    fn chart(&self, measure: &Measure, title: &str) -> String {
+        let differences = self.against_first(measure);
+        if !differences.is_empty() {
+            let axis = format!("difference from {}", self.name(0));
+            return chart::intervals(self.study, title, &axis, &differences);
+        }
+        match self.comparison.curves.get(measure) {
+            Some(curves) => chart::curves(self.study, title, curves),
+            None => chart::intervals(
+                self.study,
+                title,
+                "mean",
+                &Vec::from_iter(self.means_of(measure)),
+            ),
+        }
+    }
+
+    pub(super) fn means(&self) -> String {
+        let tables = |are_main: bool| {
+            let some = self
+                .titles
+                .iter()
+                .filter(|(measure, _)| self.is_main(measure) == are_main);
+            grid(some.map(|(measure, title)| {
+                let rows = self.means_of(measure).map(|(condition, one)| {
+                    (
+                        self.name(condition),
+                        vec![one.in_words(), one.n.to_string()],
+                    )
+                });
+                table(title, &["Condition", "Mean [95% interval]", "Runs"], rows)
+            }))
+        };
+        format!(
+            "{}<details><summary>More measures</summary>{}</details>",
+            tables(true),
+            tables(false)
+        )
+    }
+
+    pub(super) fn turnout(&self) -> String {
+        let asked = self
+            .study
+            .plans()
+            .flat_map(questions)
+            .filter(|(question, ..)| question.state.is_none());
+        let asked: IndexMap<_, _> = asked
+            .map(|(question, about, when)| {
+                (about, format!("“{}” {when}, in all runs", question.text))
+            })
+            .collect();
+        grid(asked.iter().map(|(about, title)| {
+            let counts = self.comparison.turnout.get(about).into_iter().flatten();
+            let rows = counts
+                .map(|(condition, counts)| (self.name(*condition), counts.map(grouped).to_vec()));
+            table(title, &["Condition", "Answered", "Asked"], rows)
+        }))
+    }
+
+    pub(super) fn differences(&self) -> String {
+        let main = self
+            .titles
+            .iter()
+            .filter(|(measure, _)| self.is_main(measure) && self.differences.contains_key(measure));
+        let all = grid(main.enumerate().map(|(index, (measure, title))| {
+            let rows = self.differences[measure].iter().map(|one| {
+                let p = match one.estimate.p() {
+                    Some(p) if p < 0.001 => "<0.001".to_owned(),
+                    Some(p) => format!("{p:.3}"),
+                    None => "–".to_owned(),
+                };
+                let name = format!(
+                    "{}, against {}",
+                    self.name(one.condition),
+                    self.name(one.against)
+                );
+                (
+                    name,
+                    vec![one.estimate.in_words(), one.estimate.n.to_string(), p],
+                )
+            });
+            let chart = (index < CHARTS_MAX).then(|| self.chart(measure, title));
+            table(title, &["Conditions", "Difference", "Pairs", "p"], rows)
+                + &chart.unwrap_or_default()
+        }));
+        if all.is_empty() {
+            return all;
+        }
+        format!(
+            "<p>A repetition has the same crowd under every condition, so conditions are compared repetition by \
+             repetition. Intervals and p are not corrected for the number of comparisons.</p>\n{all}"
+        )
+    }
+
+    pub(super) fn over_time(&self) -> String {
+        let charts = self.titles.iter().filter_map(|(measure, title)| {
+            Some(chart::curves(
+                self.study,
+                title,
+                self.comparison.curves.get(measure)?,
+            ))
+        });
+        grid(charts.take(CHARTS_MAX))
+    }
+}
+
+fn interval_in_words(estimate: &MeanEstimate) -> String {
+    let digits = estimate.digits();
+    match estimate.interval {
+        Some((low, high)) => {
+            format!("95% interval {low:.digits$} to {high:.digits$}").replace('-', "−")
+        }
+        None => "one run, so no interval".to_owned(),
+    }
+}
+
+fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
+    let (mean, digits) = (estimate.mean, estimate.digits());
+    let (low, high) = estimate.ends();
+    if low <= 0.0 && high >= 0.0 {
+        let mean = format!("{mean:+.digits$}").replace('-', "−");
+        return format!(
+            "was <b>not clearly different</b> from that with {baseline} ({mean}; {})",
+            interval_in_words(estimate)
+        );
+    }
+    let (way, interval) = if mean > 0.0 {
+        ("higher", (low, high))
+    } else {
+        ("lower", (-high, -low))
+    };
+    let size = MeanEstimate {
+        interval: estimate.interval.and(Some(interval)),
+        ..*estimate
+    };
+    format!(
+        "was <b>{:.digits$} {way}</b> than with {baseline} ({})",
+        mean.abs(),
+        interval_in_words(&size)
+    )
+}

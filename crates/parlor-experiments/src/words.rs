@@ -1,0 +1,101 @@
+//! The texts that accounts which follow the rules post. The rules never read them; models and people do.
+
+use crate::file::WordsTable;
+use parlor_model::dice::Roll;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// A text may be this much farther from a post's stance than the nearest one is.
+const STANCE_SLACK: f64 = 0.1;
+
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct CrowdWords {
+    #[serde(flatten)]
+    pub settings: WordsTable,
+    /// By topic; under `None` are those for any.
+    #[serde(skip)]
+    stock: BTreeMap<Option<usize>, TopicTexts>,
+}
+
+#[derive(Debug, Clone, Default)]
+struct TopicTexts {
+    all: Vec<Arc<str>>,
+    /// Those that have a stance, sorted by it.
+    by_stance: Vec<(f64, Arc<str>)>,
+}
+
+impl CrowdWords {
+    /// Adds texts, each with its topic and stance.
+    pub fn add(&mut self, texts: impl IntoIterator<Item = (Arc<str>, Option<usize>, Option<f64>)>) {
+        for (text, topic, stance) in texts {
+            let texts = self.stock.entry(topic).or_default();
+            texts
+                .by_stance
+                .extend(stance.map(|stance| (stance, Arc::clone(&text))));
+            texts.all.push(text);
+        }
+        for texts in self.stock.values_mut() {
+            texts
+                .by_stance
+                .sort_by(|one, other| one.0.total_cmp(&other.0));
+        }
+    }
+
+    /// How many texts there are, and one of them; `None` without any.
+    pub fn summary(&self) -> Option<String> {
+        let sample = parlor_model::text::shorten(self.stock.values().next()?.all.first()?, 60);
+        let count: usize = self.stock.values().map(|texts| texts.all.len()).sum();
+        let stances: usize = self.stock.values().map(|texts| texts.by_stance.len()).sum();
+        Some(format!(
+            "{count} texts, {stances} with a stance, such as {sample:?}"
+        ))
+    }
+
+    fn texts_on(&self, topic: usize) -> Option<&TopicTexts> {
+        self.stock
+            .get(&Some(topic))
+            .or_else(|| self.stock.get(&None))
+    }
+
+    pub(crate) fn covers(&self, topic: usize) -> bool {
+        self.settings.dialect.is_some() || self.texts_on(topic).is_some()
+    }
+
+    /// A text near the post's stance, else one of the author's `own`, else any on the topic.
+    pub(crate) fn draw(
+        &self,
+        own: &[Arc<str>],
+        topic: usize,
+        stance: Option<f64>,
+        roll: impl FnOnce() -> Roll,
+    ) -> Option<Arc<str>> {
+        let texts = self.texts_on(topic);
+        if let Some(near) = texts
+            .zip(stance)
+            .and_then(|(texts, stance)| texts.near(stance))
+        {
+            return roll().pick(near).map(|(_, text)| Arc::clone(text));
+        }
+        let among = if self.settings.profiles && !own.is_empty() {
+            own
+        } else {
+            &texts?.all
+        };
+        roll().pick(among).cloned()
+    }
+}
+
+impl TopicTexts {
+    fn near(&self, stance: f64) -> Option<&[(f64, Arc<str>)]> {
+        let below = |limit: f64| self.by_stance.partition_point(|(one, _)| *one < limit);
+        let neighbours = self.by_stance[below(stance).saturating_sub(1)..]
+            .iter()
+            .take(2);
+        let reach = neighbours
+            .map(|(one, _)| (one - stance).abs())
+            .reduce(f64::min)?
+            + STANCE_SLACK;
+        Some(&self.by_stance[below(stance - reach)..below(stance + reach)])
+    }
+}

@@ -1,0 +1,79 @@
+//! Whether intervals keep their promise, with replies that are stored and shared as in a real run.
+
+use super::asking::{ReplyKey, StudyModels, reply};
+use super::runs::{self, RunOptions, StudyRespondents};
+use parking_lot::Mutex;
+use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
+use parlor_experiments::{Comparison, Study, load};
+use parlor_model::Dice;
+use parlor_model::dice::Roll;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+/// The model ignores the temperature, so the conditions are alike, but share no replies.
+const STUDY: &str = "
+experiment = { name = 'nothing', hours = 1, repeats = 5 }
+population.accounts = 4
+follows.degree = 2
+survey = [{ name = 's', at = ['0'], questions = [{ name = 'q', text = '?', scale = [1, 5] }] }]
+sweep = { 'thinking.temperature' = [1.0, 1.01] }
+";
+
+struct RandomModel {
+    choice: StudyModels,
+    roll: Mutex<Roll>,
+    stored: Mutex<HashMap<ReplyKey, usize>>,
+}
+
+impl StudyRespondents for RandomModel {
+    fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        let answer = |question| {
+            let (_, _, key) = self.choice.prepare(condition, question);
+            let point = *self
+                .stored
+                .lock()
+                .entry(key)
+                .or_insert_with(|| 1 + self.roll.lock().below(5));
+            reply::read(question, &point.to_string())
+        };
+        Some(questions.iter().map(answer).collect())
+    }
+
+    fn is_stopped(&self) -> bool {
+        false
+    }
+}
+
+#[tokio::test]
+async fn without_an_effect_95_in_100_intervals_hold_zero() {
+    let study = load(STUDY, "nothing.toml", &|_| Err(String::new())).unwrap();
+    let model = Arc::new(RandomModel {
+        choice: StudyModels::unconnected(&study, Default::default()),
+        roll: Mutex::new(Dice::new(7, uuid::Uuid::nil()).roll("model")),
+        stored: Mutex::default(),
+    });
+    let mut holding = 0;
+    for seed in 0..400 {
+        let study = Arc::new(Study {
+            seed,
+            ..study.clone()
+        });
+        let mut comparison = Comparison::default();
+        let options = RunOptions {
+            threads: 1,
+            has_bar: false,
+        };
+        runs::all(&study, model.clone(), options, &mut |run| {
+            comparison.add(run);
+            Ok(())
+        })
+        .await
+        .unwrap();
+        let differences = comparison.differences(&study);
+        let survey = differences.iter().find(|one| one.measure.name == "mean");
+        let (low, high) = survey.unwrap().estimate.interval.unwrap();
+        holding += u32::from(low <= 0.0 && 0.0 <= high);
+    }
+    // Three standard deviations around 380.
+    assert!((367..=393).contains(&holding), "{holding} of 400");
+}
