@@ -9,6 +9,7 @@
 //! From format 7 on a model has answered her over `/v1`, partly from its cache, and has failed once.
 //! From format 8 on her chat and her latest room have an author's note.
 //! From format 9 on nils has a time zone and an entry in a notebook, and has spoken of a crisis in two halves.
+//! From format 10 on olga has shared the story of a chat with a character, and has a branch with two versions of a line.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -47,8 +48,11 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     let mut server = Server::start(format, parlor(dir, UP));
     let api = server.ready().await.api().await;
     marla_goes_on(&api, format).await;
-    if format >= "format-9" {
+    if number_of(format) >= 9 {
         nils_is_known(&api).await;
+    }
+    if number_of(format) >= 10 {
+        olgas_story_is_shared(&api).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -59,7 +63,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    for number in 1..=9 {
+    for number in 1..=10 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -101,6 +105,25 @@ async fn signed_in(api: &Api, username: &str) -> Signed {
     }
 }
 
+fn number_of(format: &str) -> u32 {
+    format.trim_start_matches("format-").parse().unwrap()
+}
+
+async fn olgas_story_is_shared(api: &Api) {
+    let olga = signed_in(api, "olga").await;
+    let rooms = olga.get(api, "/me/rooms").await.expect(200);
+    for room in [&rooms["items"][0], &rooms["items"][1]] {
+        assert_eq!(room["share_story"], true);
+        let path = format!("/me/rooms/{}/messages", text(&room["id"]));
+        let lines = olga.get(api, &path).await.expect(200);
+        assert!(
+            lines["items"][0].to_string().contains("Ines Okafor"),
+            "{lines}"
+        );
+        assert!(lines["items"][3]["versions"][1].is_string(), "{lines}");
+    }
+}
+
 async fn nils_is_known(api: &Api) {
     let nils = signed_in(api, "nils").await;
     let get = async |path: &str| nils.get(api, path).await.expect(200);
@@ -115,7 +138,7 @@ async fn nils_is_known(api: &Api) {
 }
 
 pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
-    let has_changes = format >= "format-3";
+    let has_changes = number_of(format) >= 3;
     let marla = signed_in(api, "marla").await;
     let get = async |path: &str| marla.get(api, path).await.expect(200);
 
@@ -133,17 +156,17 @@ pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
     let rooms = get("/me/rooms").await;
     assert_eq!(
         rooms["items"][0]["title"] == "Lamp room",
-        format >= "format-4"
+        number_of(format) >= 4
     );
     let rooms = rooms["items"].as_array().unwrap();
-    assert_eq!(rooms.len() == 2, format >= "format-6");
+    assert_eq!(rooms.len() == 2, number_of(format) >= 6);
     let chats = get("/me/sessions").await;
     for talk in rooms.iter().take(1).chain([&chats["items"][0]]) {
-        assert_eq!(talk["note"] == "Fog is coming in.", format >= "format-8");
+        assert_eq!(talk["note"] == "Fog is coming in.", number_of(format) >= 8);
     }
-    assert_eq!(get("/me").await["gossip"], format < "format-6");
+    assert_eq!(get("/me").await["gossip"], number_of(format) < 6);
     let usage = &get("/me/export").await["usage"];
-    assert_eq!(usage[0]["tokensCached"] == 800, format >= "format-7");
+    assert_eq!(usage[0]["tokensCached"] == 800, number_of(format) >= 7);
     for room in rooms.iter().map(|room| text(&room["id"])) {
         let mut socket = Socket::connect(
             &api.base,
