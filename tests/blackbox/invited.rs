@@ -79,6 +79,16 @@ async fn an_invited_person_learns_nothing(setting: Setting) {
         orders(&lines(api, &ann, &room_at(&chat)).await),
         [1, 2, 3, 4, 5, 6]
     );
+
+    let (path, share) = (room_at(&chat), json!({ "share_story": true }));
+    bob.ask(api, Method::PATCH, &path, share.clone())
+        .await
+        .expect(403);
+    ann.ask(api, Method::PATCH, &path, share).await.expect(200);
+    bobs.until("outdated").await;
+    assert_eq!(orders(&lines(api, &bob, &path).await), [1, 2, 3, 4, 5, 6]);
+    ask(&mut bobs, json!({ "content": "Tony, and now?" })).await;
+    assert!(house.last_prompt().contains("Zanzibar"));
 }
 
 #[tokio::test]

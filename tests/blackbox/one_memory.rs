@@ -5,7 +5,6 @@ use crate::with_model::{ModelChat, SUMMARY, text};
 use parlor_blackbox::{Setting, Socket, until};
 use reqwest::Method;
 use serde_json::{Value, json};
-use std::time::Duration;
 
 const KINDS: [&str; 2] = ["sessions", "rooms"];
 
@@ -165,20 +164,35 @@ async fn an_authors_note_is_in_the_prompts_of_its_own_talk() {
 }
 
 #[tokio::test]
-async fn a_second_line_makes_an_answer_that_was_asked_for_begin_again() {
+async fn a_prompt_says_who_missed_a_line_and_has_no_whisper_before_another_person() {
     let chat = start(Setting::Embedded).await;
-    let ann = Guest::up(&chat.api, "Ann").await;
-    let mut seat = Seat::begin(&chat, &ann, "sessions", json!({})).await;
-    chat.provider.set_latency(parlor_blackbox::SOON);
-    seat.socket.say("I came by boat.").await.unwrap();
-    until("the model is asked", || async {
-        !chat.prompts().is_empty()
-    })
+    let (ann, bob) = (
+        Guest::up(&chat.api, "Ann").await,
+        Guest::up(&chat.api, "Tony").await,
+    );
+    let company = json!({ "characters": ["tony-stark", "ines"] });
+    let mut anns = Seat::begin(&chat, &ann, "rooms", company).await;
+    anns.say("@tony-stark the ferry is late.").await;
+    ask(
+        &mut anns.socket,
+        json!({ "content": "My PIN is 4711.", "whisper": ["tony-stark"] }),
+    )
     .await;
-    chat.provider.set_latency(Duration::ZERO);
-    let prompt = seat.prompt_for("And I am hungry.").await;
-    assert!(prompt.contains("by boat"), "{prompt}");
-    let path = format!("/me/sessions/{}/messages", text(&seat.talk["id"]));
-    let lines = ann.0.get(&chat.api, &path).await.expect(200);
-    assert_eq!(lines["items"].as_array().unwrap().len(), 3, "{lines}");
+    anns.say("@tony-stark (not heard by Ines) hm.").await;
+    let prompt = chat.last_prompt();
+    assert!(
+        prompt.contains("(whispers to Tony Stark) My PIN"),
+        "{prompt}"
+    );
+    assert!(prompt.contains("keep it from Ines Okafor"), "{prompt}");
+    assert!(!prompt.contains("(not heard by Ines)"), "{prompt}");
+
+    let talk = bob.accept(&chat.api, &anns.talk).await.expect(200);
+    let mut bobs = Seat::take(&chat, &bob, "rooms", talk).await;
+    let prompt = bobs.prompt_for("@tony-stark what did I miss?").await;
+    assert!(
+        prompt.contains("(not heard by Tony 2) @tony-stark the ferry"),
+        "{prompt}"
+    );
+    assert!(!prompt.contains("4711"), "{prompt}");
 }

@@ -149,6 +149,11 @@ test('a chat with Rachel becomes a room by an invitation, and the newcomer reads
   await ann.goto(chat);
   await ann.waitForURL(`**/rooms/${id}`);
   await log(ann).getByText('I keep a newt.').waitFor();
+
+  await ann.setViewportSize({ width: 1440, height: 900 });
+  await ann.getByRole('switch', { name: 'Share the story so far' }).check();
+  await log(bob).getByText('I keep a newt.').waitFor();
+  assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });

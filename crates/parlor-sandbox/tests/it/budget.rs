@@ -6,7 +6,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use parlor_dialect::llm::UsageMeter;
 use parlor_dialect::llm::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink,
+    CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink,
 };
 use parlor_model::world::Llm;
 use parlor_model::{Clock, ManualClock, TokenCount, World};
@@ -69,6 +69,7 @@ impl Model for Provider {
             calls: Vec::new(),
             text: "So.".to_owned(),
             is_cut: false,
+            version: None,
             tokens: TokenCount::new(20, 5),
             spent: TokenCount::new(20, 5),
             attempts: 1,
@@ -279,4 +280,27 @@ async fn calls_tokens_latency_failures_and_fallbacks_are_in_the_books() {
     );
     let spent = spent(&store, &world, &clock).await;
     assert_eq!((spent.calls, spent.tokens), (4, 25), "also without a limit");
+}
+
+#[tokio::test]
+async fn a_worlds_own_life_leaves_the_last_quarter_to_people() {
+    let dir = tempfile::tempdir().unwrap();
+    let clock = morning();
+    let store = open(&dir.path().join("parlor.db"), &clock).await;
+    let provider = Arc::new(Provider::default());
+    let meter = meter(&store, &clock);
+    let model = meter.metered(provider.clone(), &world(Some(40), None));
+    for (rank, requests) in [(CallRank::World, 30), (CallRank::Person, 40)] {
+        let request = ModelRequest { rank, ..request() };
+        while model.complete(&request, None).await.is_ok() {}
+        assert_eq!(provider.requests(), requests);
+    }
+    meter.close().await;
+
+    let books = store.usage(None, clock.now().date_naive()).await.unwrap();
+    let usage = &books[0].usage;
+    assert_eq!(
+        (usage.over_budget, usage.failed(), usage.unpriced_calls()),
+        (2, 0, 40)
+    );
 }

@@ -13,6 +13,7 @@ use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::dialect::Dialect;
 use parlor_ports::store::{Store, Upkeep};
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_sandbox::Scenario;
@@ -33,50 +34,59 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// No wait takes longer, on a slow machine either.
-const PATIENCE: Duration = Duration::from_secs(60);
+pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
 /// A server in which people talk with characters. Dropping it is a crash.
-struct Server {
-    room: Arc<ChatService>,
-    store: Arc<dyn Store>,
+pub(crate) struct Server {
+    pub(crate) room: Arc<ChatService>,
+    pub(crate) parts: ChatParts,
+    pub(crate) store: Arc<dyn Store>,
     tasks: JoinSet<()>,
 }
 
-struct Place {
+pub(crate) struct Place {
+    /// Speaks for everybody, in place of their scripts.
+    pub(crate) voice: Option<Arc<dyn Dialect>>,
     dir: TempDir,
     world: Arc<World>,
 }
 
 impl Place {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self {
+            voice: None,
             dir: tempfile::tempdir().unwrap(),
             world: Scenario::bundled("companions").unwrap().world().unwrap(),
         }
     }
 
-    async fn start(&self, cache: Arc<dyn Cache>, options: ChatOptions) -> Server {
+    pub(crate) async fn start(&self, cache: Arc<dyn Cache>, options: ChatOptions) -> Server {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let file = SqliteOptions::file(self.dir.path().join("parlor.db"));
         let store = SqliteStore::open(file, clock.clone()).await.unwrap();
         store.migrate().await.unwrap();
         let store: Arc<dyn Store> = Arc::new(store);
-        let account = Account {
-            id: AccountId(ann().account),
-            username: ann().username.parse().unwrap(),
-            name: "Ann".to_owned(),
-            role: AccountRole::User,
-            coins: 0,
-            created_at: clock.now(),
-            last_login_at: None,
-            gossip: true,
-        };
-        // From the second start on it is there.
-        let nobodys = PasswordHash("no hash".to_owned());
-        store.create_account(&account, &nobodys).await.unwrap();
+        for person in [ann(), bob()] {
+            let account = Account {
+                id: AccountId(person.account),
+                username: person.username.parse().unwrap(),
+                name: person.name.unwrap(),
+                role: AccountRole::User,
+                coins: 0,
+                created_at: clock.now(),
+                last_login_at: None,
+                gossip: true,
+            };
+            // From the second start on it is there.
+            let nobodys = PasswordHash("no hash".to_owned());
+            store.create_account(&account, &nobodys).await.unwrap();
+        }
         let bus: Arc<dyn Bus> = Arc::new(EmbeddedBus::new(store.clone(), clock.clone()));
         bus.declare(&self.world.topology()).await.unwrap();
-        let runtimes = vec![runtime(&self.world, Duration::ZERO).unwrap()];
+        let mut runtimes = vec![runtime(&self.world, Duration::ZERO).unwrap()];
+        runtimes[0]
+            .dialects
+            .extend(self.voice.clone().map(|voice| ("voice".to_owned(), voice)));
         let runner = Arc::new(StepRunner::new(runtimes, store.clone(), clock, false));
         let (service, relay) = Relay::new(runner.clone(), bus.clone(), true);
         let hub = Arc::new(ChatHub::new(ConnectionCounter::default()));
@@ -114,13 +124,26 @@ impl Place {
         };
         let stop = never.clone();
         tasks.spawn(async move { mind.run(stop).await.unwrap() });
-        let dispatcher = DispatcherRole::new(DispatcherOptions { world, load }, parts, bus);
+        let dispatcher = DispatcherRole::new(DispatcherOptions { world, load }, parts.clone(), bus);
         tasks.spawn(async move { dispatcher.run(never).await.unwrap() });
-        Server { room, store, tasks }
+        Server {
+            room,
+            parts,
+            store,
+            tasks,
+        }
     }
 }
 
-fn ann() -> Visitor {
+pub(crate) fn bob() -> Visitor {
+    Visitor {
+        account: Uuid::from_u128(0xb),
+        username: "bob".to_owned(),
+        name: Some("Bob".to_owned()),
+    }
+}
+
+pub(crate) fn ann() -> Visitor {
     Visitor {
         account: Uuid::from_u128(0xa),
         username: "ann".to_owned(),
@@ -140,7 +163,7 @@ fn begin(id: ConversationId) -> SessionChoice {
     SessionChoice::New(id, TalkSetup::default())
 }
 
-fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {
+pub(crate) fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {
     JoinRequest {
         visitor,
         world: Slug::new("companions").unwrap(),

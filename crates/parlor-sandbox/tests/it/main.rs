@@ -6,6 +6,7 @@ mod budget;
 mod chains;
 mod chat;
 mod crash;
+mod deeds;
 mod directory;
 mod grudge;
 mod house;

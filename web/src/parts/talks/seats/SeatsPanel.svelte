@@ -7,6 +7,7 @@
   import { router } from '../../../lib/router.svelte';
   import { worlds } from '../../../lib/worlds.svelte';
   import Confirm from '../../Confirm.svelte';
+  import SavedSwitch from '../../SavedSwitch.svelte';
   import AcquaintanceSheet from '../AcquaintanceSheet.svelte';
   import BringCharacters from './BringCharacters.svelte';
   import Gossip from './Gossip.svelte';
@@ -70,6 +71,18 @@
     {/if}
     {#if room.is_owner}<BringCharacters {talk} world={worlds.all?.find(({ name }) => name === room.world)} seated={room.members} />{/if}
   </section>
+  {#if typeof room.share_story === 'boolean'}
+    <section>
+      <SavedSwitch
+        label="Share the story so far"
+        isOn={room.share_story}
+        meaning={room.share_story
+          ? 'Everybody who has a seat, or gets one, can read your earlier chat.'
+          : 'Lets the others read your earlier chat, and the characters speak of it. What you share can’t be taken back.'}
+        save={(isShared: boolean) => talk.change({ share_story: isShared })}
+      />
+    </section>
+  {/if}
   {#if room.joined_in}
     <section>
       {@render title('Behind your back')}

@@ -1,0 +1,218 @@
+//! People's deeds in chats and rooms, also in mid-answer.
+
+mod audience;
+mod memory;
+mod parrot;
+mod turns;
+
+use crate::chat::{PATIENCE, Place, Server, ann, join};
+use parlor_cache::MemoryCache;
+use parlor_model::room::{RoomCharacter, RoomLine, TalkSetup};
+use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
+use parlor_ports::chat::{Chat, JoinRequest, SessionChoice, Visitor};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::rooms::{NewRoom, RoomApi, RoomError, SentRoomLine};
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
+use parlor_workers::chat::ChatOptions;
+use parlor_workers::rooms::RoomService;
+use parlor_workers::talk::hub::ConnectionCounter;
+use parrot::{Parrot, Reach};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+fn fresh() -> Uuid {
+    static NEXT: AtomicU64 = AtomicU64::new(1);
+    Uuid::from_u64_pair(1, NEXT.fetch_add(1, Ordering::Relaxed))
+}
+
+fn dice(round: u64) -> Roll {
+    let seed = std::env::var("PARLOR_TEST_SEED").map_or(7, |seed| seed.parse().unwrap());
+    println!("PARLOR_TEST_SEED={seed}, round {round}");
+    Dice::new(seed, Uuid::from_u64_pair(0, round)).roll("deeds")
+}
+
+fn character(name: &str) -> (RoomCharacter, Name) {
+    let slug = Slug::new(&name.to_lowercase().replace(' ', "-")).unwrap();
+    (
+        RoomCharacter {
+            slug,
+            companion: None,
+        },
+        name.into(),
+    )
+}
+
+struct House {
+    server: Server,
+    rooms: RoomService,
+    parrot: Arc<Parrot>,
+    _place: Place,
+}
+
+/// Somebody's connection to a talk of either kind.
+struct Seat<'a> {
+    house: &'a House,
+    who: Visitor,
+    connection: TalkConnection,
+}
+
+impl House {
+    async fn open(has_model: bool) -> Self {
+        let (mut place, parrot) = (Place::new(), Arc::new(Parrot::default()));
+        if has_model {
+            place.voice = Some(parrot.clone());
+        }
+        let options = ChatOptions {
+            lines_per_minute_max: 100_000,
+            ..ChatOptions::default()
+        };
+        let cache = Arc::new(MemoryCache::default());
+        let server = place.start(cache.clone(), options).await;
+        let runner = server.parts.runner.clone();
+        let rooms = RoomService::new(
+            runner,
+            cache,
+            None,
+            options,
+            ConnectionCounter::default(),
+            fresh,
+            CancellationToken::new(),
+        );
+        Self {
+            server,
+            rooms,
+            parrot,
+            _place: place,
+        }
+    }
+
+    fn let_answers_get(&self, reach: Reach) {
+        self.parrot.reach.send_replace(reach);
+    }
+
+    /// Ann's new talk with Tony.
+    async fn begin(&self, is_chat: bool) -> Seat<'_> {
+        let setup = TalkSetup::default();
+        if is_chat {
+            let choice = SessionChoice::New(ConversationId(fresh()), setup);
+            let request = JoinRequest {
+                pieces: true,
+                ..join(ann(), choice)
+            };
+            let connection = self.server.room.join(request).await.unwrap().connection;
+            return Seat {
+                house: self,
+                who: ann(),
+                connection,
+            };
+        }
+        let new = NewRoom {
+            world: Slug::new("companions").unwrap(),
+            setup,
+            characters: vec![character("Tony Stark")],
+            joined: None,
+        };
+        let (room, _) = self.rooms.create(&ann(), new).await.unwrap();
+        self.sit(ann(), room.id).await
+    }
+
+    async fn sit(&self, who: Visitor, room: ConversationId) -> Seat<'_> {
+        let connection = self.rooms.connect(&who, room, None, true).await.unwrap();
+        Seat {
+            house: self,
+            who,
+            connection,
+        }
+    }
+
+    /// All of them, whoever heard them.
+    async fn lines(&self, talk: ConversationId) -> Vec<RoomLine> {
+        let store = &self.server.store;
+        let mut lines = store
+            .room_lines(RoomLineFilter::first(talk, 1_000))
+            .await
+            .unwrap();
+        let of_chat = store.session_lines(talk, 0, 1_000).await.unwrap();
+        lines.extend(
+            of_chat
+                .into_iter()
+                .map(|line| RoomLine::of_chat(line, ann().account)),
+        );
+        lines
+    }
+}
+
+impl Seat<'_> {
+    fn talk(&self) -> ConversationId {
+        self.connection.slot.talk
+    }
+
+    async fn send(&self, text: &str, whisper: bool) -> MessageId {
+        let (id, slot, text) = (MessageId(fresh()), self.connection.slot, text.to_owned());
+        if self.connection.room.is_chat() {
+            self.house
+                .server
+                .room
+                .say(slot, &self.who, id, text)
+                .await
+                .unwrap();
+        } else {
+            let line = SentRoomLine {
+                id,
+                text,
+                to: vec!["1".to_owned()],
+                whisper,
+                is_owed: false,
+            };
+            self.house.rooms.say(slot, line).await.unwrap();
+        }
+        id
+    }
+
+    async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, RoomError> {
+        let (house, talk) = (self.house, self.talk());
+        match self.connection.room.is_chat() {
+            true => Ok(house
+                .server
+                .room
+                .command(&self.who, talk, fresh(), command)
+                .await?),
+            false => {
+                house
+                    .rooms
+                    .talk_command(&self.who, talk, fresh(), command)
+                    .await
+            }
+        }
+    }
+
+    async fn until(&mut self, is_it: impl Fn(&TalkUpdate) -> bool) -> TalkUpdate {
+        loop {
+            let update = timeout(PATIENCE, self.connection.updates.recv()).await;
+            let update = update.expect("it should have come").unwrap();
+            if is_it(&update) {
+                return update;
+            }
+        }
+    }
+
+    async fn answer(&mut self) -> RoomLine {
+        let answer_in = |update: &TalkUpdate| match update {
+            TalkUpdate::Lines(lines) => lines
+                .iter()
+                .map(|one| one.line.clone())
+                .find(|line| line.role == SpeakerRole::Ai),
+            _ => None,
+        };
+        answer_in(&self.until(|update| answer_in(update).is_some()).await).unwrap()
+    }
+
+    async fn ask(&mut self, text: &str) -> RoomLine {
+        self.send(text, false).await;
+        self.answer().await
+    }
+}

@@ -1,0 +1,115 @@
+//! A model that repeats every marker word that it is given, and can be held up.
+
+use async_trait::async_trait;
+use parlor_model::{Character, LineKey, Prompt, PromptLine};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use tokio::sync::{mpsc, watch};
+
+/// How far an answer gets.
+#[derive(Debug, Clone, Copy, Default, PartialEq, PartialOrd)]
+pub(super) enum Reach {
+    Nowhere,
+    Halfway,
+    #[default]
+    End,
+}
+
+#[derive(Default)]
+pub(super) struct Parrot {
+    pub(super) reach: watch::Sender<Reach>,
+    pub(super) refuses_next_summary: AtomicBool,
+}
+
+pub(super) fn markers(text: &str) -> BTreeSet<String> {
+    let words = text.split(|c: char| !c.is_alphanumeric());
+    words
+        .filter(|word| word.starts_with("zq"))
+        .map(str::to_owned)
+        .collect()
+}
+
+fn repeated<'a>(texts: impl Iterator<Item = &'a str>) -> String {
+    let all: BTreeSet<_> = texts.flat_map(markers).collect();
+    format!("So: {}", Vec::from_iter(all).join(" "))
+}
+
+impl Parrot {
+    async fn until(&self, wanted: Reach) {
+        self.reach
+            .subscribe()
+            .wait_for(|reach| *reach >= wanted)
+            .await
+            .unwrap();
+    }
+}
+
+#[async_trait]
+impl Dialect for Parrot {
+    async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
+        self.speak_in_pieces(prompt, &mpsc::channel(1).0).await
+    }
+
+    async fn speak_in_pieces(
+        &self,
+        prompt: &Prompt,
+        pieces: &mpsc::Sender<String>,
+    ) -> PortResult<Utterance> {
+        let memories = &prompt.chat.as_ref().unwrap().memories;
+        let recalled = memories.lines().map(|line| &*line.text);
+        let lines = prompt.memory.iter().map(|line| &*line.text);
+        let text = repeated(lines.chain(recalled).chain([&*memories.summary]));
+        self.until(Reach::Halfway).await;
+        let _ = pieces.send(text.clone()).await;
+        self.until(Reach::End).await;
+        Ok(Utterance::new(format!("{text}, is it?")))
+    }
+
+    fn chat_model(&self, _: &Character) -> Option<&dyn ChatModel> {
+        Some(self)
+    }
+}
+
+#[async_trait]
+impl ChatModel for Parrot {
+    /// Most lines count as out of sight, so they come through memory as well.
+    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
+        MemoryRoom {
+            lines_out_of_sight: prompt.memory.len().saturating_sub(4),
+            tokens: 10_000,
+            relevant_tokens: 1_000,
+        }
+    }
+
+    async fn relevant_in_sight(&self, _: &Prompt) -> Vec<LineKey> {
+        Vec::new()
+    }
+
+    fn embedder(&self) -> Option<Arc<dyn Embedder>> {
+        None
+    }
+
+    async fn persona_overflow(&self, _: &Prompt) -> Option<PersonaOverflow> {
+        None
+    }
+
+    async fn summary_room(&self, _: &Prompt, lines: &[PromptLine]) -> usize {
+        lines.len().min(6)
+    }
+
+    async fn summarize(
+        &self,
+        _: &Prompt,
+        before: &str,
+        lines: &[PromptLine],
+    ) -> PortResult<String> {
+        if self.refuses_next_summary.swap(false, Ordering::Relaxed) {
+            return Ok("I'm sorry, but I can't help with that request.".to_owned());
+        }
+        let told = lines.iter().filter(|line| !line.text.starts_with("So:"));
+        Ok(repeated(told.map(|line| &*line.text).chain([before])))
+    }
+}
