@@ -6,7 +6,7 @@
   import { count } from '../../lib/format';
   import { me } from '../../lib/me.svelte';
   import { gallery, type GalleryCharacter } from '../../lib/talks/gallery.svelte';
-  import { CARD_BYTES_MAX, readCard } from '../../lib/you/card';
+  import { pictureOf, uploadCard } from '../../lib/you/card';
   import { loadDraft, saveDraft } from '../../lib/you/drafts';
   import Sheet from '../Sheet.svelte';
 
@@ -19,14 +19,13 @@
     greeting: string;
     likes: string;
     visibility: string;
-    /** What else a card says. */
-    more?: Record<string, unknown>;
+    /** The card that they were read from. */
+    card?: { file: string; whole: Record<string, unknown>; taken: string[]; warnings: string[]; hasPicture: boolean };
   }
 
   const NAME_CHARS_MAX = 60;
   const PERSONA_CHARS_MAX = 20_000;
   const GREETING_CHARS_MAX = 20_000;
-  const LIKES_MAX = 20;
   const SEEN = [
     { visibility: 'private', name: 'Only me', about: 'Nobody else finds or meets them.' },
     { visibility: 'unlisted', name: 'Anyone with the link', about: 'They are in no list but yours.' },
@@ -47,7 +46,7 @@
   let cardFailure = $state<string | null>(null);
   let busy = $state(false);
   let failure = $state<string | null>(null);
-  let read = $state<string | null>(null);
+  let isReading = $state(false);
   /** Cards bring texts of any length. */
   const tooLong = $derived.by(() => {
     const fields = [
@@ -61,8 +60,8 @@
     }
     return null;
   });
-  /** Their picture: the card itself where it is one, or a file of its own. */
-  let picture = $state.raw<File | null>(null);
+  /** Their picture: that of the card, or a file of its own. */
+  let picture = $state.raw<Blob | null>(null);
   const shown = $derived(picture === null ? null : URL.createObjectURL(picture));
   $effect(() => {
     const address = shown;
@@ -97,32 +96,40 @@
 
   async function take(file: File | undefined): Promise<void> {
     if (!file) return;
-    cardFailure = read = null;
-    const card = file.size > CARD_BYTES_MAX ? null : readCard(new Uint8Array(await file.arrayBuffer()));
-    if (card === null) {
-      cardFailure = `There is no character card in ${file.name}.`;
-      return;
+    cardFailure = null;
+    isReading = true;
+    try {
+      const found = await uploadCard(file);
+      const { taken, warnings } = found;
+      picture = pictureOf(found) ?? (words.card?.hasPicture ? null : picture);
+      words = {
+        ...words,
+        name: (made ?? edited)?.name ?? found.name,
+        persona: found.system_prompt,
+        greeting: found.greeting,
+        likes: found.likes.join(', ') || words.likes,
+        card: { file: file.name, whole: found.whole_card, taken, warnings, hasPicture: found.picture !== null },
+      };
+    } catch (error) {
+      cardFailure = `${file.name} can’t be used. ${describe(error)}`;
+    } finally {
+      isReading = false;
     }
-    words = { ...words, more: {}, ...card, name: edited?.name ?? card.name };
-    read = `Read from ${file.name}. Look it over.`;
-    if (isPng(file)) picture = file;
   }
-
-  const isPng = (file: File): boolean => file.type === 'image/png' || file.name.toLowerCase().endsWith('.png');
 
   async function make(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     failure = tooLong;
     if (failure !== null) return;
     busy = true;
-    const { name, persona, greeting, visibility, more } = $state.snapshot(words) as Words;
+    const { name, persona, greeting, visibility, card } = $state.snapshot(words) as Words;
     const likes = words.likes
       .split(',')
       .map((like) => like.trim())
-      .filter((like) => like !== '')
-      .slice(0, LIKES_MAX);
+      .filter((like) => like !== '');
     try {
-      const draft = { name: name.trim(), system_prompt: persona.trim(), greeting: greeting.trim(), likes, visibility, ...(more ? { card: more } : {}) };
+      const who = card ? { system_prompt: persona, whole_card: card.whole } : persona === stored?.persona ? {} : { system_prompt: persona };
+      const draft = { name: name.trim(), greeting, likes, visibility, ...who };
       const before = made ?? edited;
       made = await (before ? gallery().change(before, draft) : gallery().make(draft));
       saveDraft(account, draftName, null);
@@ -141,10 +148,19 @@
     {#if isResumed}<p class="soft" role="status">This is what you had written. <button type="button" class="button small" onclick={startOver}>Start over</button></p>{/if}
     <div class="card">
       <FileUp size={22} strokeWidth={1.5} aria-hidden="true" />
-      <label class="label" for="card">A character card (PNG or JSON)</label>
-      <input id="card" type="file" accept=".png,.json,image/png,application/json" onchange={(event) => take(event.currentTarget.files?.[0])} />
+      <label class="label" for="card">A character card (PNG, JSON, CHARX or YAML)</label>
+      <input id="card" type="file" disabled={isReading} onchange={(event) => take(event.currentTarget.files?.[0])} />
       {#if cardFailure}<p class="read failure" role="alert">{cardFailure}</p>{/if}
-      {#if read}<p class="soft read" role="status">{read} {#if tooLong}<span class="failure">{tooLong}</span>{/if}</p>{/if}
+      <div class="soft read" role="status">
+        {#if isReading}
+          Reading …
+        {:else if words.card}
+          <p>Read from {words.card.file}: {words.card.taken.join(', ')}.</p>
+          {#each words.card.warnings as warning, index (index)}<p>Note: {warning}.</p>{/each}
+          {#if words.card.hasPicture && !picture}<p>Choose the file again if you want its picture.</p>{/if}
+          {#if tooLong}<p class="failure">{tooLong}</p>{/if}
+        {/if}
+      </div>
     </div>
     <div>
       <label class="label" for="make-name">{edited ? 'Name (can’t be changed)' : 'Name'}</label>
@@ -160,7 +176,7 @@
     </div>
     <div>
       <label class="label" for="make-persona">Who they are, and how they talk</label>
-      <textarea id="make-persona" class="field" required rows="7" maxlength={PERSONA_CHARS_MAX} bind:value={words.persona}></textarea>
+      <textarea id="make-persona" class="field" required={!words.card && !(edited && stored?.persona === '')} rows="7" maxlength={PERSONA_CHARS_MAX} bind:value={words.persona}></textarea>
     </div>
     <div>
       <label class="label" for="make-greeting">What they say first</label>
@@ -180,7 +196,7 @@
       {/each}
     </fieldset>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-    <button type="submit" class="button primary" disabled={busy || stored === null}>{busy ? 'One moment …' : edited ? 'Save' : 'Create character'}</button>
+    <button type="submit" class="button primary" disabled={busy || isReading || stored === null}>{busy ? 'One moment …' : edited ? 'Save' : 'Create character'}</button>
   </form>
 </Sheet>
 
@@ -218,6 +234,7 @@
   .read {
     grid-column: 2;
     min-width: 0;
+    overflow-wrap: anywhere;
     max-width: 100%;
     font-size: var(--text-s);
   }

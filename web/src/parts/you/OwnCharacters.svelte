@@ -42,6 +42,7 @@
       <p class="text"><a class="name" href={talkList().latestWith(id)?.path ?? to.chatWith(id)}>{name}</a> <span class="soft">{SEEN[visibility]}</span></p>
       <div class="buttons">
         <button type="button" class="button small" aria-label="Edit {name}" onclick={() => (opened = { what: 'write', character })}>Edit</button>
+        <a class="button small" href="/api/characters/id/{id}/card" download aria-label="Download card of {name}">Download card</a>
         {#if visibility !== 'private'}
           <button type="button" class="button small" aria-label="{copied === id ? 'Copied' : 'Copy'} the address of {name}" onclick={() => share(character)}>{copied === id ? 'Copied' : 'Copy the address'}</button>
         {/if}

@@ -1,5 +1,6 @@
 //! Characters that people chat with: public ones, and their own.
 
+pub(crate) mod cards;
 mod draft;
 
 use self::draft::{CharacterDraft, check_fit, nameless, read};
@@ -262,7 +263,7 @@ pub(crate) async fn create_character(
 ) -> Result<Response, Problem> {
     person.require_account()?;
     draft.check()?;
-    if draft.name.is_none() || draft.system_prompt.is_none() {
+    if draft.name.is_none() || draft.system_prompt.is_none() && draft.whole_card.is_none() {
         return Err(nameless());
     }
     let world = world_of(&app, draft.world.as_deref())?;

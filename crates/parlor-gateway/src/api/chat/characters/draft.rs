@@ -57,6 +57,10 @@ pub(crate) struct CharacterDraft {
     /// `system_prompt`, `post_history_instructions`, `alternate_greetings`, `character_book`. Others are ignored.
     #[schema(value_type = Option<HashMap<String, Value>>)]
     card: Option<Map<String, Value>>,
+    /// A whole card of version 3, as `POST /api/characters/read-card` gives it. It replaces the character's card, and
+    /// the other fields are applied to it. Its name, likes, owner, visibility and dialect are not taken.
+    #[schema(value_type = Option<HashMap<String, Value>>)]
+    pub(super) whole_card: Option<Map<String, Value>>,
     /// Slug of the world. Defaults to the first world with chats.
     pub(super) world: Option<String>,
 }
@@ -64,7 +68,7 @@ pub(crate) struct CharacterDraft {
 impl CharacterDraft {
     /// True if this changes the persona that a model reads before every talk.
     pub(super) fn changes_persona(&self) -> bool {
-        self.system_prompt.is_some() || self.card.is_some()
+        self.system_prompt.is_some() || self.card.is_some() || self.whole_card.is_some()
     }
 
     pub(super) fn check(&self) -> Result<(), Problem> {
@@ -85,7 +89,15 @@ impl CharacterDraft {
                 return Err(Problem::refused("too_long", detail).with("field", field));
             }
         }
-        if is_blank(&self.name) || is_blank(&self.system_prompt) {
+        if let Some(whole) = &self.whole_card
+            && !whole.get("data").is_some_and(Value::is_object)
+        {
+            let detail =
+                "'whole_card' has no 'data': send what POST /api/characters/read-card gives";
+            return Err(Problem::refused("invalid_character", detail));
+        }
+        // A card may say who they are in its other fields.
+        if is_blank(&self.name) || is_blank(&self.system_prompt) && self.whole_card.is_none() {
             return Err(nameless());
         }
         Ok(())
@@ -93,6 +105,9 @@ impl CharacterDraft {
 
     /// Writes the requested fields into a card's JSON, leaving omitted fields unchanged.
     pub(super) fn write(&self, card: &mut Value) {
+        if let Some(whole) = &self.whole_card {
+            replace(card, whole);
+        }
         let data = &mut card["data"];
         let texts = [
             ("name", &self.name),
@@ -120,6 +135,23 @@ impl CharacterDraft {
             own["visibility"] = json!(visibility);
         }
     }
+}
+
+/// Replaces a card, except for what an uploaded one may not decide.
+fn replace(card: &mut Value, whole: &Map<String, Value>) {
+    let before = std::mem::replace(card, Value::Object(whole.clone()));
+    let data = &mut card["data"];
+    data["name"] = before["data"]["name"].clone();
+    if !data["extensions"].is_object() {
+        data["extensions"] = json!({});
+    }
+    let mut own = before["data"]["extensions"]["parlor"].clone();
+    for key in ["style", "traits", "catchphrases"] {
+        if let Some(value) = data["extensions"]["parlor"].get(key) {
+            own[key] = value.clone();
+        }
+    }
+    data["extensions"]["parlor"] = own;
 }
 
 fn is_blank(text: &Option<String>) -> bool {

@@ -1,0 +1,150 @@
+//! Card files of people's own characters: reading one into a draft, and downloading one.
+
+use super::{owned, unknown, world_of};
+use crate::api::catalogue::parse_card;
+use crate::auth::Person;
+use crate::extract::{Path, read_body};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::{Request, State};
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use parlor_import::card::{CardFile, without_inline_picture};
+use parlor_model::card::{Card, Picture};
+use serde::Serialize;
+use serde_json::Value;
+use std::sync::Arc;
+use tokio::sync::Semaphore;
+use utoipa::ToSchema;
+
+const UPLOAD_BYTES_MAX: usize = 64 << 20;
+/// Bounds the memory that uploads take together: anybody can create an account.
+static UPLOADS: Semaphore = Semaphore::const_new(4);
+
+/// What a card file holds.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct CardContents {
+    /// Display name.
+    name: String,
+    /// The card's description.
+    system_prompt: String,
+    /// What they say first.
+    greeting: String,
+    /// What they like to talk about.
+    likes: Vec<String>,
+    /// The card as JSON of version 3. Send it along when you make the character.
+    #[schema(value_type = HashMap<String, Value>)]
+    whole_card: Value,
+    /// Their picture in base64; null if there is none.
+    #[schema(required = true)]
+    picture: Option<String>,
+    /// The parts that the card has, in words.
+    taken: Vec<String>,
+    /// Which parts are not used, and why.
+    warnings: Vec<String>,
+}
+
+/// Read a character card
+///
+/// The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. Nothing is stored.
+#[utoipa::path(post, path = "/api/characters/read-card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream",
+        description = "The card; its content type is ignored."),
+    responses(
+        (status = 200, body = CardContents),
+        (status = 400, description = "`invalid_card`"),
+        (status = 403, description = "`account_required`"),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+pub(crate) async fn read_card(
+    person: Person,
+    State(app): State<AppState>,
+    request: Request,
+) -> Result<Json<CardContents>, Problem> {
+    person.require_account()?;
+    let world = world_of(&app, None)?;
+    let _slot = UPLOADS.acquire().await.map_err(|_| Problem::internal())?;
+    let card = parse_card(read_body(request, UPLOAD_BYTES_MAX).await?).await?;
+    let own = card.own();
+    let mut warnings = card.left_out(world.llm.context_tokens());
+    if own.dialect.is_some() {
+        warnings.push("its dialect is left out: only the operator chooses one".to_owned());
+    }
+    Ok(Json(CardContents {
+        name: card.name(),
+        system_prompt: card.fields().description.clone(),
+        greeting: card.fields().first_mes.clone(),
+        likes: own.likes,
+        whole_card: without_inline_picture(&card)
+            .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?,
+        picture: card.picture().map(|it| STANDARD.encode(it.bytes())),
+        taken: parts_of(&card),
+        warnings,
+    }))
+}
+
+fn parts_of(card: &Card) -> Vec<String> {
+    let fields = card.fields();
+    let has = |text: &str| usize::from(!text.trim().is_empty());
+    let lore = fields.book.as_ref().map_or(0, |book| book.entries.len());
+    let parts = [
+        (1, "name"),
+        (card.picture().iter().len(), "picture"),
+        (has(&fields.description), "description"),
+        (has(&fields.personality), "personality"),
+        (has(&fields.scenario), "scenario"),
+        (card.greetings(true).count(), "greeting"),
+        (has(&fields.mes_example), "example dialogue"),
+        (has(&fields.system_prompt), "system prompt"),
+        (
+            has(&fields.post_history_instructions),
+            "post-history instructions",
+        ),
+        (fields.depth_prompt.iter().len(), "author's note"),
+        (lore, "lorebook item"),
+        (fields.tags.len(), "tag"),
+        (has(&fields.creator), "creator"),
+        (has(&fields.creator_notes), "creator's notes"),
+    ];
+    let in_words = |(count, part): (usize, &str)| match count {
+        0 => None,
+        1 => Some(part.to_owned()),
+        _ => Some(format!("{count} {part}s")),
+    };
+    parts.into_iter().filter_map(in_words).collect()
+}
+
+/// Download a character of yours as a card
+///
+/// A PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
+#[utoipa::path(get, path = "/api/characters/id/{id}/card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character.")),
+    responses(
+        (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The card's file."),
+        (status = 403, description = "`not_yours`"),
+        (status = 404, description = "`unknown_character`"),
+    ))]
+pub(crate) async fn download_card(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+) -> Result<Response, Problem> {
+    let (world, character) = owned(&person, &app, &id)?;
+    // The cast may be a moment behind the store.
+    let kept = app.store.kept_card(&world.name, &character.slug).await?;
+    let kept = kept.ok_or_else(|| unknown(&id))?;
+    let picture = app.store.kept_picture(&world.name, &character.slug).await?;
+    let picture = picture.and_then(|bytes| Picture::stored(&bytes).ok());
+    let file = Card::from_json(kept.card.as_bytes())
+        .and_then(|card| CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new))))
+        .map_err(|_| Problem::internal())?;
+    let name = format!("attachment; filename=\"{}.{}\"", kept.address, file.ending);
+    let headers = [
+        (header::CONTENT_TYPE, "application/octet-stream"),
+        (header::CONTENT_DISPOSITION, name.as_str()),
+    ];
+    Ok((headers, file.bytes).into_response())
+}
