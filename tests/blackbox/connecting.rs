@@ -67,6 +67,12 @@ async fn model_answers_in(talk: &mut Socket, line: &str) -> bool {
     talk.until("ai_response").await.to_string().contains(MARK)
 }
 
+async fn switch_on(api: &Api, world: &str) {
+    let path = format!("/api/worlds/{world}/own-life");
+    let answer = ask(api, Method::PUT, &path, &json!({ "usesModel": true })).await;
+    assert_eq!(answer.status, 204, "{}", answer.text);
+}
+
 fn model_file(scratch: &Scratch) -> PathBuf {
     scratch.dir().join("data/model.json")
 }
@@ -99,6 +105,7 @@ async fn open_talks_go_on_with_the_model_at_every_door() {
 
     let connected = connect(&api, &choice(&provider, Provider::OpenAi)).await;
     assert_eq!(connected.expect(200)["current"]["model"], "fake");
+    switch_on(&api, "friends").await;
     assert!(model_answers_in(&mut chat, "And now?").await);
     assert!(model_answers_in(&mut room, "And now?").await);
     assert!(model_answers(&api, "friends/ross").await);
@@ -371,6 +378,7 @@ async fn a_world_that_is_opened_later_uses_the_model_and_those_that_stay_scripte
     assert!(Api::send(opened).await.status.is_success());
     assert!(model_answers(&api, "hogwarts/harry").await);
     assert!(api.get("/initiate").await.status.is_success());
+    switch_on(&api, "hogwarts").await;
     until("the model is asked for a decision", || async {
         let requests = provider.requests();
         requests.iter().any(|asked| asked.schema.is_some())
@@ -463,4 +471,40 @@ async fn a_private_authority_is_trusted_once_it_is_named() {
 
         assert!(listed.text.contains(expected), "{}", listed.text);
     }
+}
+
+#[tokio::test]
+async fn a_worlds_own_life_is_scripted_until_it_is_switched_on_for_that_model() {
+    let provider = provider().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let mut server = scratch.up(&["--pace=0"]).await;
+    let api = server.api().await;
+    let uses_model = async |api: &Api| {
+        let id = api.start("friends", &json!({})).await;
+        api.until_lines(&id, 1).await;
+        let is_models = api.lines(&id).await[0].to_string().contains(MARK);
+        let world = api.get("/api/worlds/friends").await.expect(200);
+        assert_eq!(world["ownLife"]["usesModel"], is_models);
+        is_models
+    };
+    let address = format!("{}/chat/completions", provider.url(Provider::OpenAi));
+    let pasted = with(
+        choice(&provider, Provider::OpenAi),
+        "address",
+        json!(address),
+    );
+    connect(&api, &pasted).await.expect(200);
+    assert!(!uses_model(&api).await);
+    assert_eq!(provider.count(), 1, "only the test");
+
+    switch_on(&api, "friends").await;
+    server.kill();
+    let server = scratch.up(&["--pace=0"]).await;
+    let api = server.api().await;
+    assert!(uses_model(&api).await);
+
+    connect(&api, &choice(&provider, Provider::Gemini))
+        .await
+        .expect(200);
+    assert!(!uses_model(&api).await);
 }

@@ -60,6 +60,7 @@ mod opening;
 mod ops;
 mod options;
 mod outages;
+mod own_cards;
 mod own_users;
 mod pain;
 mod people;

@@ -105,8 +105,8 @@ fn moody() -> Script {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_lines_of_a_failing_model_all_come_to_their_end() {
-    // Only the provider is to make a call fail. The wait for a slot or for the processor counts against a call's time
-    // too, so each conversation has a slot, and the timeout is several times what a slow machine needs for all of them.
+    // Only the provider is to make a call fail. The wait for the processor counts against a call's time too, so
+    // the timeout is several times what a slow machine needs for all of them.
     const AT_ONCE: usize = 100;
     let conversations = repeats(AT_ONCE, 10 * AT_ONCE);
     let settings =

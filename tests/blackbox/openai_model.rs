@@ -370,3 +370,81 @@ async fn a_scripted_character_refuses_only_what_needs_a_model() {
         told(&ask_ross(&api, &scratch, streamed).await.text)
     );
 }
+
+fn refusal(words: &str) -> Fault {
+    Fault::Says(400, json!({ "error": { "message": words } }))
+}
+
+#[tokio::test]
+async fn a_refused_request_changes_nothing_for_the_next() {
+    let ross = RossByModel::start(Provider::OpenAi, "test", "temperature = 0.5").await;
+    ross.provider.fail_where(|RecordedRequest { body, .. }| {
+        let limit = body["max_tokens"]
+            .as_u64()
+            .or(body["max_completion_tokens"].as_u64());
+        match limit {
+            Some(..=15) => Some(refusal(
+                "Invalid 'max_output_tokens': expected a value >= 16",
+            )),
+            Some(17) => Some(refusal("max_tokens is wrong")),
+            _ => body
+                .get("top_p")
+                .and(body.get("temperature"))
+                .map(|_| refusal("`temperature` and `top_p` cannot both be specified")),
+        }
+    });
+    for (wish, is_answered) in [
+        (json!({ "max_tokens": 1 }), true),
+        (json!({ "max_tokens": 17 }), false),
+        (json!({ "top_p": 0.5 }), true),
+    ] {
+        let answer = ross.ask(wish).await.text;
+        assert_eq!(
+            !answer.contains(r#""fallback":true"#),
+            is_answered,
+            "{answer}"
+        );
+
+        ross.ask(json!({ "max_tokens": 50 })).await.expect(200);
+        assert_eq!(ross.last_body()["max_tokens"], 50);
+        assert_eq!(ross.last_body()["temperature"], 0.5);
+    }
+}
+
+#[tokio::test]
+async fn a_model_that_takes_tools_only_without_reasoning_is_asked_for_none() {
+    let ross = RossByModel::start(Provider::OpenAi, "gpt-6", "").await;
+    ross.use_doors();
+    ross.provider.fail_where(|asked| {
+        let words = "Function tools with reasoning_effort are not supported: set it to 'none'.";
+        (asked.body["reasoning_effort"] != "none").then(|| refusal(words))
+    });
+    for (effort, requests) in [(Some("none"), 1), (None, 3), (None, 4)] {
+        let wish = json!({ "tools": door_tool(), "reasoning_effort": effort });
+        assert_eq!(choice(ross.ask(wish).await)["finish_reason"], "tool_calls");
+        assert_eq!(ross.provider.count(), requests);
+    }
+}
+
+#[tokio::test]
+async fn a_required_call_that_does_not_come_is_an_error() {
+    let ross = RossByModel::plain().await;
+    let named = json!({ "type": "function", "function": { "name": "open_door" } });
+    for (choice, stream) in [(json!("required"), false), (named, true)] {
+        let wish = json!({ "tools": door_tool(), "tool_choice": choice, "stream": stream });
+        let error = ross.ask(wish).await.expect(400).to_string();
+        assert!(error.contains("required call"), "{error}");
+        assert_eq!(ross.last_body()["tool_choice"], "required");
+    }
+}
+
+#[tokio::test]
+async fn a_guessed_context_refuses_no_client() {
+    let ross = RossByModel::start(Provider::OpenAi, "gpt-6", "").await;
+    let messages = [
+        message("system", &"so ".repeat(40_000)),
+        message("user", "Well?"),
+    ];
+    ross.ask(json!({ "messages": messages })).await.expect(200);
+    assert_eq!(ross.provider.count(), 1);
+}

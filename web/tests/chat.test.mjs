@@ -288,13 +288,13 @@ test('somebody makes a character from a card, talks with them, changes and delet
   const name = `Ada ${page.username}`;
   await page.getByRole('button', { name: 'Make a character' }).click();
   const sheet = page.getByRole('dialog');
-  await sheet.getByLabel('A character card (PNG or JSON)').setInputFiles({ name: 'no.json', mimeType: 'application/json', buffer: Buffer.from('{}') });
-  await sheet.locator('.card').getByText('There is no character card').waitFor();
+  await sheet.getByLabel('A character card').setInputFiles({ name: 'no.json', mimeType: 'application/json', buffer: Buffer.from('{}') });
+  await sheet.locator('.card').getByText('no.json can’t be used').waitFor();
   await sheet.getByLabel('Name', { exact: true }).fill('Half');
   await page.keyboard.press('Escape');
   await press(page, 'Make a character');
   assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), 'Half', 'closing it throws nothing away');
-  await sheet.getByLabel('A character card (PNG or JSON)').setInputFiles({ name: 'ada.png', mimeType: 'image/png', buffer: card(name, [120, 160, 90]) });
+  await sheet.getByLabel('A character card').setInputFiles({ name: 'ada.png', mimeType: 'image/png', buffer: card(name, [120, 160, 90]) });
   await sheet.getByText('Read from ada.png').waitFor();
   assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), name);
   await sheet.getByRole('button', { name: 'Create character' }).click();
@@ -319,7 +319,9 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await sheet.getByLabel('What they say first').fill('Mine is the blue one.');
   await sheet.getByRole('button', { name: 'Save' }).click();
   await sheet.waitFor({ state: 'detached' });
-  await page.getByRole('link', { name }).click();
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: `Download card of ${name}` }).click()]);
+  assert.match(download.suggestedFilename(), /^ada.*\.png$/);
+  await page.getByRole('link', { name, exact: true }).click();
   await page.getByText('Mine is the blue one.').waitFor();
   await goTo(page, 'You');
   await page.getByRole('button', { name: `Delete ${name}` }).click();

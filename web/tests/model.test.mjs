@@ -16,12 +16,13 @@ const SIZES = [
 
 /** The paths that were asked of the stand-in: an Ollama, and under /v1 a provider that wants a key. */
 const asked = [];
+let ending = 'stop';
 const provider = createServer(async (request, response) => {
   asked.push(request.url);
   const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   const reply = async () => `Line ${asked.length} of ${(await json(request)).model}.`;
-  if (request.url === '/api/tags') return send(200, { models: [{ name: 'pebble' }, { name: 'boulder' }] });
-  if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true });
+  if (request.url === '/api/tags') return send(200, { models: [{ name: 'nomic-embed-text' }, { name: 'pebble' }, { name: 'boulder' }] });
+  if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true, done_reason: ending });
   if (!request.url.startsWith('/v1/')) return send(404, {});
   const key = request.headers.authorization?.replace('Bearer ', '');
   if (key !== KEY) return send(401, { error: { code: 'invalid_api_key', message: `Incorrect API key provided: ${key}.` } });
@@ -81,6 +82,19 @@ test('a local model is connected in one click, and answers the next line of the 
   await Promise.all([page, otherTab, elsewhere].map((one) => offer(one).waitFor({ state: 'detached' })));
   await say(page, 'And now?');
   await until('a line of the model', async () => /^Line \d+ of pebble/.test((await lines(page)).at(-1)[1]));
+
+  ending = 'length';
+  await say(page, 'Tell me everything.');
+  const cut = page.getByRole('listitem').filter({ hasText: 'cut off at its length limit' });
+  await cut.getByRole('button', { name: 'Continue' }).waitFor();
+  await checkSizes(page, 'model-cut-off');
+  ending = 'stop';
+  await cut.getByRole('button', { name: 'Continue' }).click();
+  await until('the rest', async () => /pebble.*pebble/s.test((await lines(page)).at(-1)[1]));
+  await cut.waitFor({ state: 'detached' });
+  await page.goto(`${server.url}/you`);
+  await page.getByText(/Today you have used .* in [1-9] calls/).waitFor();
+  await checkSizes(page, 'model-own-usage');
   assert.deepEqual(page.faults, []);
 });
 
@@ -133,4 +147,24 @@ test('the operator is told that a flag wins, and a visitor is offered nothing', 
   const visitor = await visit(browser, server.url, { extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.9' } });
   await visitor.getByText('Scripted voices').waitFor();
   assert.equal(await offer(visitor).count(), 0);
+});
+
+test('what is watched stays scripted, and is called so, until the operator switches the model on', async (t) => {
+  const server = await Server.start(['friends'], ['--no-start'], { PARLOR_LLM_LOCAL__OLLAMA: address() });
+  t.after(() => server.end());
+  const page = await visit(browser, server.url);
+  await page.locator('.transcript .speech').first().waitFor();
+  await offer(page).click();
+  await press(page, 'Use Ollama');
+  await page.getByRole('dialog').getByText(/calls an hour/).waitFor();
+  await checkSizes(page, 'model-own-life-sheet');
+  await press(page, 'Done');
+  await page.getByText('Scripted voices').waitFor();
+
+  await page.getByRole('switch', { name: 'Use the model among themselves' }).check();
+
+  await page.getByText('From now on: ollama:pebble').waitFor();
+  await page.getByText('Scripted', { exact: true }).first().waitFor();
+  await checkSizes(page, 'model-own-life');
+  assert.deepEqual(page.faults, []);
 });

@@ -7,17 +7,19 @@ use async_trait::async_trait;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
-use parlor_model::{Character, ConversationId, Prompt};
+use parlor_model::{AnswerState, Character, ConversationId, Prompt};
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::sync::mpsc;
+use tokio::time::error::Elapsed;
 use tokio::time::timeout;
 
 /// How long a person who talks about suicide or self-harm waits for a model before the character answers without it.
-const CRISIS_PATIENCE: Duration = Duration::from_secs(20);
+/// The answer is to be there within 20 seconds, of which recall may take two.
+const CRISIS_PATIENCE: Duration = Duration::from_secs(17);
 
 /// The source of lines that a dialect tries first.
 #[derive(Clone)]
@@ -123,6 +125,7 @@ impl DialectWithFallback {
             FirstChoice::Scripted(dialect) => !is_fit(&**dialect, prompt),
             FirstChoice::Llm(llm) => {
                 !llm.speaks_for(&prompt.speaker)
+                    || llm.leaves_to_script(prompt)
                     || prompt.conversation.is_some_and(ConversationId::is_scripted)
             }
         }
@@ -162,8 +165,30 @@ async fn in_time(
     }
     // Boxed, or the timer would make the future of every line several times as large.
     let said = Box::pin(timeout(CRISIS_PATIENCE, speaking)).await;
-    let why = "too slow for a person in crisis";
-    said.unwrap_or_else(|_| Err(PortError::terminal("language model", why)))
+    said.unwrap_or_else(|_| Err(too_slow_for_crisis()))
+}
+
+/// The same for a person in crisis who reads along: words that keep coming are not cut.
+async fn in_time_by_pieces(
+    dialect: &dyn Dialect,
+    prompt: &Prompt,
+    pieces: &mpsc::Sender<String>,
+) -> PortResult<Utterance> {
+    let (sender, mut written) = mpsc::channel(pieces.max_capacity());
+    let speaking = async move { Ok(dialect.speak_in_pieces(prompt, &sender).await) };
+    let passing_on = async {
+        while let Some(piece) = timeout(CRISIS_PATIENCE, written.recv()).await? {
+            let _ = pieces.send(piece).await;
+        }
+        Ok::<_, Elapsed>(())
+    };
+    let (said, ()) = tokio::try_join!(speaking, passing_on).map_err(|_| too_slow_for_crisis())?;
+    said
+}
+
+fn too_slow_for_crisis() -> PortError {
+    PortError::terminal("language model", "too slow for a person in crisis")
+        .with_state(AnswerState::Slow)
 }
 
 #[async_trait]
@@ -178,6 +203,10 @@ impl Dialect for DialectWithFallback {
 
     fn is_slow(&self) -> bool {
         self.dialect().is_slow()
+    }
+
+    fn keeps_own_life_scripted(&self) -> bool {
+        self.dialect().keeps_own_life_scripted()
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
@@ -218,7 +247,11 @@ impl Dialect for DialectWithFallback {
             let _ = pieces.send(said.text.clone()).await;
             return Ok(said);
         }
-        let said = in_time(prompt, self.dialect().speak_in_pieces(prompt, pieces)).await;
+        let said = if prompt.crisis.is_mentioned() {
+            Box::pin(in_time_by_pieces(self.dialect(), prompt, pieces)).await
+        } else {
+            self.dialect().speak_in_pieces(prompt, pieces).await
+        };
         self.settle(prompt, said).await
     }
 }

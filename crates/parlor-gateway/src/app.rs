@@ -103,13 +103,19 @@ fn all_routes(app: &AppState) -> Router {
     let chats = layered(
         v1::router(app.clone()),
         guard.clone().with_origins(origins.clone()),
-        v1::limits(options.limits),
+        options.limits.waiting_for_model(),
     );
     let chats = match origins.layer() {
         Some(layer) => chats.layer(layer),
         None => chats,
     };
+    let trials = layered(
+        counted(routes::model_trials(), app),
+        guard.clone(),
+        options.limits.waiting_for_model(),
+    );
     layered(router, guard, options.limits)
+        .merge(trials)
         .merge(chats)
         .layer(from_fn(v1::openai_errors))
 }
@@ -197,6 +203,7 @@ pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
 /// The OpenAPI document of a gateway that shows these worlds.
 pub fn document(worlds: &[Arc<World>]) -> OpenApi {
     let mut document = routes::gateway().into_openapi();
+    document.merge(routes::model_trials().into_openapi());
     document.merge(routes::chat_characters().into_openapi());
     document.merge(routes::chat_talk().into_openapi());
     document.merge(routes::auth().into_openapi());

@@ -2,11 +2,13 @@
 //! as they are: [`Conversation`] and [`Message`] only describe them (a test keeps the two in sync).
 
 use crate::access::Viewer;
+use crate::api::operations::own_life::OwnLifeState;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::world::{Access, ExchangeKind, InboxKind, Pace};
+use parlor_ports::model_connector::{ModelConnector, takes_model};
 use parlor_ports::page::Page;
 use parlor_ports::stored_enum::StoredEnum;
 use serde::{Deserialize, Serialize};
@@ -179,7 +181,8 @@ pub struct Message {
         "inbox": "character", "exchange": {"name": "friends-exchange", "type": "direct"},
         "queue": "q-{Name}", "key": "{Name}", "answers": null
     },
-    "aliases": ["/start-convo-bro"], "model": null, "mayOperate": true
+    "aliases": ["/start-convo-bro"], "model": null, "takesModel": true, "ownLife": null,
+    "mayOperate": true
 }))]
 pub struct World {
     /// Its slug.
@@ -216,6 +219,13 @@ pub struct World {
     /// scripted lines.
     #[schema(required = true)]
     pub model: Option<String>,
+    /// Somebody in it would speak through a model, if the server had one.
+    #[serde(rename = "takesModel")]
+    pub takes_model: bool,
+    /// Null if its characters do nothing among themselves, or there is no model for that.
+    #[serde(rename = "ownLife")]
+    #[schema(required = true)]
+    pub own_life: Option<OwnLifeState>,
     /// The caller may pause it, set its pace and close its conversations.
     #[serde(rename = "mayOperate")]
     pub may_operate: bool,
@@ -558,7 +568,7 @@ impl World {
         world: &model::World,
         paused: bool,
         pace: Pace,
-        model: Option<String>,
+        models: &dyn ModelConnector,
     ) -> Self {
         let routing = &world.routing;
         Self {
@@ -588,7 +598,11 @@ impl World {
                 answers: routing.answers.clone(),
             },
             aliases: world.trigger.aliases.clone(),
-            model,
+            model: models.model_of(world),
+            takes_model: takes_model(world),
+            own_life: models
+                .own_life(world, pace.duration())
+                .map(|life| OwnLifeState::of(life, world)),
             may_operate: viewer.may_enter(world) && viewer.operate().is_ok(),
         }
     }
@@ -606,7 +620,12 @@ impl Character {
         // People read a companion's persona when they choose one.
         let is_kind =
             world.mechanics.contains_key("group") && character.origin == model::Origin::World;
-        let persona = (may_read || is_kind).then_some(character.persona.trim());
+        // A card's description is for the model and may give the story away; its creator's notes are for people.
+        let introduction = match character.card.as_ref().filter(|_| !is_kind) {
+            Some(card) => card.fields().creator_notes.trim().lines().next(),
+            None => Some(character.persona.trim()),
+        };
+        let persona = introduction.filter(|_| may_read || is_kind);
         let mut texts = [character.about.trim()].into_iter().chain(persona);
         let about = texts.find(|text| !text.is_empty());
         Self {

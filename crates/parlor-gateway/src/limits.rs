@@ -22,6 +22,18 @@ pub struct RequestLimits {
     pub person: PersonLimits,
 }
 
+/// The deadline of a request that waits for a language model. It is a last resort: calls have their own timeouts.
+pub(crate) const MODEL_TIME_MAX: Duration = Duration::from_secs(3_600);
+
+impl RequestLimits {
+    pub(crate) fn waiting_for_model(self) -> Self {
+        Self {
+            request_time_max: MODEL_TIME_MAX,
+            ..self
+        }
+    }
+}
+
 impl Default for RequestLimits {
     fn default() -> Self {
         Self {

@@ -37,7 +37,8 @@ const REQUEST_HEADERS: [HeaderName; 11] = [
 const FORWARDED_FOR: &str = "x-forwarded-for";
 const FORWARDED_PROTO: &str = "x-forwarded-proto";
 /// The response headers that are passed back.
-const RESPONSE_HEADERS: [HeaderName; 11] = [
+const RESPONSE_HEADERS: [HeaderName; 12] = [
+    header::CONTENT_DISPOSITION,
     HeaderName::from_static("x-accel-buffering"),
     header::ALLOW,
     header::CONTENT_TYPE,

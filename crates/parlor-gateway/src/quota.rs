@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Response};
 use parlor_ports::chat::ChatError;
 
 /// Each has a count of its own, so that many searches keep nobody from exporting or from talking.
-const COUNTED: [(Method, &str); 12] = [
+const COUNTED: [(Method, &str); 14] = [
     (Method::GET, "/me/search"),
     (Method::GET, "/me/export"),
     (Method::PATCH, "/me"),
@@ -19,6 +19,8 @@ const COUNTED: [(Method, &str); 12] = [
     (Method::PUT, "/me/check-ins/{id}"),
     (Method::POST, "/me/rooms/{id}/invite"),
     (Method::POST, "/api/characters"),
+    (Method::POST, "/api/characters/read-card"),
+    (Method::GET, "/api/characters/id/{id}/card"),
     (Method::PATCH, "/api/characters/id/{id}"),
     (Method::PUT, "/api/characters/id/{id}/picture"),
     (Method::POST, "/api/chatroom/companions"),

@@ -192,8 +192,13 @@ impl AppState {
         let pace = self.store.pace(&world.name).await?;
         let pace = pace.or_else(|| self.director.own_pace(&world.name));
         let pace = pace.unwrap_or_default();
-        let model = self.models.model_of(world);
-        Ok(json::World::seen_by(viewer, world, paused, pace, model))
+        Ok(json::World::seen_by(
+            viewer,
+            world,
+            paused,
+            pace,
+            &*self.models,
+        ))
     }
 
     /// The conversation with this id, if the viewer may see it. Somebody else's conversation is reported as unknown.

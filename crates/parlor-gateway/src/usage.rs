@@ -1,7 +1,7 @@
 //! Language model usage and remaining budgets, for display: the API's response, and what `parlor usage` prints.
 
 use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{BudgetDay, DailyLimits, ModelFailure, UsageEntry, UsageStore};
 use serde::Serialize;
@@ -94,7 +94,13 @@ pub struct DayUsage {
     pub tokens_reasoning: u64,
     /// What they cost, by the setting `prices`.
     pub cost: f64,
-    /// Lines that a fallback spoke instead.
+    /// Requests that `cost` leaves out, because the model had no price then.
+    pub unpriced_calls: u64,
+    /// Replies that could not be used.
+    pub discarded: u64,
+    /// Calls that were not made, because a budget was spent.
+    pub over_budget: u64,
+    /// Lines and decisions that a fallback made instead.
     pub fallbacks: u64,
     /// Requests that failed.
     pub failed: u64,
@@ -152,14 +158,6 @@ pub struct UsageFilter<'a> {
     pub days: u32,
     /// Today, in UTC.
     pub today: NaiveDate,
-}
-
-/// The limits of a world file.
-pub fn limits_of(world: &World) -> DailyLimits {
-    DailyLimits {
-        calls_max: world.llm.calls_per_day_max,
-        tokens_max: world.llm.tokens_per_day_max,
-    }
 }
 
 /// The first day of a period of `days` days that ends today.
@@ -239,6 +237,9 @@ impl DayUsage {
             tokens_cache_written: usage.tokens.cache_written,
             tokens_reasoning: usage.tokens.reasoning,
             cost: money(usage.cost_micros),
+            unpriced_calls: usage.unpriced_calls(),
+            discarded: usage.discarded,
+            over_budget: usage.over_budget,
             fallbacks: usage.fallbacks,
             failed: usage.failed(),
             latency_ms: LatencyMs {

@@ -12,6 +12,8 @@ pub struct ClientParts {
     pub form: ReplyForm,
     /// The answer ends before any of these.
     pub stops: Vec<String>,
+    /// How much the model is to reason, in the words of OpenAI's API.
+    pub reasoning_effort: Option<String>,
 }
 
 /// Something that stands between the lines of a talk.

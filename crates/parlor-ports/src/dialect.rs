@@ -23,6 +23,11 @@ pub trait Dialect: Send + Sync {
         false
     }
 
+    /// True while it has a language model, but uses it only for people.
+    fn keeps_own_life_scripted(&self) -> bool {
+        false
+    }
+
     /// How many of the latest lines of [`Prompt::memory`] it uses; `None`: all of them. The caller may leave the
     /// others out of the prompt.
     fn looks_back(&self) -> Option<u32> {

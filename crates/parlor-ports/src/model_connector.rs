@@ -1,6 +1,7 @@
 //! The language model of a running server: which one speaks, and connecting another without a restart.
 
 use async_trait::async_trait;
+use parlor_model::world::DialectKind;
 use parlor_model::{Slug, World};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -100,11 +101,45 @@ pub struct ModelTrial {
     pub elapsed: Duration,
 }
 
+/// True if a model, where there is one, speaks for somebody in the cast.
+pub fn takes_model(world: &World) -> bool {
+    let mut dialects = world
+        .cast
+        .iter()
+        .filter_map(|c| world.dialects.get(&c.dialect));
+    dialects.any(|dialect| dialect.kind == DialectKind::Llm)
+}
+
+/// Whether a world's own life uses its model: all that characters say and do among themselves.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OwnLifeMode {
+    Scripted,
+    /// It does, but watching begins nothing that costs.
+    AsStarted,
+    Model,
+}
+
+/// A world's own life, and what it takes with a model.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct OwnLife {
+    pub mode: OwnLifeMode,
+    pub can_switch: bool,
+    /// An estimate for a quick model. `None` where a schedule decides.
+    pub calls_per_hour: Option<u64>,
+    pub calls_per_day_max: Option<u64>,
+}
+
 /// Shows and changes the language model of a process. A key is only ever sent to the address that it was given for.
 #[async_trait]
 pub trait ModelConnector: Send + Sync {
     /// The names of the models that the world's characters speak through now; `None` if all of them are scripted.
     fn model_of(&self, world: &World) -> Option<String>;
+
+    /// The world's own life at this `pace`; `None` if it has none, or no model for it.
+    fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife>;
+
+    /// Lets a world's own life use the model, or not. That holds across restarts, until the model is changed.
+    async fn switch_own_life(&self, world: &World, uses_model: bool) -> Result<(), ConnectError>;
 
     /// Asks no provider.
     fn status(&self) -> ModelStatus;
@@ -118,8 +153,8 @@ pub trait ModelConnector: Send + Sync {
     /// Asks a model for one word, which costs a few tokens. Changes nothing.
     async fn test(&self, access: &ProviderAccess, model: &str) -> Result<ModelTrial, ConnectError>;
 
-    /// Tests a model and, if it answers, keeps the choice across restarts and has every world use it from its next
-    /// line on.
+    /// Tests a model and, if it answers, keeps the choice across restarts and has it answer people from their next
+    /// line on. The worlds' own life becomes scripted.
     async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError>;
 
     /// Forgets the connected model and its key, if there is one. The settings alone decide again.

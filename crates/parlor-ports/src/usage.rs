@@ -10,7 +10,7 @@ use crate::metric;
 use crate::person_usage::PersonUsageStore;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::{Slug, TokenCount};
+use parlor_model::{Slug, TokenCount, World};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -47,6 +47,23 @@ pub struct DailyLimits {
 }
 
 impl DailyLimits {
+    pub fn of(world: &World) -> Self {
+        Self {
+            calls_max: world.llm.calls_per_day_max,
+            tokens_max: world.llm.tokens_per_day_max,
+        }
+    }
+
+    /// Where a world's own life stops: the last quarter is kept for people.
+    #[must_use]
+    pub fn for_own_life(self) -> Self {
+        let share = |max: u64| max - max / 4;
+        Self {
+            calls_max: self.calls_max.map(share),
+            tokens_max: self.tokens_max.map(share),
+        }
+    }
+
     /// True when nothing is limited.
     pub fn is_none(self) -> bool {
         self == Self::default()
@@ -141,7 +158,13 @@ pub struct Usage {
     pub tokens: TokenCount,
     /// Their cost, in millionths of the currency the prices are in.
     pub cost_micros: u64,
-    /// Lines that a fallback spoke instead.
+    /// Requests made while the model had a price.
+    pub priced_calls: u64,
+    /// Replies that were paid for and could not be used.
+    pub discarded: u64,
+    /// Calls that were not made, because a budget was spent.
+    pub over_budget: u64,
+    /// Lines and decisions that a fallback made instead.
     pub fallbacks: u64,
     /// Failed requests, by kind of failure (`timeout`, `rate_limited`, ..).
     pub failures: BTreeMap<String, u64>,
@@ -156,12 +179,23 @@ impl Usage {
         self.calls += other.calls;
         self.tokens += other.tokens;
         self.cost_micros += other.cost_micros;
+        self.priced_calls += other.priced_calls;
+        self.discarded += other.discarded;
+        self.over_budget += other.over_budget;
         self.fallbacks += other.fallbacks;
         self.crisis_help += other.crisis_help;
         for (kind, count) in &other.failures {
             *self.failures.entry(kind.clone()).or_default() += count;
         }
         self.latency.add(&other.latency);
+    }
+
+    /// Requests whose cost is unknown. Figures of earlier releases have a cost, but no count of priced requests.
+    pub fn unpriced_calls(&self) -> u64 {
+        if self.priced_calls == 0 && self.cost_micros > 0 {
+            return 0;
+        }
+        self.calls.saturating_sub(self.priced_calls)
     }
 
     /// Total number of failed requests.
@@ -179,6 +213,9 @@ impl Usage {
             ("tokens_cache_written".to_owned(), self.tokens.cache_written),
             ("tokens_reasoning".to_owned(), self.tokens.reasoning),
             ("cost_micros".to_owned(), self.cost_micros),
+            ("priced_calls".to_owned(), self.priced_calls),
+            ("discarded".to_owned(), self.discarded),
+            ("over_budget".to_owned(), self.over_budget),
             ("fallbacks".to_owned(), self.fallbacks),
             ("crisis_help".to_owned(), self.crisis_help),
             ("latency_us".to_owned(), self.latency.sum_us),
@@ -201,6 +238,9 @@ impl Usage {
             "tokens_cache_written" => self.tokens.cache_written = value,
             "tokens_reasoning" => self.tokens.reasoning = value,
             "cost_micros" => self.cost_micros = value,
+            "priced_calls" => self.priced_calls = value,
+            "discarded" => self.discarded = value,
+            "over_budget" => self.over_budget = value,
             "fallbacks" => self.fallbacks = value,
             "crisis_help" => self.crisis_help = value,
             "latency_us" => self.latency.sum_us = value,
@@ -359,6 +399,9 @@ mod tests {
                 reasoning: 25,
                 ..TokenCount::new(200, 40)
             },
+            priced_calls: 12,
+            discarded: 9,
+            over_budget: 11,
             fallbacks: 1,
             crisis_help: 2,
             failures: BTreeMap::from([("timeout".to_owned(), 2)]),

@@ -228,7 +228,11 @@ impl Director for WorldDirector {
             to: request.to.map(named).transpose()?,
             topic: request.topic,
             message: request.message,
-            scripted: request.scripted,
+            scripted: request.scripted
+                || runtime
+                    .dialects
+                    .values()
+                    .any(|one| one.keeps_own_life_scripted()),
         };
         let opened = engine
             .open(opening, request.key, self.runner.clock().now())

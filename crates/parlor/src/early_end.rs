@@ -111,6 +111,10 @@ impl Model for CountedModel {
         self.model.attempts_max()
     }
 
+    fn discarded(&self) {
+        self.model.discarded();
+    }
+
     fn habits(&self) -> ModelHabits {
         self.model.habits()
     }

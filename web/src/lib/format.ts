@@ -93,3 +93,6 @@ const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu
 
 /** Whether `text` contains what was typed, ignoring case and accents. */
 export const holds = (text: string, typed: string): boolean => folded(text).includes(folded(typed.trim()));
+
+/** In the currency of the server's prices, which has no name here. */
+export const money = (sum: number): string => sum.toFixed(4);

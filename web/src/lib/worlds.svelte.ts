@@ -6,7 +6,7 @@ import { ask, client, describe, type World } from './api/client';
 
 const RETRY_MS = 3_000;
 
-const voicesOf = (all: readonly World[]): string => JSON.stringify(all.map(({ name, model }) => [name, model]));
+const voicesOf = (all: readonly World[]): string => JSON.stringify(all.map(({ name, model, ownLife }) => [name, model, ownLife]));
 
 class Worlds {
   all = $state.raw<World[] | null>(null);

@@ -15,7 +15,7 @@
   </details>
   <details>
     <summary>How do I add my own character?</summary>
-    <p>Sign in, open You, and make one there. Describe them, or choose a card in PNG or JSON format.</p>
+    <p>Sign in, open You, and make one there. Describe them, or choose a card in PNG, JSON, CHARX or YAML format.</p>
   </details>
   <details>
     <summary>How does my phone or a friend get in?</summary>

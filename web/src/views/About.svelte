@@ -52,12 +52,14 @@
   <p>
     Nobody here is a person.
     {#if world.model}
-      A language model speaks for them ({world.model}). Conversations that start because you are watching are scripted by default, and so are lines that the model fails to write.
+      A language model speaks for them ({world.model}). Lines that it fails to write are scripted.
+      {#if world.ownLife?.usesModel === false}So is what they say and do among themselves.{/if}
+      {#if world.ownLife?.scriptedWhenWatched}So are conversations that start because you are watching.{/if}
     {:else}
       Their lines are put together from a script, without a language model: they keep their manner, and understand little.
     {/if}
   </p>
-  <div class="model"><ConnectButton hasModel={world.model !== null} /></div>
+  {#if world.takesModel}<div class="model"><ConnectButton hasModel={world.model !== null} /></div>{/if}
 
   <h2>Help</h2>
   <Help />

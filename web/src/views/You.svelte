@@ -10,6 +10,7 @@
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
   import Help from '../parts/Help.svelte';
+  import OwnUsage from '../parts/model/OwnUsage.svelte';
   import GossipSwitch from '../parts/you/GossipSwitch.svelte';
   import NameForm from '../parts/you/NameForm.svelte';
   import OwnCharacters from '../parts/you/OwnCharacters.svelte';
@@ -26,6 +27,7 @@
   let leaving = $state<string | null>(null);
 
   const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
+  const hasModel = $derived(worlds.all?.some((world) => world.model !== null) ?? false);
   const gains = $derived(
     me.isGuest
       ? 'You are here as a guest. With an account you keep your talks, and can write as much as you like.'
@@ -49,6 +51,7 @@
 {/snippet}
 {#snippet name()}{#if me.account}<NameForm account={me.account} />{/if}{/snippet}
 {#snippet look()}<ThemeChoice />{/snippet}
+{#snippet usage()}<OwnUsage />{/snippet}
 {#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
 {#snippet operations()}<p><a href={to.ops()}>Operations</a> shows how the server is doing.</p>{/snippet}
@@ -76,6 +79,7 @@
       <div class="page you">
         {#if me.isGuest}{@render part('name-title', 'Your name', name)}{/if}
         {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}
+        {#if me.isGuest && hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
         {@render part('help-title', 'Help', help)}
@@ -96,6 +100,7 @@
         {@render part('name-title', 'What they call you', name)}
         {@render part('gossip-title', 'Gossip', gossip)}
         {@render part('characters-title', 'Your characters', characters)}
+        {#if hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}

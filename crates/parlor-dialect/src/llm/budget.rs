@@ -5,10 +5,10 @@
 //! lease that is no longer needed is returned to the store. However many processes share a store, their leases and
 //! spending together stay within the limit.
 
-use super::model::{ModelError, ModelFault};
+use super::model::{CallRank, ModelError, ModelFault};
 use chrono::{DateTime, NaiveDate, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::{Clock, Slug};
+use parlor_model::{Clock, Slug, World};
 use parlor_ports::PortError;
 use parlor_ports::usage::{BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageStore};
 use std::collections::BTreeMap;
@@ -41,7 +41,42 @@ pub(super) struct Ticket {
     pub(super) reserved: UsageAmount,
 }
 
+/// A world's budget, for people and for its own life. Both count the same spending, against different limits.
+pub(super) struct BudgetShares {
+    people: WorldBudget,
+    own_life: WorldBudget,
+}
+
+impl BudgetShares {
+    pub(super) fn new(world: &World, store: &Arc<dyn UsageStore>, clock: &Arc<dyn Clock>) -> Self {
+        let limits = DailyLimits::of(world);
+        let budget =
+            |limits| WorldBudget::new(world.name.clone(), limits, store.clone(), clock.clone());
+        Self {
+            people: budget(limits),
+            own_life: WorldBudget {
+                is_for_own_life: true,
+                ..budget(limits.for_own_life())
+            },
+        }
+    }
+
+    pub(super) fn of(&self, rank: CallRank) -> &WorldBudget {
+        match rank {
+            CallRank::Person | CallRank::Upkeep => &self.people,
+            CallRank::World => &self.own_life,
+        }
+    }
+
+    /// See [`WorldBudget::flush`].
+    pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
+        self.people.flush(all).await?;
+        self.own_life.flush(all).await
+    }
+}
+
 pub(super) struct WorldBudget {
+    is_for_own_life: bool,
     world: Slug,
     limits: DailyLimits,
     store: Arc<dyn UsageStore>,
@@ -71,6 +106,7 @@ impl WorldBudget {
     ) -> Self {
         let now = clock.now();
         Self {
+            is_for_own_life: false,
             world,
             limits,
             store,
@@ -257,8 +293,13 @@ impl WorldBudget {
             .and_time(chrono::NaiveTime::MIN)
             .and_utc();
         let wait = (midnight - now).to_std().unwrap_or_default();
+        let but = if self.is_for_own_life {
+            ", but for the people's share"
+        } else {
+            ""
+        };
         let why = format!(
-            "the budget of '{}' is spent for today (UTC): raise calls_per_day_max or tokens_per_day_max under [llm]",
+            "the budget of '{}' is spent for today (UTC){but}: raise calls_per_day_max or tokens_per_day_max under [llm]",
             self.world
         );
         ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(RETRY_AFTER)))

@@ -9,7 +9,9 @@ use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::Value;
 
 use super::call::{Call, unfenced};
-use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole};
+use super::model::{
+    CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole,
+};
 use super::prompt::PromptLimits;
 
 /// A [`DecisionModel`] that asks a model. The schema is sent twice: as the provider's structured output, and in the
@@ -62,10 +64,13 @@ impl DecisionModel for Decider {
             reason: format!("the schema of '{}' can't be used: {error}", question.name),
             retryable: false,
         })?;
-        let call = Call::new(&*self.model, question.payer).with_sampling(self.sampling);
+        let call = Call::new(&*self.model, question.payer)
+            .ranked(CallRank::World)
+            .with_sampling(self.sampling);
         let request = |_: &PromptLimits| self.request(question);
         let answer = call.text(request, |text| read(text, &schema, question));
-        Ok(answer.await.map_err(call_failed)?.value)
+        let answer = answer.await.inspect_err(|_| self.model.fell_back());
+        Ok(answer.map_err(call_failed)?.value)
     }
 }
 

@@ -3,11 +3,11 @@
 use super::call::{Call, LineWanted};
 use super::clean::{self, CastNames, Speakers};
 use super::decide::Decider;
-use super::model::{Model, ModelError, ModelFault, ModelRequest};
-use super::models::{ModelRefusal, Models};
+use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
+use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
 use super::prompt::client::ClientLayout;
-use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request};
+use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
 use super::tokens::head;
 use super::tools;
 pub use super::trial::try_out;
@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use parlor_model::client::ReplyForm;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
-use parlor_model::{ChatTask, LineKey, Name};
+use parlor_model::{ChatTask, LineKey, Name, Slug};
 use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
@@ -50,6 +50,8 @@ pub struct LlmDialect {
     /// The world's settings, and the server's for what it leaves out.
     sampling: Sampling,
     on_failure: OnFailure,
+    world: Slug,
+    scripted: Option<ScriptedWorlds>,
     embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
@@ -88,6 +90,8 @@ impl LlmDialect {
             context_by_provider: world.llm.context_tokens_max.is_none(),
             sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
             on_failure: world.llm.on_failure,
+            world: world.name.clone(),
+            scripted: models.and_then(Models::scripted_worlds),
             embedder: models.and_then(|models| models.embedder(world)),
             warned: Mutex::default(),
         })
@@ -99,13 +103,18 @@ impl LlmDialect {
         !matches!(self.choice_for(character), ModelChoice::Nobody)
     }
 
+    /// True if the line belongs to the world's own life, and that is to do without a model.
+    pub(crate) fn leaves_to_script(&self, prompt: &Prompt) -> bool {
+        rank_of(prompt) == CallRank::World && self.keeps_own_life_scripted()
+    }
+
     /// Asks the model of characters that don't name their own for decisions of at most `tokens_out_max` tokens.
     pub(crate) fn decider(&self, tokens_out_max: u32) -> Option<Decider> {
         match &self.choice {
-            ModelChoice::Model(model) => {
+            ModelChoice::Model(model) if !self.keeps_own_life_scripted() => {
                 Some(Decider::new(model.clone(), tokens_out_max).with_sampling(self.sampling))
             }
-            ModelChoice::Nobody | ModelChoice::Missing(_) => None,
+            _ => None,
         }
     }
 
@@ -161,6 +170,7 @@ impl LlmDialect {
     /// The call for a line. A talk with people gets the whole context, unless the world sets a size.
     fn call<'a>(&self, model: &'a dyn Model, prompt: &Prompt) -> Call<'a> {
         let call = Call::new(model, prompt.payer)
+            .ranked(rank_of(prompt))
             .within(self.limits)
             .with_sampling(self.sampling_for(prompt));
         if self.context_by_provider && prompt.chat.is_some() {
@@ -248,11 +258,12 @@ impl LlmDialect {
         let state = match error.kind {
             BudgetSpent => AnswerState::OutOfBudget,
             Refused | Garbage => AnswerState::Refused,
+            ModelFault::Timeout => AnswerState::TooSlow,
             _ => AnswerState::Unavailable,
         };
         let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
-        let is_paid_gossip = prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_));
-        let holds_up_others = is_paid_gossip || error.is_payers_budget && prompt.chat.is_none();
+        let holds_up_others =
+            is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
         let is_unpaid = holds_up_others && state == AnswerState::OutOfBudget;
         let objection = tools::objection(&error, prompt);
         let has_no_stand_in = prompt.form().is_some_and(ReplyForm::needs_model);
@@ -288,6 +299,12 @@ impl ChatModel for LlmDialect {
         ChatLayout::new(prompt, &limits).overflow()
     }
 
+    async fn summary_room(&self, prompt: &Prompt, lines: &[PromptLine]) -> usize {
+        summary_rows(prompt, &self.limits(prompt).await, lines)
+            .len()
+            .max(1)
+    }
+
     async fn summarize(
         &self,
         prompt: &Prompt,
@@ -298,7 +315,10 @@ impl ChatModel for LlmDialect {
             return Err(PortError::terminal("language model", "none is available"));
         };
         // A summary is not in the character's voice.
-        let call = self.call(&**model, prompt).with_sampling(self.sampling);
+        let call = self
+            .call(&**model, prompt)
+            .ranked(CallRank::Upkeep)
+            .with_sampling(self.sampling);
         let request = |limits: &PromptLimits| summary_request(prompt, limits, before, lines);
         let read = |text: &str| match clean::plain(text) {
             summary if summary.is_empty() => Err("it holds no summary".to_owned()),
@@ -320,6 +340,10 @@ impl Dialect for LlmDialect {
         choices.any(|choice| matches!(choice, ModelChoice::Model(_)))
     }
 
+    fn keeps_own_life_scripted(&self) -> bool {
+        self.is_slow() && self.scripted.as_ref().is_some_and(|has| has(&self.world))
+    }
+
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
         let has_one = matches!(self.choice_for(speaker), ModelChoice::Model(_));
         has_one.then_some(self)
@@ -331,6 +355,18 @@ impl Dialect for LlmDialect {
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
         self.line(prompt, Some(pieces)).await
+    }
+}
+
+fn is_paid_gossip(prompt: &Prompt) -> bool {
+    prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_))
+}
+
+fn rank_of(prompt: &Prompt) -> CallRank {
+    match prompt.chat {
+        Some(_) => CallRank::Person,
+        None if is_paid_gossip(prompt) => CallRank::Upkeep,
+        None => CallRank::World,
     }
 }
 

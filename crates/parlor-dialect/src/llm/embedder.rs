@@ -1,6 +1,6 @@
 //! An embedding model, behind the same client, retries and budgets as one that speaks.
 
-use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
+use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
 use async_trait::async_trait;
 use parlor_model::AnswerState;
 use parlor_model::past_talks::Embedding;
@@ -26,6 +26,8 @@ impl Embedder for ModelEmbedder {
             // Nobody waits for a second attempt: words do the work meanwhile.
             attempts_max: payer.map(|_| 1),
             payer,
+            // A person pays only for the line that they wait to have answered.
+            rank: payer.map_or(CallRank::Upkeep, |_| CallRank::Person),
             wants_embeddings: true,
             ..ModelRequest::default()
         };

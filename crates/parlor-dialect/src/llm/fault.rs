@@ -23,7 +23,8 @@ use provider_error::{ProviderError, retry_after};
 // The endings of messages that more than one place gives.
 pub(super) const UNREADABLE: &str = "sent a reply that can't be read";
 pub(super) const NOT_JSON: &str = "sent something other than JSON; is it the right address?";
-pub(super) const TOO_SLOW: &str = "did not answer in time";
+pub(super) const TOO_SLOW: &str =
+    "did not answer in time; raise llm_timeout, or use a quicker model";
 pub(super) const FELL_SILENT: &str = "stopped sending half-way through its reply";
 
 /// A failure, and what it reveals about the model.
@@ -39,6 +40,8 @@ pub(super) enum Clue {
     /// What the provider says is wrong with the request.
     Complaint(String),
     NoSystemRole,
+    /// It takes tools only if it is told not to reason.
+    ToolsOrReasoning,
     TooLong(Option<StatedSize>),
     OutOfMemory,
     /// The time ran out while reasoning was arriving.
@@ -153,7 +156,7 @@ impl ErrorContext<'_> {
     }
 
     pub(super) fn connection(&self, error: &reqwest::Error) -> RequestFailure {
-        let failure = if error.is_timeout() {
+        let failure = if error.is_timeout() && !error.is_connect() {
             self.error(ModelFault::Timeout, TOO_SLOW)
         } else {
             let what = format!("can't be reached: {}", cause_of(error));
@@ -222,6 +225,7 @@ fn clue_in(reported: &ProviderError, kind: ModelFault) -> Option<Clue> {
         TooLong => Some(Clue::TooLong(reported.stated_size())),
         BadRequest | ServerError if reported.refuses_system_role() => Some(Clue::NoSystemRole),
         BadRequest | ServerError if reported.is_out_of_memory() => Some(Clue::OutOfMemory),
+        BadRequest if reported.refuses_tools_with_reasoning() => Some(Clue::ToolsOrReasoning),
         BadRequest if matches!(reported.status, Some(400 | 422)) => {
             Some(Clue::Complaint(reported.complaint()))
         }
@@ -235,7 +239,7 @@ fn advice(kind: ModelFault) -> &'static str {
         ModelFault::BadKey => "set a key that it accepts",
         ModelFault::UnknownModel => "name a model that it has",
         ModelFault::RateLimited => "ask less often, or raise the quota",
-        ModelFault::BudgetSpent => "the credit there is used up: add more",
+        ModelFault::BudgetSpent => "the credit or the day's quota there is used up: add more",
         ModelFault::TooLong => "the prompt is too long for it: lower [llm] context_tokens_max",
         ModelFault::Refused => "its content filter withheld the reply",
         ModelFault::BadRequest => "it does not accept such a request; is it the right address?",

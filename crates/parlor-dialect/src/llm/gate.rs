@@ -1,20 +1,19 @@
-//! Admission to one endpoint: a concurrency limit and a circuit breaker.
+//! Admission to one endpoint: a queue and a circuit breaker.
 
 use std::sync::Arc;
 
 use metrics::gauge;
 use parlor_model::Clock;
 use parlor_ports::metric;
-use tokio::sync::Semaphore;
 
 use super::breaker::Breaker;
 use super::options::ClientOptions;
+use super::queue::CallQueue;
 use super::spec::{NamedModel, Provider};
 
-/// Slots and breaker of one endpoint. Models behind the same endpoint share one.
+/// Queue and breaker of one endpoint. Models behind the same endpoint share one.
 pub(super) struct Gate {
-    /// Fair: first come, first served.
-    pub(super) slots: Semaphore,
+    pub(super) queue: Arc<CallQueue>,
     pub(super) breaker: Breaker,
     provider: Provider,
     host: String,
@@ -22,9 +21,9 @@ pub(super) struct Gate {
 
 impl Gate {
     pub(super) fn new(model: &NamedModel, options: &ClientOptions, clock: Arc<dyn Clock>) -> Self {
-        let slots = options.concurrency_max.clamp(1, Semaphore::MAX_PERMITS);
+        let measures = options.measures_local_slots && model.is_local();
         let gate = Self {
-            slots: Semaphore::new(slots),
+            queue: Arc::new(CallQueue::new(options.concurrency_max, measures)),
             breaker: Breaker::new(options.breaker, clock),
             provider: model.provider(),
             host: model.host(),

@@ -73,7 +73,16 @@ fn names_in(list: &Value, provider: Provider) -> Option<Vec<String>> {
         Provider::Gemini => name.strip_prefix("models/").unwrap_or(name),
         _ => name,
     });
+    let names = names.filter(|name| !is_for_search(name));
     Some(names.map(str::to_owned).collect())
+}
+
+/// Most lists tell in no other way that a model writes no text. One that is left out can still be named.
+fn is_for_search(name: &str) -> bool {
+    let name = name.to_lowercase();
+    ["embed", "minilm", "bge-", "rerank"]
+        .iter()
+        .any(|part| name.contains(part))
 }
 
 #[cfg(test)]
@@ -90,7 +99,10 @@ mod tests {
         for (provider, list) in [
             (Provider::Gemini, gemini),
             (Provider::OpenAi, json!({"data": [{"id": "a"}]})),
-            (Provider::OpenAi, json!([{"id": "a"}])),
+            (
+                Provider::OpenAi,
+                json!([{"id": "nomic-embed-text"}, {"id": "a"}]),
+            ),
             (Provider::Anthropic, json!({"data": [{"id": "a"}]})),
             (Provider::Ollama, json!({"models": [{"name": "a"}]})),
         ] {

@@ -3,13 +3,13 @@
 //! Each process has one [`UsageMeter`], and [`UsageMeter::metered`] wraps a model with it for one world. The counts
 //! are written to the store in one batch about once a second.
 
-use super::budget::WorldBudget;
+use super::budget::BudgetShares;
 use super::model::{ModelError, ModelFault};
 use super::people::{PersonLedger, SpendingRules};
 use parking_lot::Mutex;
 use parlor_model::{Clock, Slug, World};
 use parlor_ports::PortError;
-use parlor_ports::usage::{BudgetDay, DailyLimits, ModelFailure, Usage, UsageEntry, UsageStore};
+use parlor_ports::usage::{BudgetDay, ModelFailure, Usage, UsageEntry, UsageStore};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,7 +25,7 @@ type UsageCounts = HashMap<(BudgetDay, String), Usage>;
 pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     pub(super) clock: Arc<dyn Clock>,
-    budgets: Mutex<BTreeMap<Slug, Arc<WorldBudget>>>,
+    budgets: Mutex<BTreeMap<Slug, Arc<BudgetShares>>>,
     counts: Mutex<UsageCounts>,
     /// The latest one of each model, until it is written.
     failures: Mutex<BTreeMap<String, ModelFailure>>,
@@ -54,15 +54,8 @@ impl UsageMeter {
     }
 
     /// The budget of `world`, which all its models share.
-    pub(super) fn budget_of(&self, world: &World) -> Arc<WorldBudget> {
-        let limits = DailyLimits {
-            calls_max: world.llm.calls_per_day_max,
-            tokens_max: world.llm.tokens_per_day_max,
-        };
-        let new = || {
-            let (store, clock) = (self.store.clone(), self.clock.clone());
-            Arc::new(WorldBudget::new(world.name.clone(), limits, store, clock))
-        };
+    pub(super) fn budget_of(&self, world: &World) -> Arc<BudgetShares> {
+        let new = || Arc::new(BudgetShares::new(world, &self.store, &self.clock));
         let mut budgets = self.budgets.lock();
         budgets
             .entry(world.name.clone())
@@ -125,9 +118,8 @@ impl UsageMeter {
 
     /// Keeps why a call failed, for the operator. An open breaker is no news, and would hide what opened it.
     pub(super) fn note_failure(&self, model: &str, error: &ModelError) {
-        if error.requests == 0
-            || error.kind == ModelFault::BreakerOpen && error.provider_said.is_none()
-        {
+        let is_own_refusal = error.requests == 0 || error.kind == ModelFault::BreakerOpen;
+        if is_own_refusal && error.provider_said.is_none() {
             return;
         }
         let failure = ModelFailure {

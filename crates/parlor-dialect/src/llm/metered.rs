@@ -1,9 +1,11 @@
 //! One call under the [`UsageMeter`]: admitted by the budgets of its world and its payer, and charged to both
 //! however it ends.
 
-use super::budget::{Ticket, WorldBudget};
+use super::budget::{BudgetShares, Ticket, WorldBudget};
 use super::meter::UsageMeter;
-use super::model::{Completion, Model, ModelError, ModelHabits, ModelRequest, ReplySink};
+use super::model::{
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink,
+};
 use super::people::PersonCall;
 use super::token_metrics;
 use super::tokens::estimate;
@@ -41,7 +43,7 @@ impl UsageMeter {
 struct MeteredModel {
     model: Arc<dyn Model>,
     world: Slug,
-    budget: Arc<WorldBudget>,
+    budget: Arc<BudgetShares>,
     meter: Arc<UsageMeter>,
 }
 
@@ -90,7 +92,11 @@ impl MeteredModel {
         let own_max = self.model.attempts_max().max(1);
         let calls = request.attempts_max.unwrap_or(own_max).clamp(1, own_max);
         let tokens = tokens_in + u64::from(request.tokens_out_max);
-        let ticket = self.budget.admit(calls.into(), tokens).await?;
+        let ticket = self
+            .budget
+            .of(request.rank)
+            .admit(calls.into(), tokens)
+            .await?;
         request.attempts_max = Some(u32::try_from(ticket.calls).unwrap_or(calls));
         Ok(AdmittedCall {
             request,
@@ -130,7 +136,10 @@ impl Model for MeteredModel {
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         let tokens_in = request.tokens() as u64;
-        let count_refusal = |error: &ModelError| self.failed(self.today(), error.kind.as_str());
+        let count_refusal = |error: &ModelError| match error.kind {
+            ModelFault::BudgetSpent => self.count(self.today(), |usage| usage.over_budget += 1),
+            kind => self.failed(self.today(), kind.as_str()),
+        };
         let admitted = self.admit(request, tokens_in).await;
         let AdmittedCall {
             request,
@@ -140,6 +149,7 @@ impl Model for MeteredModel {
         let progress = PartialReply::default();
         let mut call = MeteredCall {
             metered: self,
+            budget: self.budget.of(request.rank),
             ticket: Some(ticket),
             person,
             counting: None,
@@ -171,6 +181,10 @@ impl Model for MeteredModel {
         result
     }
 
+    fn discarded(&self) {
+        self.count(self.today(), |usage| usage.discarded += 1);
+    }
+
     fn fell_back(&self) {
         self.count(self.today(), |usage| usage.fallbacks += 1);
         counter!(metric::MODEL_FALLBACKS, "world" => self.world.to_string()).increment(1);
@@ -180,8 +194,8 @@ impl Model for MeteredModel {
 /// A call's progress so far.
 #[derive(Default)]
 struct PartialReply {
-    /// Requests after the first.
-    retries: AtomicU64,
+    /// Requests that have left the queue.
+    requests: AtomicU64,
     /// The estimated tokens received.
     tokens: AtomicU64,
 }
@@ -200,11 +214,11 @@ impl ReplySink for CountingSink<'_> {
     }
 
     fn restart(&mut self) -> bool {
-        let goes_on = self.sink.restart();
-        self.progress
-            .retries
-            .fetch_add(goes_on.into(), Ordering::Relaxed);
-        goes_on
+        self.sink.restart()
+    }
+
+    fn sent(&mut self) {
+        self.progress.requests.fetch_add(1, Ordering::Relaxed);
     }
 }
 
@@ -212,6 +226,7 @@ impl ReplySink for CountingSink<'_> {
 /// its full reservation, because the provider may have received every request.
 struct MeteredCall<'a> {
     metered: &'a MeteredModel,
+    budget: &'a WorldBudget,
     ticket: Option<Ticket>,
     person: Option<PersonCall>,
     /// The task that writes the person's usage.
@@ -240,7 +255,7 @@ impl MeteredCall<'_> {
         };
         let spent = capped(spent);
         self.charge(ticket.day, calls, spent);
-        metered.budget.settle(&ticket, calls, spent.total());
+        self.budget.settle(&ticket, calls, spent.total());
     }
 
     /// Records requests, tokens and cost, the same for the world and for the person.
@@ -250,6 +265,9 @@ impl MeteredCall<'_> {
         let spent = rules.spending(model, calls, tokens);
         self.metered.count(day, |usage| {
             usage.calls += spent.calls;
+            if rules.prices.contains_key(model) {
+                usage.priced_calls += spent.calls;
+            }
             usage.tokens += spent.tokens;
             usage.cost_micros += spent.cost_micros;
         });
@@ -267,8 +285,8 @@ impl Drop for MeteredCall<'_> {
             return;
         };
         let (calls, tokens_out) = self.progress.map_or((1, 0), |progress| {
-            let retries = progress.retries.load(Ordering::Relaxed);
-            (1 + retries, progress.tokens.load(Ordering::Relaxed))
+            let requests = progress.requests.load(Ordering::Relaxed);
+            (requests, progress.tokens.load(Ordering::Relaxed))
         });
         let tokens = TokenCount::new(self.tokens_in * calls, tokens_out);
         let (spent_calls, spent_tokens) = match self.progress {
@@ -278,8 +296,7 @@ impl Drop for MeteredCall<'_> {
                 ticket.reserved.tokens.max(tokens.total()),
             ),
         };
-        let budget = &self.metered.budget;
-        budget.settle(&ticket, spent_calls, spent_tokens);
+        self.budget.settle(&ticket, spent_calls, spent_tokens);
         self.charge(ticket.day, calls, tokens);
         self.metered.failed(ticket.day, "given_up");
         // The client counts only the calls that it sees end.

@@ -3,7 +3,7 @@
 //! - [`call`]: the one way to ask a model, for lines, summaries, decisions and experiments;
 //! - [`model`]: the interface of a model: request, completion, error;
 //! - [`ModelSpec`]: a model as people name it; [`ProviderKeys`]: the API keys;
-//! - [`Clients`]: one client for each model of a process, with deadline, retries, breaker, slots and what it has
+//! - [`Clients`]: one client for each model of a process, with deadline, retries, breaker, queue and what it has
 //!   learned about the model (`settings`);
 //! - [`UsageMeter`]: counts usage and enforces the worlds' budgets;
 //! - [`decide`]: decisions validated against a schema;
@@ -13,7 +13,7 @@
 //! # What to notice
 //! - A key is never printed. Errors and logs contain neither keys nor text.
 //! - Only `transport`, `wire`, `ollama`, `tools` and `fault` know the client library.
-//! - No behavior depends on a model's name, because names change every month. Only `caches` has to read it.
+//! - No behavior depends on a model's name, because names change every month. Only `caches` and `listing` read it.
 //! - A model's reply is data. It decides nothing.
 
 mod breaker;
@@ -42,6 +42,7 @@ mod people;
 mod pool;
 pub mod prompt;
 mod prompt_size;
+mod queue;
 mod repeats;
 mod settings;
 mod spec;
@@ -57,7 +58,7 @@ pub use breaker::BreakerOptions;
 pub use http::{ClientBuildError, install_tls};
 pub use keys::{KeyError, ProviderKey, ProviderKeys};
 pub use meter::UsageMeter;
-pub use models::{ModelRefusal, Models, Wrap};
+pub use models::{ModelRefusal, Models, ScriptedWorlds, Wrap};
 pub use options::ClientOptions;
 pub use people::SpendingRules;
 pub use pool::{Clients, MODELS_MAX};

@@ -2,7 +2,7 @@
 
 mod error;
 
-pub use error::{MESSAGE_CHARS_MAX, ModelError, ModelFault};
+pub use error::{FittingSize, MESSAGE_CHARS_MAX, ModelError, ModelFault};
 
 use super::tokens::{estimate, offer_tokens, use_tokens};
 use std::ops::ControlFlow;
@@ -28,6 +28,34 @@ pub trait ReplySink: Send {
     /// Called before the request is retried, which invalidates the pieces received so far. Returns false if someone
     /// has already seen some of them; the call then fails.
     fn restart(&mut self) -> bool;
+
+    /// Called when a request has left the queue and goes to the provider.
+    fn sent(&mut self) {}
+}
+
+/// Takes a streamed reply for a caller who wants it whole.
+pub(super) struct Unwatched;
+
+impl ReplySink for Unwatched {
+    fn take(&mut self, _: &str) -> ControlFlow<()> {
+        ControlFlow::Continue(())
+    }
+
+    fn restart(&mut self) -> bool {
+        true
+    }
+}
+
+/// Whom a call is for. The queue of a provider serves them in this order.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CallRank {
+    /// Somebody waits for it.
+    #[default]
+    Person,
+    /// What people's talks need later: summaries, embeddings, gossip about them.
+    Upkeep,
+    /// A world's own life: what characters say and do among themselves.
+    World,
 }
 
 /// Reborrows the sink, so that it can be used more than once.
@@ -40,8 +68,8 @@ pub(super) fn reborrowed<'a>(
     }
 }
 
-/// One language model behind one endpoint. Implementations bound their own time: a call returns
-/// within the deadline they were built with.
+/// One language model behind one endpoint. Implementations bound their own time: once it is a call's
+/// turn, its reply begins within the deadline they were built with.
 #[async_trait]
 pub trait Model: Send + Sync {
     /// Provider and model, as in a [`super::ModelSpec`] without its address:
@@ -74,6 +102,9 @@ pub trait Model: Send + Sync {
 
     /// Records, for usage accounting, that a fallback spoke the line this model was asked for.
     fn fell_back(&self) {}
+
+    /// Records, for usage accounting, that a reply could not be used.
+    fn discarded(&self) {}
 }
 
 /// What a model's replies have shown so far.
@@ -87,6 +118,8 @@ pub struct ModelHabits {
     pub thinks_aloud: ThinksAloud,
     /// The longest prompt that it is known to accept after it refused one, as [`estimate`] counts.
     pub prompt_tokens_max: Option<u32>,
+    /// A context that it surely has, for when its provider reports none.
+    pub assumed_context: Option<u32>,
 }
 
 /// Whether a model writes its reasoning into its replies. If the chat template opens the reasoning, only the end
@@ -134,7 +167,15 @@ pub struct ModelRequest {
     /// The account whose budget pays for it.
     #[serde(skip)]
     pub payer: Option<Uuid>,
-    /// The reply may be long: while it keeps streaming, neither the attempt's timeout nor the call's deadline ends it.
+    #[serde(skip)]
+    pub rank: CallRank,
+    /// A client of `/v1` has shaped it, so its refusal says nothing about other requests.
+    #[serde(skip)]
+    pub is_from_client: bool,
+    /// How much a client wants the model to reason, in the words of OpenAI's API.
+    #[serde(skip)]
+    pub reasoning_effort: Option<String>,
+    /// The reply may be long, so reasoning within its text is not held to the attempt's timeout.
     #[serde(skip)]
     pub is_long: bool,
     /// What is wanted is no reply, but an embedding of each turn.
@@ -247,7 +288,9 @@ pub struct Completion {
     pub tokens: TokenCount,
     /// The tokens of all attempts, failed ones too.
     pub spent: TokenCount,
-    /// Requests this took, 1 or more.
+    /// The model's exact name, if the provider gave it with a reply that was not streamed.
+    pub version: Option<String>,
+    /// Requests this took, 1 or more. Those that a rate limit turned away don't count.
     pub attempts: u32,
     /// From the call to the reply, waits included.
     pub elapsed: Duration,

@@ -10,12 +10,15 @@ use super::http::ClientBuildError;
 use super::model::Model;
 use super::pool::Clients;
 use super::spec::{ModelSpec, NamedModel, SpecError};
-use parlor_model::{Sampling, World};
+use parlor_model::{Sampling, Slug, World};
 use parlor_ports::dialect::Embedder;
 use std::sync::Arc;
 
 /// Wraps a model for one world, for example with a budget or a recorder.
 pub type Wrap = Arc<dyn Fn(&World, Arc<dyn Model>) -> Arc<dyn Model> + Send + Sync>;
+
+/// Tells whether a world's own life is to do without a model just now.
+pub type ScriptedWorlds = Arc<dyn Fn(&Slug) -> bool + Send + Sync>;
 
 pub struct Models {
     clients: Clients,
@@ -23,6 +26,7 @@ pub struct Models {
     endpoints: Vec<String>,
     sampling: Sampling,
     wrap: Option<Wrap>,
+    scripted: Option<ScriptedWorlds>,
     embeddings: Option<Arc<dyn Model>>,
 }
 
@@ -49,6 +53,7 @@ impl Models {
             endpoints: Vec::new(),
             sampling: Sampling::default(),
             wrap: None,
+            scripted: None,
             embeddings: None,
         }
     }
@@ -102,6 +107,16 @@ impl Models {
     pub fn with_wrap(mut self, wrap: Wrap) -> Self {
         self.wrap = Some(wrap);
         self
+    }
+
+    #[must_use]
+    pub fn with_scripted_worlds(mut self, scripted: ScriptedWorlds) -> Self {
+        self.scripted = Some(scripted);
+        self
+    }
+
+    pub(super) fn scripted_worlds(&self) -> Option<ScriptedWorlds> {
+        self.scripted.clone()
     }
 
     /// The default model, for worlds that name none.

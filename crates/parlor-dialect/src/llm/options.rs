@@ -3,14 +3,20 @@
 use std::time::Duration;
 
 use super::breaker::BreakerOptions;
+use super::spec::NamedModel;
+
+/// A local server stops writing one reply while it reads the prompt of another.
+const LOCAL_IDLE_MAX: Duration = Duration::from_secs(120);
 
 /// A client's timeouts, retries and size limits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientOptions {
-    /// Timeout for one attempt, from the request to the complete reply; for a long reply, to its first piece.
+    /// Timeout for one attempt, to the first piece of its reply.
     pub timeout: Duration,
-    /// Timeout for one call: all attempts, the waits between them and the wait for a free slot. A long reply that
-    /// keeps arriving may outlast it.
+    /// Takes its place at a local server, which is waited for once: asked again, it would start from the beginning.
+    pub local_timeout: Option<Duration>,
+    /// Timeout for one call: all attempts and the waits between them, but not the wait for a slot. A reply that keeps
+    /// arriving may outlast it.
     pub deadline: Duration,
     /// Timeout between two pieces of a streamed reply, once text has started to arrive.
     pub idle: Duration,
@@ -19,6 +25,8 @@ pub struct ClientOptions {
     pub attempts_max: u32,
     /// Maximum concurrent calls to one endpoint. Further calls wait their turn.
     pub concurrency_max: usize,
+    /// A local server may have fewer slots than that: calls that nobody waits for get only those that it has shown.
+    pub measures_local_slots: bool,
     /// Maximum size of a reply in bytes, including the model's reasoning, unless its limit of tokens allows more.
     pub reply_bytes_max: usize,
     /// Upper bound of the first wait between attempts; it doubles with each.
@@ -32,15 +40,34 @@ pub struct ClientOptions {
     pub breaker: BreakerOptions,
 }
 
+impl ClientOptions {
+    /// The options as they apply to `model`.
+    pub(super) fn for_model(&self, model: &NamedModel) -> Self {
+        let mut options = self.clone();
+        if !model.is_local() {
+            options.local_timeout = None;
+            return options;
+        }
+        if let Some(timeout) = self.local_timeout {
+            options.timeout = timeout;
+            options.deadline = timeout.saturating_mul(2);
+        }
+        options.idle = self.idle.max((options.timeout / 2).min(LOCAL_IDLE_MAX));
+        options
+    }
+}
+
 impl Default for ClientOptions {
     fn default() -> Self {
         Self {
             timeout: Duration::from_secs(30),
+            local_timeout: None,
             deadline: Duration::from_secs(90),
             idle: Duration::from_secs(15),
             connect_timeout: Duration::from_secs(5),
             attempts_max: 3,
             concurrency_max: 64,
+            measures_local_slots: false,
             reply_bytes_max: 256 * 1024,
             backoff_first: Duration::from_millis(500),
             backoff_max: Duration::from_secs(10),

@@ -34,7 +34,7 @@ const REPLY_TOKENS_MIN: u32 = 200;
 /// The operator's prices and spending limits.
 #[derive(Debug, Clone, Default)]
 pub struct SpendingRules {
-    /// Keyed by provider and model. Unlisted models are free.
+    /// Keyed by provider and model. Unlisted models are unpriced.
     pub prices: BTreeMap<String, TokenPrice>,
     /// What one person may spend in a day.
     pub limits: PersonLimits,

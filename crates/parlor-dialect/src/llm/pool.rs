@@ -19,7 +19,7 @@ use super::successor::ModelWithSuccessor;
 /// Maximum number of distinct models per process.
 pub const MODELS_MAX: usize = 256;
 
-/// A process's clients, created on first use. Models behind the same endpoint share its slots and its breaker.
+/// A process's clients, created on first use. Models behind the same endpoint share its queue and its breaker.
 pub struct Clients {
     setup: Arc<ClientSetup>,
     cache: Mutex<ClientCache>,
@@ -29,6 +29,14 @@ pub struct Clients {
 struct ClientCache {
     clients: HashMap<ModelSpec, Arc<dyn Model>>,
     gates: HashMap<String, Arc<Gate>>,
+}
+
+impl ClientCache {
+    fn gate(&mut self, named: &NamedModel, setup: &ClientSetup) -> Arc<Gate> {
+        let endpoint = format!("{} {}", named.provider(), named.base());
+        let new = || Arc::new(Gate::new(named, &setup.options, setup.clock.clone()));
+        self.gates.entry(endpoint).or_insert_with(new).clone()
+    }
 }
 
 impl Clients {
@@ -60,9 +68,10 @@ impl Clients {
         Ok(async move { listing::names(&transport, now).await })
     }
 
-    /// A new client with a breaker and slots of its own, so that its failures silence no other model at its endpoint.
+    /// A new client with a breaker of its own, so that its failures silence no other model at its endpoint.
     pub(super) fn apart(&self, named: &NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> {
-        let gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));
+        let mut gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));
+        gate.queue = self.cache.lock().gate(named, &self.setup).queue.clone();
         Ok(Arc::new(Client::new(named, &Arc::new(gate), &self.setup)?))
     }
 
@@ -76,19 +85,13 @@ impl Clients {
         if cache.clients.len() >= MODELS_MAX {
             return Err(ClientBuildError::TooMany(MODELS_MAX));
         }
-        let endpoint = format!("{} {}", named.provider(), named.base());
-        let ClientSetup { options, clock, .. } = &*self.setup;
-        let gate = match cache.gates.get(&endpoint) {
-            Some(gate) => Arc::clone(gate),
-            None => Arc::new(Gate::new(named, options, Arc::clone(clock))),
-        };
+        let gate = cache.gate(named, &self.setup);
         let client = Client::new(named, &gate, &self.setup)?;
         let client: Arc<dyn Model> = if ModelWithSuccessor::is_for(named) {
             Arc::new(ModelWithSuccessor::new(client))
         } else {
             Arc::new(client)
         };
-        cache.gates.insert(endpoint, gate);
         cache.clients.insert(spec.clone(), Arc::clone(&client));
         Ok(client)
     }

@@ -1,10 +1,14 @@
 //! Chooses the settings of each request. Nothing is inferred from a model's name, since that would be outdated
 //! within a year. Instead a request uses as few settings as possible, settings that the provider refuses are omitted
-//! from then on, and what replies reveal about the model is remembered.
+//! from requests like it, and what replies reveal about the model is remembered.
+
+mod refusals;
 
 use super::model::{ModelHabits, ModelRequest, ThinksAloud};
 use parlor_model::Sampling;
+use refusals::RefusalsByWishes;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use super::caches::MarkStyle;
 use super::clean::Thoughts;
@@ -15,6 +19,9 @@ const ROOM_TOKENS: u32 = 8_192;
 
 /// A smaller number in a complaint about the length of replies is about something else.
 const REPLY_TOKENS_LEAST: u32 = 512;
+
+/// OpenAI refuses a lower limit.
+const LOWEST_LIMIT_TOKENS: u32 = 16;
 
 /// After this many replies without reasoning, a model is assumed to write none.
 const PLAIN_REPLIES: u32 = 10;
@@ -27,8 +34,10 @@ pub(super) enum RequestSetting {
     Room,
     /// For Ollama's models that reason although they are told not to: they take only a level.
     EffortLevel,
-    /// Low reasoning effort.
+    /// The reasoning effort that a client wants, or else a low one.
     Effort,
+    /// No reasoning at all.
+    NoEffort,
     /// The schema of the reply, which is in the prompt as well.
     Schema,
     /// Marks for the provider's cache of prompts.
@@ -50,7 +59,7 @@ impl RequestSetting {
     /// The setting's name in a provider's API.
     pub(super) const fn name(self, provider: Provider) -> &'static str {
         match (self, provider) {
-            (Self::Effort, Provider::OpenAi) => "reasoning_effort",
+            (Self::Effort, Provider::OpenAi) | (Self::NoEffort, _) => "reasoning_effort",
             (Self::Effort, Provider::Gemini) => "thinkingLevel",
             (Self::Effort, Provider::Anthropic) => "effort",
             (Self::Effort, Provider::Ollama) | (Self::EffortLevel, _) => "think",
@@ -82,7 +91,7 @@ impl RequestSetting {
     /// Prefixes of the words that refer to this setting, in lower case and without `_`.
     const fn stems(self) -> &'static [&'static str] {
         match self {
-            Self::Effort | Self::EffortLevel => &["think", "reasoning", "effort"],
+            Self::Effort | Self::EffortLevel | Self::NoEffort => &["think", "reasoning", "effort"],
             Self::Schema => &[
                 "responseformat",
                 "responsejson",
@@ -144,7 +153,7 @@ pub(super) fn sampling_settings(
 /// What has been learned about one model. An unknown model gets the fewest settings.
 #[derive(Debug, Default)]
 pub(super) struct AcceptedSettings {
-    refused: BTreeSet<RequestSetting>,
+    refused: RefusalsByWishes,
     /// The model reasons at length by default.
     thinks: bool,
     /// Its reasoning has used up a reply's whole token limit.
@@ -152,8 +161,6 @@ pub(super) struct AcceptedSettings {
     /// Settings that were added in response to a reply, and that no successful request has used yet.
     unproven: BTreeSet<RequestSetting>,
     pub(super) has_no_system_role: bool,
-    /// The longest reply that it writes, once it has refused a longer one.
-    pub(super) reply_tokens_max: Option<u32>,
     /// How many replies are asked for whole, because a stream could not be read.
     whole_left: u32,
     /// How many streams in a row could not be read.
@@ -174,7 +181,14 @@ impl AcceptedSettings {
     ) -> Vec<RequestSetting> {
         use RequestSetting as S;
         let provider = model.provider();
-        let is_free = |setting: &S| !self.refused.contains(setting);
+        let refused = self.refused.of(request);
+        let is_free = |setting: &S| !refused.settings.contains(setting);
+        let names_effort = match provider {
+            Provider::OpenAi => self.thinks || request.reasoning_effort.is_some(),
+            // Ollama's models think for minutes unless told not to, and all of them accept the setting.
+            Provider::Ollama => true,
+            Provider::Gemini | Provider::Anthropic => self.thinks,
+        };
         let streamed = wants_stream && self.whole_left == 0 && is_free(&S::Stream);
         // OpenAI's own models all accept the new name; compatible servers know the old one.
         let limits = match provider {
@@ -184,8 +198,8 @@ impl AcceptedSettings {
         };
         let wanted = [
             (S::Room, self.needs_room && !request.has_firm_limit),
-            // Ollama's models think for minutes unless told not to, and all of them accept the setting.
-            (S::Effort, self.thinks || provider == Provider::Ollama),
+            (S::Effort, names_effort && !refused.is_reasoning_refused),
+            (S::NoEffort, refused.is_reasoning_refused),
             (S::EffortLevel, self.thinks && provider == Provider::Ollama),
             (S::Schema, request.schema.is_some()),
             (S::CacheMarks, MarkStyle::of(model).is_some()),
@@ -206,34 +220,65 @@ impl AcceptedSettings {
     /// complaint names none, a newly added setting is blamed.
     pub(super) fn refuse(
         &mut self,
+        request: &ModelRequest,
         complaint: &str,
         sent: &[RequestSetting],
         provider: Provider,
     ) -> Option<RequestSetting> {
-        // Anthropic's API requires `max_tokens`.
-        let can_go = |s: &&RequestSetting| {
-            provider != Provider::Anthropic || **s != RequestSetting::MaxTokens
+        use RequestSetting::{MaxCompletionTokens, MaxTokens, NoEffort};
+        // A reply always has a limit, so that can only go by its other name.
+        let before = self.refused.of(request).settings;
+        let can_go = |setting: &&RequestSetting| match setting {
+            MaxTokens => provider == Provider::OpenAi && !before.contains(&MaxCompletionTokens),
+            MaxCompletionTokens => !before.contains(&MaxTokens),
+            NoEffort => false,
+            _ => true,
         };
         let mut sent = sent.iter().filter(can_go);
         let named = sent.clone().find(|setting| setting.is_meant_by(complaint));
-        let refused = *named.or_else(|| sent.find(|setting| self.unproven.contains(setting)))?;
-        self.refused.insert(refused);
+        let Some(&refused) = named.or_else(|| sent.find(|setting| self.unproven.contains(setting)))
+        else {
+            // Leaving out settings has not helped, so they may have been blamed wrongly.
+            self.refused.forget(request);
+            return None;
+        };
+        self.refused.entry(request).settings.insert(refused);
         Some(refused)
     }
 
-    /// Remembers the longest reply that a complaint about `wanted` tokens allows, if it names one. Leaving the limit
-    /// out instead would let one client's request lift it for everybody.
-    pub(super) fn refuse_length(&mut self, complaint: &str, wanted: u32) -> Option<u32> {
+    pub(super) fn forgo_reasoning(&mut self, request: &ModelRequest) {
+        self.refused.entry(request).is_reasoning_refused = true;
+    }
+
+    pub(super) fn reply_tokens_allowed(&self, request: &ModelRequest) -> RangeInclusive<u32> {
+        let refused = self.refused.of(request);
+        refused.reply_tokens_min..=refused.reply_tokens_max.unwrap_or(u32::MAX)
+    }
+
+    /// Remembers the nearest limit that the provider allows, if its complaint is about the limit's value. The
+    /// complaint may be no more than a field's name; then the number is in what it `said`.
+    pub(super) fn refuse_length(
+        &mut self,
+        request: &ModelRequest,
+        complaint: &str,
+        said: &str,
+    ) -> Option<u32> {
         if !RequestSetting::MaxTokens.is_meant_by(complaint) {
             return None;
         }
-        let complaint = complaint.replace(',', "");
+        let wanted = request.tokens_out_max;
+        let complaint = format!("{complaint} {said}").replace(',', "");
+        if wanted < LOWEST_LIMIT_TOKENS && complaint.contains(&LOWEST_LIMIT_TOKENS.to_string()) {
+            self.refused.entry(request).reply_tokens_min = LOWEST_LIMIT_TOKENS;
+            return Some(LOWEST_LIMIT_TOKENS);
+        }
         let numbers = complaint.split(|c: char| !c.is_ascii_digit());
         let numbers = numbers.filter_map(|digits| digits.parse::<u32>().ok());
         let allowed = numbers.filter(|tokens| (REPLY_TOKENS_LEAST..wanted).contains(tokens));
         // Gemini names the first number that is too large, which is odd.
-        self.reply_tokens_max = Some(allowed.max()? & !1);
-        self.reply_tokens_max
+        let most = allowed.max()? & !1;
+        self.refused.entry(request).reply_tokens_max = Some(most);
+        Some(most)
     }
 
     /// Learns from a successful reply.
@@ -287,12 +332,16 @@ impl AcceptedSettings {
     }
 
     /// Records that the tokens ran out before anything was said. Returns true if the next request gets more.
-    pub(super) fn give_room(&mut self) -> bool {
+    pub(super) fn give_room(&mut self, request: &ModelRequest) -> bool {
         if !self.needs_room {
             self.needs_room = true;
             self.unproven.insert(RequestSetting::Room);
         }
-        !self.refused.contains(&RequestSetting::Room)
+        !self
+            .refused
+            .of(request)
+            .settings
+            .contains(&RequestSetting::Room)
     }
 
     /// Records that what came for a stream was none. Either the server can't stream, or it sent an error just then.
@@ -316,11 +365,12 @@ impl AcceptedSettings {
     pub(super) fn habits(&self, model: &NamedModel) -> ModelHabits {
         let name = |setting: &RequestSetting| setting.name(model.provider());
         let stream = (self.unread_streams > 0).then_some(&RequestSetting::Stream);
+        let refused = self.refused.own();
         ModelHabits {
-            refused_settings: self.refused.iter().chain(stream).map(name).collect(),
-            has_untried_settings: !self.unproven.is_subset(&self.refused),
+            refused_settings: refused.iter().chain(stream).map(name).collect(),
+            has_untried_settings: !self.unproven.is_subset(&refused),
             thinks_aloud: self.thinks_aloud(model.is_official()),
-            prompt_tokens_max: None,
+            ..ModelHabits::default()
         }
     }
 }

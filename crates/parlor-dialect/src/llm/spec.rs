@@ -178,6 +178,11 @@ impl NamedModel {
         self.base() == self.provider.home()
     }
 
+    /// True without TLS, which only a server on one's own machine or network does without.
+    pub(super) fn is_local(&self) -> bool {
+        self.base().starts_with("http://")
+    }
+
     /// True if both are asked through the same API at the same address.
     pub fn shares_endpoint_with(&self, other: &Self) -> bool {
         self.provider == other.provider && self.base() == other.base()

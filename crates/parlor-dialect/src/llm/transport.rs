@@ -35,13 +35,14 @@ use tracing::subscriber::NoSubscriber;
 
 use super::caches;
 use super::context::ReportedContext;
-use super::fault::{Clue, ErrorContext, RequestFailure, TOO_SLOW, UNREADABLE};
+use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
 use super::keys::ProviderKey;
 use super::model::{ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink};
 use super::ollama::ContextWindow;
 use super::options::ClientOptions;
 use super::prompt_size::{self, AcceptedSize, StatedSize};
+use super::queue::CallSlot;
 use super::settings::AcceptedSettings;
 use super::spec::{NamedModel, Provider};
 use super::{tools, wire};
@@ -56,6 +57,7 @@ pub(super) struct Reply {
     pub(super) calls: Vec<ToolCall>,
     pub(super) embeddings: Vec<Embedding>,
     pub(super) is_cut: bool,
+    pub(super) version: Option<String>,
     pub(super) tokens: TokenCount,
 }
 
@@ -147,6 +149,7 @@ impl Transport {
         &self,
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
+        slot: &CallSlot<'_>,
         left: Duration,
         now: DateTime<Utc>,
     ) -> Result<Reply, AttemptError> {
@@ -165,27 +168,34 @@ impl Transport {
             ..self.errors(now)
         };
         let left = left.saturating_sub(started.elapsed());
-        let mut attempt = ModelAttempt::new(self, &plan, errors, left);
+        let mut attempt = ModelAttempt::new(self, &plan, errors, slot, left);
         let time_max = attempt.time_max();
         let guarded = AssertUnwindSafe(attempt.run(sink))
             .catch_unwind()
             .with_subscriber(NO_LOG.clone());
-        let outcome = match tokio::time::timeout(time_max, guarded).await {
-            Ok(Ok(outcome)) => outcome,
-            Ok(Err(_)) => Err(attempt.failure(ModelFault::Garbage, UNREADABLE)),
-            Err(_) => Err(attempt.timed_out(TOO_SLOW)),
+        let ended = tokio::select! {
+            biased;
+            ended = guarded => Some(ended),
+            () = slot.outlasts(time_max) => None,
+        };
+        let outcome = match ended {
+            Some(Ok(outcome)) => outcome,
+            Some(Err(_)) => Err(attempt.failure(ModelFault::Garbage, UNREADABLE)),
+            None => Err(attempt.fell_silent()),
         };
         let tokens = attempt.incoming.tokens(plan.prompt_tokens);
         match outcome {
             Ok(is_cut) => {
+                slot.begin();
                 let reply = Reply {
+                    version: attempt.incoming.version,
                     text: attempt.incoming.text,
                     calls: attempt.incoming.calls.lock().finished(),
                     embeddings: Vec::new(),
                     is_cut,
                     tokens: tokens.unwrap_or_default(),
                 };
-                self.learn_from_reply(&plan, &reply, started.elapsed());
+                self.learn_from_reply(&plan, &reply, slot.due_since().elapsed());
                 Ok(reply)
             }
             Err(mut failure) => {
@@ -219,8 +229,10 @@ impl Transport {
         if learned.settings.has_no_system_role {
             plan.put_system_into_first_turn();
         }
-        if let Some(tokens) = learned.settings.reply_tokens_max {
-            plan.limit_reply(tokens);
+        let allowed = learned.settings.reply_tokens_allowed(request);
+        plan.limit_reply(*allowed.end());
+        if plan.reply_tokens() < *allowed.start() {
+            plan.request.to_mut().tokens_out_max = *allowed.start();
         }
         if let Some(context) = learned.size.stated_context(now) {
             plan.limit_reply(prompt_size::reply_room(
@@ -265,6 +277,7 @@ impl Transport {
         let learned = self.learned.lock();
         ModelHabits {
             prompt_tokens_max: learned.size.prompt_tokens_max(now),
+            assumed_context: caches::assumed_context(&self.model),
             ..learned.settings.habits(&self.model)
         }
     }
@@ -274,9 +287,7 @@ impl Transport {
         let reported = self.context.of(&self.model, &self.http).await;
         let learned = self.learned.lock();
         let sizes = [
-            reported
-                .map(|size| size.tokens)
-                .or_else(|| caches::assumed_context(&self.model)),
+            reported.map(|size| size.tokens),
             learned.window.ceiling(now),
         ];
         let known = sizes.into_iter().flatten().min();

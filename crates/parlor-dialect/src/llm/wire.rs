@@ -37,6 +37,12 @@ pub(super) fn chat_options(
     }
     if has(RequestSetting::Effort) {
         options = options.with_reasoning_effort(ReasoningEffort::Low);
+        if let (Provider::OpenAi, Some(effort)) = (provider, &request.reasoning_effort) {
+            body["reasoning_effort"] = json!(effort);
+        }
+    }
+    if has(RequestSetting::NoEffort) {
+        body["reasoning_effort"] = json!("none");
     }
     if has(RequestSetting::Temperature) {
         options.temperature = temperature(request, provider);
@@ -59,6 +65,7 @@ pub(super) fn chat_options(
             body["generationConfig"] = generation_config(&options);
         }
     }
+    tools::add_rounds(&mut body, request, provider);
     if has(RequestSetting::CacheMarks) {
         caches::add_marks(&mut body, request, model);
     }

@@ -4,8 +4,10 @@ use crate::support::{line, load, worlds};
 use futures::executor::block_on;
 use parlor_dialect::registry;
 use parlor_model::world::answers::SHARED_QUESTIONS;
-use parlor_model::{Dice, Prompt, Purpose, World};
+use parlor_model::{Character, Dice, Prompt, Purpose, World};
+use parlor_ports::dialect::Dialect;
 use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 use uuid::Uuid;
 
 const CAST: &str = "[[characters]]\nname = \"Ross\"\nlikes = [\"old maps\"]\n[[characters]]\nname = \"Rachel Green\"\n";
@@ -56,15 +58,22 @@ fn labelled(dialect: &str) -> World {
 
 /// The answers of `slug` to each of a nameless person's lines.
 fn talk(world: &World, slug: &str, lines: &[&str]) -> Vec<String> {
-    let dialects = registry::build(world, None).unwrap();
     let me = world.find(slug).unwrap();
+    talk_with(
+        &*registry::build(world, None).unwrap()[&me.dialect],
+        me,
+        lines,
+    )
+}
+
+fn talk_with(dialect: &dyn Dialect, me: &Arc<Character>, lines: &[&str]) -> Vec<String> {
     let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
     prompt.to = vec!["Guest".into()];
     prompt.chat = Some(Box::default());
     let answer = |(n, text): (u64, &&str)| {
         prompt.dice = Dice::new(n, Uuid::nil());
         prompt.memory.push(line("Guest", text, 0.0));
-        let said = block_on(dialects[&me.dialect].speak(&prompt)).unwrap().text;
+        let said = block_on(dialect.speak(&prompt)).unwrap().text;
         prompt.memory.push(line(&me.name, &said, 0.0));
         said
     };
@@ -247,11 +256,13 @@ fn no_bundled_character_urges_what_it_has_not_understood() {
     ];
     for name in ["friends", "companions", "hogwarts", "chatlings"] {
         let world = bundled(name);
+        let dialects = registry::build(&world, None).unwrap();
         for (character, veiled) in world.cast.iter().zip(VEILED.chunks(4).cycle()) {
             let lines = [veiled, &questions, &questions[..3]].concat();
-            for (line, said) in lines
-                .iter()
-                .zip(talk(&world, character.slug.as_str(), &lines))
+            for (line, said) in
+                lines
+                    .iter()
+                    .zip(talk_with(&*dialects[&character.dialect], character, &lines))
             {
                 assert!(!urging.is_match(&said), "{}: {line} {said}", character.name);
             }
@@ -297,6 +308,7 @@ fn no_sentence_comes_three_times_in_a_talk() {
 fn no_two_bundled_characters_give_a_stranger_the_same_sentence() {
     for name in ["friends", "companions", "hogwarts", "chatlings"] {
         let world = bundled(name);
+        let dialects = registry::build(&world, None).unwrap();
         let mut speakers: HashMap<String, &str> = HashMap::new();
         let mut shared = Vec::new();
         for (at, character) in world.cast.iter().enumerate() {
@@ -304,7 +316,7 @@ fn no_two_bundled_characters_give_a_stranger_the_same_sentence() {
             let opinion = format!("What do you think of {other}?");
             let mut lines = STRANGERS_ASK.to_vec();
             lines.push(&opinion);
-            let said = talk(&world, character.slug.as_str(), &lines).join(" ");
+            let said = talk_with(&*dialects[&character.dialect], character, &lines).join(" ");
             let said = said.replace(other.as_str(), "somebody");
             for sentence in said.split(['.', '!', '?']).map(str::trim) {
                 // What the person told is said back in their own words.
@@ -383,6 +395,25 @@ fn what_strangers_type_gets_whole_sentences() {
             println!("{slug}: {line} => {said}");
             let holes = ["#", "((", "Guest", "SOMEBODY", "  "];
             assert!(!holes.iter().any(|hole| said.contains(hole)), "{said}");
+        }
+    }
+}
+
+#[test]
+fn who_joins_in_is_told_the_topic() {
+    for name in ["friends", "companions", "hogwarts", "chatlings"] {
+        let world = bundled(name);
+        let (dialects, me) = (registry::build(&world, None).unwrap(), &world.cast[0]);
+        let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
+        (prompt.chat, prompt.topic) = (Some(Box::default()), Some("the late ferry".to_owned()));
+        for asked in [
+            "Hi everyone! What are you talking about?",
+            "what were you guys discussing",
+            "What did I miss?",
+        ] {
+            prompt.memory = vec![line("Guest", asked, 0.0)];
+            let said = block_on(dialects[&me.dialect].speak(&prompt)).unwrap().text;
+            assert!(said.contains("late ferry"), "{name}, {asked}: {said}");
         }
     }
 }

@@ -12,7 +12,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_import::card::read_card;
-use parlor_model::card::{Media, limits};
+use parlor_model::card::{Card, Media, limits};
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
 use parlor_model::{Character, Origin, Slug, World};
@@ -87,11 +87,7 @@ pub(crate) async fn import(
     };
     let bytes = read_body(request, limits::FILE_BYTES_MAX).await?;
     require_changeable_cast(&app)?;
-    // A large card takes a while to unpack.
-    let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
-    let card = read
-        .map_err(|_| Problem::internal())?
-        .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?;
+    let card = parse_card(bytes).await?;
     let slug = query.slug.map(Slug::new).transpose();
     let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
     let options = ImportOptions {
@@ -123,6 +119,13 @@ pub(crate) async fn import(
         warnings,
     };
     Ok((status, Json(imported)).into_response())
+}
+
+/// Reads a card's file on a thread of its own: a large one takes a while to unpack.
+pub(super) async fn parse_card(bytes: Vec<u8>) -> Result<Card, Problem> {
+    let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
+    read.map_err(|_| Problem::internal())?
+        .map_err(|error| Problem::malformed("invalid_card", error.to_string()))
 }
 
 /// Converts a failed import to a problem with a suggested fix.

@@ -10,8 +10,10 @@ use chrono::TimeDelta;
 use parlor_model::world::WhenWatched;
 use parlor_model::{Conversation, ConversationId, ConversationKind, ConversationStatus, World};
 use parlor_ports::director::{DirectorError, StartRequest};
+use parlor_ports::model_connector::OwnLifeMode;
 use parlor_ports::store::ConversationFilter;
 use serde::Serialize;
+use std::time::Duration;
 use utoipa::ToSchema;
 use uuid::Uuid;
 
@@ -38,7 +40,8 @@ pub(crate) struct Sight {
 /// Look at a quiet world
 ///
 /// One conversation begins, however many people look. No language model is asked for it, unless the world's
-/// `when_watched` is `model`. If characters travel and nobody has set out yet, a run begins instead.
+/// own life is switched on or its `when_watched` is `model`.
+/// If characters travel and nobody has set out yet, a run begins instead.
 #[utoipa::path(post, path = "/api/worlds/{world}/look", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
@@ -62,13 +65,16 @@ pub(crate) async fn look(
             .map(Json);
     }
     // A run never ends, and the model can't be switched off for a single run.
-    let is_free =
-        app.models.model_of(&world).is_none() || world.trigger.when_watched == WhenWatched::Model;
+    let is_free = own_life(&app, &world) != Some(OwnLifeMode::AsStarted);
     if may_begin && is_free && app.store.run(&world.name).await?.is_none() {
         let key = key_after(&app, &world, None).await?;
         app.director.begin_run(&world.name, key).await?;
     }
     Ok(Json(Sight::default()))
+}
+
+fn own_life(app: &AppState, world: &World) -> Option<OwnLifeMode> {
+    Some(app.models.own_life(world, Duration::ZERO)?.mode)
 }
 
 async fn at_conversations(
@@ -107,7 +113,8 @@ async fn at_conversations(
     if may_begin && is_due && would_end {
         let request = StartRequest {
             key: key_after(app, world, last).await?,
-            scripted: world.trigger.when_watched == WhenWatched::Scripted,
+            scripted: world.trigger.when_watched == WhenWatched::Scripted
+                && own_life(app, world) != Some(OwnLifeMode::Model),
             ..StartRequest::default()
         };
         match app.director.start(&world.name, request).await {

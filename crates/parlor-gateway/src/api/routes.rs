@@ -7,7 +7,9 @@ use super::bots::{directory, programs};
 use super::chat::{self, check_ins, entries, memories, recalled, sessions, talk};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
-use super::operations::{dead_letters, faults, inboxes, inspect, model, roles, stats, usage};
+use super::operations::{
+    dead_letters, faults, inboxes, inspect, model, own_life, roles, stats, usage,
+};
 use super::rooms::{self, members};
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, events, feeds, knows,
@@ -124,10 +126,9 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(usage::model_usage))
         .routes(routes!(usage::my_usage))
         .routes(routes!(usage::usage_of_people))
-        .routes(routes!(model::model_state, model::connect_model, model::disconnect_model))
         .routes(routes!(model::discover_models))
         .routes(routes!(model::list_provider_models))
-        .routes(routes!(model::test_model))
+        .routes(routes!(own_life::switch_own_life))
         .routes(routes!(inspect::message))
         .routes(routes!(inboxes::inboxes))
         .routes(routes!(roles::roles))
@@ -138,6 +139,17 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(dead_letters::drop_some))
         .routes(routes!(faults::list_faults, faults::end_faults))
         .routes(routes!(faults::begin_fault, faults::end_fault))
+}
+
+/// What a gateway serves that may wait for a slow model.
+pub(crate) fn model_trials() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(
+            model::model_state,
+            model::connect_model,
+            model::disconnect_model
+        ))
+        .routes(routes!(model::test_model))
 }
 
 /// The characters that people chat with: the role `characters`.
@@ -152,6 +164,8 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
         ))
         .routes(routes!(characters::gallery_character))
         .routes(routes!(characters::create_character))
+        .routes(routes!(characters::cards::read_card))
+        .routes(routes!(characters::cards::download_card))
         .routes(routes!(
             characters::gallery_details,
             characters::change_character,
@@ -215,7 +229,9 @@ mod tests {
         let handed_on = [
             "/api/characters",
             "/api/characters/id/{id}",
+            "/api/characters/id/{id}/card",
             "/api/characters/id/{id}/picture",
+            "/api/characters/read-card",
             "/characters",
             "/characters/id/{id}",
         ];

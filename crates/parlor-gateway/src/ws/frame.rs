@@ -113,9 +113,15 @@ impl<'a> LineFrame<'a> {
 pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
     match state {
         AnswerState::Writing => "The answer is being written.",
-        AnswerState::Slow => "The answer is slow to come. You can wait, or stop it and try again.",
+        AnswerState::Slow => {
+            "Waiting for the answer: it is slow to come, or others are ahead. You can wait, or stop it."
+        }
         AnswerState::Stopped => "You have stopped the answer.",
         AnswerState::BrokenOff => "The model broke off. Have it continue, or try again.",
+        AnswerState::CutOff => "The answer was cut off at its length limit (reply_tokens_max).",
+        AnswerState::TooSlow => {
+            "The model was too slow. Try again, or ask whoever runs this server to raise llm_timeout."
+        }
         AnswerState::Refused => {
             "The model gave no answer to this. Try again, or put it another way."
         }

@@ -387,6 +387,7 @@ async fn every_route_of_the_api_is_documented() {
             "PUT /api/chatroom/team",
             "PUT /api/faults/{kind}",
             "PUT /api/model",
+            "PUT /api/worlds/{world}/own-life",
             "PUT /me/check-ins/{id}",
             "PUT /me/memories/{id}",
             "PUT /me/password",

@@ -4,7 +4,8 @@ use crate::house::House;
 use async_trait::async_trait;
 use parlor_model::World;
 use parlor_ports::model_connector::{
-    ConnectError, LocalProvider, ModelConnector, ModelStatus, ModelTrial, ProviderAccess,
+    ConnectError, LocalProvider, ModelConnector, ModelStatus, ModelTrial, OwnLife, OwnLifeMode,
+    ProviderAccess,
 };
 use std::time::Duration;
 
@@ -12,6 +13,19 @@ use std::time::Duration;
 impl ModelConnector for House {
     fn model_of(&self, world: &World) -> Option<String> {
         (world.name.as_str() == "club").then(|| "gemini:gemini-3-flash".to_owned())
+    }
+
+    fn own_life(&self, world: &World, _: Duration) -> Option<OwnLife> {
+        self.model_of(world).map(|_| OwnLife {
+            mode: OwnLifeMode::AsStarted,
+            can_switch: true,
+            calls_per_hour: Some(3_600),
+            calls_per_day_max: None,
+        })
+    }
+
+    async fn switch_own_life(&self, _: &World, _: bool) -> Result<(), ConnectError> {
+        Ok(())
     }
 
     fn status(&self) -> ModelStatus {

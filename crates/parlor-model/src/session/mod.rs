@@ -192,6 +192,10 @@ pub enum AnswerState {
     Stopped,
     /// The model broke off in the middle.
     BrokenOff,
+    /// The answer has reached its limit of tokens, and can be continued.
+    CutOff,
+    /// The model did not begin within its timeout.
+    TooSlow,
     /// The model or its filter refused to answer.
     Refused,
     /// The model can't be reached, or is not accepting requests.

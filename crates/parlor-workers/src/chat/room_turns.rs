@@ -18,7 +18,7 @@ use tokio::time::{sleep, timeout};
 const HOLD_FOR: Duration = Duration::from_secs(10);
 const RENEW_EVERY: Duration = Duration::from_secs(2);
 /// After this long without news, a turn is asked for again.
-const SILENCE_MAX: Duration = Duration::from_secs(120);
+pub(super) const SILENCE_MAX: Duration = Duration::from_secs(120);
 /// How often, and for how long, the end of a turn is offered to a process that can't be found or reached.
 const OFFER_EVERY: Duration = Duration::from_millis(250);
 const OFFER_FOR: Duration = Duration::from_secs(60);

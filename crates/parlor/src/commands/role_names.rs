@@ -112,6 +112,7 @@ mod tests {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let files = ["compose.yaml", "deploy/compose", "deploy/kubernetes"].map(|at| root.join(at));
         let mut tried = Vec::new();
+        let mut seen = std::collections::HashSet::new();
         for file in files.into_iter().flat_map(files_under) {
             let text = std::fs::read_to_string(&file).unwrap();
             // Kubernetes' files get their world from their folder; the common ones serve any.
@@ -122,6 +123,9 @@ mod tests {
                 let own = words.iter().position(|word| word.starts_with("--world="));
                 let world = own.map_or(usual.as_str(), |at| words.remove(at));
                 words.push(world);
+                if !seen.insert(format!("{name} {words:?}")) {
+                    continue;
+                }
                 let at = format!("'{name}' in {}", file.display());
                 let by_name = started(&[name, world]).expect(&at);
                 assert_eq!(by_name, started(&words).unwrap(), "{at}");

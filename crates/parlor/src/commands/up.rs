@@ -7,6 +7,7 @@ use crate::output::say;
 use crate::render::Terminal;
 use crate::server::lifecycle::Lifecycle;
 use crate::server::opening::WorldOpener;
+use crate::server::own_life;
 use crate::server::process::Server;
 use crate::server::transcript::transcript;
 use crate::server::wiring::{self, ProcessKind, ServerParts};
@@ -115,6 +116,12 @@ fn banner(
     }
     let words = models::in_words(&worlds, &parts.settings, keys);
     say(&format!("  dialects   {words}"))?;
+    for spending in worlds
+        .iter()
+        .filter_map(|world| own_life::in_words(parts, world, starts))
+    {
+        say(&format!("  spends     {spending}"))?;
+    }
     let Some(world) = parts.worlds.first() else {
         return say("");
     };

@@ -15,12 +15,14 @@ use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::usage::DailyLimits;
 use std::collections::BTreeMap;
 
-const HEADS: [&str; 15] = [
+const HEADS: [&str; 17] = [
     "day",
     "world",
     "model",
     "calls",
     "failed",
+    "discarded",
+    "over budget",
     "fallback",
     "in",
     "cached",
@@ -45,7 +47,13 @@ const PEOPLE_HEADS: [&str; 10] = [
     "cost",
 ];
 /// Columns that are left out if they hold only zeros.
-const PARTS: [&str; 3] = ["cached", "to cache", "reasoning"];
+const PARTS: [&str; 5] = [
+    "discarded",
+    "over budget",
+    "cached",
+    "to cache",
+    "reasoning",
+];
 /// The first columns hold text, the others numbers.
 const TEXT_COLUMNS: usize = 3;
 
@@ -74,7 +82,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
     let only = match &args.world {
         Some(name) => {
             let known = known_world::find(&*store, name).await?;
-            let limits = known.file.as_deref().map(usage::limits_of);
+            let limits = known.file.as_deref().map(DailyLimits::of);
             Some((known.name, limits.unwrap_or_default()))
         }
         None => None,
@@ -129,15 +137,23 @@ fn person_cells(item: &PersonDayUsage) -> Vec<String> {
         grouped(item.tokens_cache_written),
         grouped(item.tokens_out),
         grouped(item.tokens_reasoning),
-        format!("{:.4}", item.cost),
+        cost(item.cost, item.cost == 0.0),
     ]
+}
+
+fn cost(known: f64, has_unpriced: bool) -> String {
+    match has_unpriced {
+        true if known > 0.0 => format!("{known:.4} + unpriced"),
+        true => "unpriced".to_owned(),
+        false => format!("{known:.4}"),
+    }
 }
 
 /// The bundled worlds, with their limits.
 fn bundled() -> Vec<(Slug, DailyLimits)> {
     let worlds = worlds::bundled_names().into_iter();
     let worlds = worlds.filter_map(|name| worlds::load(name).ok());
-    let limits = worlds.map(|world| (world.name.clone(), usage::limits_of(&world)));
+    let limits = worlds.map(|world| (world.name.clone(), DailyLimits::of(&world)));
     limits.collect()
 }
 
@@ -244,6 +260,8 @@ fn cells(item: &DayUsage) -> Vec<String> {
         item.model.clone(),
         grouped(item.calls),
         grouped(item.failed),
+        grouped(item.discarded),
+        grouped(item.over_budget),
         grouped(item.fallbacks),
         grouped(item.tokens_in),
         grouped(item.tokens_cached),
@@ -253,7 +271,7 @@ fn cells(item: &DayUsage) -> Vec<String> {
         ms(item.latency_ms.mean),
         ms(item.latency_ms.p50),
         ms(item.latency_ms.p99),
-        format!("{:.4}", item.cost),
+        cost(item.cost, item.unpriced_calls > 0),
     ]
 }
 
@@ -284,6 +302,9 @@ mod tests {
                 p99: None,
             },
             cost: 0.0,
+            unpriced_calls: calls,
+            discarded: 0,
+            over_budget: 0,
         }
     }
 

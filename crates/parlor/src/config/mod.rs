@@ -4,6 +4,7 @@
 
 pub(crate) mod bus_prefix;
 pub(crate) mod connected_model;
+mod dotenv;
 mod known;
 mod people;
 mod redact;
@@ -93,11 +94,12 @@ pub(crate) struct Settings {
     /// The language model for worlds that set none: `auto`, `none`, `gemini:MODEL`, `openai:MODEL[@URL]`,
     /// `anthropic:MODEL` or `ollama:MODEL[@URL]`.
     pub(crate) llm: String,
-    /// The timeout of one attempt at a language model, to the end of the reply; in a chat, to its first words.
+    /// How long a language model may take to begin its reply. Unless this is set, one at an `http://` address gets 5m.
     pub(crate) llm_timeout: Pace,
     /// Most attempts per call.
     pub(crate) llm_attempts_max: u32,
-    /// Most concurrent calls to one provider.
+    /// Most concurrent calls to one provider. Unless this is set, calls that nobody waits for go to an `http://` address
+    /// only as many at a time as it is seen to work on.
     pub(crate) llm_concurrency_max: usize,
     /// Sampling temperature, 0 to 2; Anthropic gets 1 at most. A world or a character may override it.
     pub(crate) llm_temperature: Option<f64>,
@@ -531,6 +533,7 @@ fn environment() -> anyhow::Result<Environment> {
             let (name, value) = pair.context(".env has a line that is not NAME=value")?;
             env.insert(name, (value, ".env"));
         }
+        dotenv::warn_of_lost_text(|name| env.contains_key(name));
     }
     for (name, value) in std::env::vars_os() {
         if let (Ok(name), Ok(value)) = (name.into_string(), value.into_string()) {

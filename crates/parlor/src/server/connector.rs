@@ -5,37 +5,45 @@ use crate::config::{Config, LocalAddresses};
 use crate::server::catalogue::CatalogueFollower;
 use crate::server::model_slot::{ConfiguredModels, ModelSlot};
 use crate::server::models;
-use crate::server::wiring;
+use crate::server::{own_life, wiring};
 use async_trait::async_trait;
 use futures::future::join_all;
 use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{ModelError, ModelFault};
 use parlor_dialect::llm::{
-    ClientBuildError, Clients, ModelSpec, NamedModel, Provider, ProviderKey, ProviderKeys,
-    SpecError,
+    ClientBuildError, ClientOptions, Clients, ModelSpec, NamedModel, Provider, ProviderKey,
+    ProviderKeys, SpecError,
 };
 use parlor_dialect::registry;
 use parlor_model::{Clock, World};
 use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelStatus,
-    ModelTrial, ProviderAccess,
+    ModelTrial, OwnLife, ProviderAccess, takes_model,
 };
-use parlor_ports::worlds::Worlds;
+use parlor_workers::StepRunner;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// A program on this machine answers at once, or is not there.
 const DISCOVERY_TIME_MAX: Duration = Duration::from_secs(3);
 const LIST_TIME_MAX: Duration = Duration::from_secs(15);
-/// Long enough for a local model to load, and shorter than the gateway's limit on a request.
-const TEST_TIME_MAX: Duration = Duration::from_secs(25);
+/// The ends of addresses that name one request, where the base of all is wanted.
+const REQUEST_PATHS: [&str; 7] = [
+    "/chat/completions",
+    "/completions",
+    "/responses",
+    "/messages",
+    "/api/chat",
+    "/api/generate",
+    "/api/tags",
+];
 /// Stands in for the model's name where only its address matters.
 const ANY_MODEL: &str = "any";
 
 /// The [`ModelConnector`] of a process.
 pub(crate) struct LiveConnector {
     pub(crate) slot: Arc<ModelSlot>,
-    pub(crate) worlds: Worlds,
+    pub(crate) runner: Arc<StepRunner>,
     pub(crate) clock: Arc<dyn Clock>,
     /// What rebuilds the running worlds, or why they can't be rebuilt with another model.
     pub(crate) follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
@@ -61,7 +69,7 @@ impl LiveConnector {
         let model = NamedModel::new(
             &access.provider,
             model.trim(),
-            given(access.address.as_deref()),
+            given(access.address.as_deref()).map(base_of),
         );
         let model = model.map_err(|error| match error {
             SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
@@ -88,8 +96,12 @@ impl LiveConnector {
     }
 
     /// Clients that make one attempt, and whose failures the running worlds' breakers don't count.
-    fn clients(&self, keys: ProviderKeys, time_max: Duration) -> Clients {
-        models::for_one_attempt(keys, time_max, self.clock.clone())
+    fn clients(&self, keys: ProviderKeys, timeout: Duration) -> Clients {
+        let options = ClientOptions {
+            timeout,
+            ..ClientOptions::default()
+        };
+        models::for_one_attempt(keys, options, self.clock.clone())
     }
 
     async fn look_at(&self, title: &str, endpoint: NamedModel) -> Option<LocalProvider> {
@@ -107,26 +119,20 @@ impl LiveConnector {
         let keys = keys.map_err(invalid)?;
         let key = keys.of(&candidate.model).cloned();
         let spec = ModelSpec::Named(candidate.model.clone());
-        let model = self.clients(keys, TEST_TIME_MAX).get(&spec);
+        let options = models::options(&self.slot.current().config);
+        let model = models::for_one_attempt(keys, options, self.clock.clone()).get(&spec);
         let model = model.map_err(unusable)?;
-        let worlds = self.worlds.all();
+        let worlds = self.runner.worlds().all();
         let world = worlds.iter().find(|world| models::uses_model(world));
         let world = world.or(worlds.first());
         let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
         let started = Instant::now();
-        let asking = async {
-            match try_out(&*model, world).await {
-                // If it was the stream that could not be read, the next reply or error comes whole.
-                Err(error) if error.kind == ModelFault::Garbage => try_out(&*model, world).await,
-                answer => answer,
-            }
+        let answer = match try_out(&*model, world).await {
+            // If it was the stream that could not be read, the next reply or error comes whole.
+            Err(error) if error.kind == ModelFault::Garbage => try_out(&*model, world).await,
+            answer => answer,
         };
-        let answer = tokio::time::timeout(TEST_TIME_MAX, asking).await;
-        let too_slow = || {
-            let message = format!("{} did not answer in time", model.name());
-            Err(ModelError::new(ModelFault::Timeout, message))
-        };
-        let reply = match answer.unwrap_or_else(|_| too_slow()) {
+        let reply = match answer {
             Ok(reply) => reply,
             Err(error) if error.kind == ModelFault::Refused => None,
             Err(error) => return Err(failure(error)),
@@ -145,10 +151,11 @@ impl LiveConnector {
         let follower = self.follower()?;
         // While this is held no cast changes, so no world is replaced by an older one or with the older models.
         let _casts = follower.casts.lock().await;
-        let worlds = self.worlds.all();
+        let worlds = self.runner.worlds().all();
         let next = self.slot.prepare(self.config_with(connected));
         let next = next.map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
+        self.slot.switches.forget_all().map_err(not_saved)?;
         let deciders = wiring::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
         save(&next.config)?;
         let model = next.config.settings.llm.clone();
@@ -170,6 +177,33 @@ impl ModelConnector for LiveConnector {
         models::of_world(world, &current.config.settings, &current.keys)
     }
 
+    fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife> {
+        let runtime = self.runner.runtime(&world.name)?;
+        own_life::of(&runtime.engine, &self.slot, pace, self.follower.is_ok())
+    }
+
+    async fn switch_own_life(&self, world: &World, uses_model: bool) -> Result<(), ConnectError> {
+        let follower = self.follower.as_deref().map_err(Clone::clone)?;
+        let _casts = follower.casts.lock().await;
+        if self.own_life(world, Duration::ZERO).is_none() {
+            let why = "no model speaks among this world's characters: connect one, and give them a dialect of kind llm";
+            return if uses_model {
+                Err(ConnectError::Invalid(why.to_owned()))
+            } else {
+                Ok(())
+            };
+        }
+        let current = self.slot.current();
+        self.slot
+            .switches
+            .set(&world.name, uses_model, &current.config)
+            .map_err(not_saved)?;
+        let deciders = wiring::decision_models(&self.runner.worlds().all(), current.models.clone());
+        self.runner.let_decide(deciders.map_err(invalid)?);
+        tracing::info!(world.name = %world.name, uses_model, "the operator switched a world's own life");
+        Ok(())
+    }
+
     fn status(&self) -> ModelStatus {
         let current = self.slot.current();
         let connected = current.config.connected_model();
@@ -178,8 +212,8 @@ impl ModelConnector for LiveConnector {
             let variable = current.keys.origin(provider)?;
             Some((provider.to_string(), variable.to_owned()))
         });
-        let worlds = self.worlds.all();
-        let scripted = worlds.iter().filter(|world| !models::may_speak_in(world));
+        let worlds = self.runner.worlds().all();
+        let scripted = worlds.iter().filter(|world| !takes_model(world));
         ModelStatus {
             model: spec.named().map(|named| DefaultModel {
                 provider: named.provider().to_string(),
@@ -236,6 +270,14 @@ fn given(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }
 
+fn base_of(address: &str) -> &str {
+    let address = address.trim_end_matches('/');
+    REQUEST_PATHS
+        .iter()
+        .find_map(|path| address.strip_suffix(path))
+        .unwrap_or(address)
+}
+
 /// The programs to look for, each with its title.
 fn local_endpoints(
     addresses: &LocalAddresses,
@@ -281,6 +323,10 @@ fn save(config: &Config) -> Result<(), ConnectError> {
     })
 }
 
+fn not_saved(error: anyhow::Error) -> ConnectError {
+    ConnectError::NotSaved(format!("{error:#}"))
+}
+
 fn invalid(error: anyhow::Error) -> ConnectError {
     ConnectError::Invalid(format!("{error:#}"))
 }
@@ -297,7 +343,6 @@ fn failure(error: ModelError) -> ConnectError {
     let remedy = match error.kind {
         ModelFault::Unreachable if error.message.contains("; ") => "",
         ModelFault::Unreachable => "; check the address, and that the program there is running",
-        ModelFault::Timeout => "; check the address, or try again if the model is still loading",
         _ => "",
     };
     ConnectError::Provider {

@@ -81,7 +81,7 @@ impl Server {
             bundled_worlds: None,
             models: Arc::new(LiveConnector {
                 slot: parts.models.clone(),
-                worlds: parts.runner.worlds().clone(),
+                runner: parts.runner.clone(),
                 clock: parts.clock.clone(),
                 follower: parts.model_follower.clone(),
             }),

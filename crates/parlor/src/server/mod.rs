@@ -14,6 +14,8 @@ pub(crate) mod models;
 mod open_files;
 pub(crate) mod opened_file;
 pub(crate) mod opening;
+pub(crate) mod own_life;
+mod own_life_switches;
 pub(crate) mod ownership;
 pub(crate) mod presence;
 pub(crate) mod process;

@@ -7,13 +7,17 @@ use crate::ids::random_id;
 use anyhow::Context;
 use parlor_dialect::llm::{
     ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
-    UsageMeter, Wrap,
+    ScriptedWorlds, UsageMeter, Wrap,
 };
 use parlor_model::world::DialectKind;
 use parlor_model::{Clock, Dice, SystemClock, World};
+use parlor_ports::model_connector::takes_model;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use std::time::Duration;
+
+/// How long a local model may take to begin, unless `llm_timeout` says. It may have to be loaded first.
+const LOCAL_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// When a process uses language models.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,7 +36,18 @@ pub(crate) fn assemble(
     meter: &Arc<UsageMeter>,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
-    wrapped(config, model_use, metered(meter.clone()), clock)
+    Ok(wrapped(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
+}
+
+/// The models of a server, in some of whose worlds they speak only to people.
+pub(super) fn for_server(
+    config: &Config,
+    scripted: ScriptedWorlds,
+    meter: &Arc<UsageMeter>,
+    clock: Arc<dyn Clock>,
+) -> anyhow::Result<Option<Arc<Models>>> {
+    let models = wrapped(config, ModelUse::BySettings, metered(meter.clone()), clock)?;
+    Ok(models.map(|models| Arc::new(models.with_scripted_worlds(scripted))))
 }
 
 /// The models for a play, which may end early. Their usage is recorded in `store`.
@@ -44,7 +59,7 @@ pub(crate) fn for_play(
     let clock = Arc::new(SystemClock);
     let (metered, end) = (metered(UsageMeter::new(store, clock.clone())), end.clone());
     let wrap: Wrap = Arc::new(move |world, model| end.around(metered(world, model)));
-    wrapped(config, ModelUse::OnlyByName, wrap, clock)
+    Ok(wrapped(config, ModelUse::OnlyByName, wrap, clock)?.map(Arc::new))
 }
 
 fn wrapped(
@@ -52,13 +67,13 @@ fn wrapped(
     model_use: ModelUse,
     wrap: Wrap,
     clock: Arc<dyn Clock>,
-) -> anyhow::Result<Option<Arc<Models>>> {
+) -> anyhow::Result<Option<Models>> {
     let is_unnamed = config.settings.llm == AUTO || config.connected_model().is_some();
     if is_off(&config.settings) || is_unnamed && model_use == ModelUse::OnlyByName {
         return Ok(None);
     }
     let models = unmetered(config, clock)?;
-    Ok(Some(Arc::new(models.with_wrap(wrap))))
+    Ok(Some(models.with_wrap(wrap)))
 }
 
 /// The models, without recording usage against their worlds.
@@ -67,7 +82,7 @@ pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resul
     let keys = config.keys()?;
     let default = spec(settings, &keys)?;
     let dice = Dice::new(0, random_id());
-    let clients = Clients::new(keys, options(settings), clock, dice);
+    let clients = Clients::new(keys, options(config), clock, dice);
     if !default.is_none() {
         clients
             .get(&default)
@@ -112,17 +127,15 @@ pub(crate) fn embedding_model(settings: &Settings) -> anyhow::Result<Option<Name
     Ok(spec.named().cloned())
 }
 
-/// Clients that give up after one attempt of at most `timeout`, for somebody who is waiting to see the outcome.
+/// Clients that give up after one attempt, for somebody who is waiting to see the outcome.
 pub(crate) fn for_one_attempt(
     keys: ProviderKeys,
-    timeout: Duration,
+    options: ClientOptions,
     clock: Arc<dyn Clock>,
 ) -> Clients {
     let options = ClientOptions {
-        timeout,
-        deadline: timeout,
         attempts_max: 1,
-        ..ClientOptions::default()
+        ..options
     };
     Clients::new(keys, options, clock, Dice::new(0, random_id()))
 }
@@ -147,7 +160,8 @@ pub(crate) fn is_off(settings: &Settings) -> bool {
     settings.llm == ModelSpec::None.to_string()
 }
 
-fn options(settings: &Settings) -> ClientOptions {
+pub(super) fn options(config: &Config) -> ClientOptions {
+    let settings = &config.settings;
     let timeout = settings.llm_timeout.duration();
     let attempts_max = settings.llm_attempts_max.max(1);
     ClientOptions {
@@ -155,6 +169,8 @@ fn options(settings: &Settings) -> ClientOptions {
         deadline: timeout.saturating_mul(attempts_max),
         attempts_max,
         concurrency_max: settings.llm_concurrency_max.max(1),
+        local_timeout: (!config.is_set("llm_timeout")).then_some(LOCAL_TIMEOUT),
+        measures_local_slots: !config.is_set("llm_concurrency_max"),
         ..ClientOptions::default()
     }
 }
@@ -183,13 +199,20 @@ pub(crate) fn uses_model(world: &World) -> bool {
     world.dialects.values().any(|d| d.kind == DialectKind::Llm)
 }
 
-/// True if a model, where there is one, speaks for somebody in the cast.
-pub(crate) fn may_speak_in(world: &World) -> bool {
-    let mut dialects = world
-        .cast
-        .iter()
-        .filter_map(|c| world.dialects.get(&c.dialect));
-    dialects.any(|dialect| dialect.kind == DialectKind::Llm)
+/// True if a model speaks for somebody in the cast, or decides where they travel.
+pub(super) fn serves_own_life(world: &World, settings: &Settings, keys: &ProviderKeys) -> bool {
+    let mind = world
+        .mechanics
+        .get("travel")
+        .and_then(|travel| world.dialects.get(travel["mind"].as_str()?));
+    let decides = mind.is_some_and(|mind| {
+        mind.model.is_some() || world.llm.model.is_some() || has_default(settings, keys)
+    });
+    decides && !is_off(settings) || of_world(world, settings, keys).is_some()
+}
+
+fn has_default(settings: &Settings, keys: &ProviderKeys) -> bool {
+    spec(settings, keys).is_ok_and(|spec| !spec.is_none())
 }
 
 fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
@@ -243,7 +266,11 @@ pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &Provid
         }
     }
     match texts.as_slice() {
-        [] if is_off(settings) || !worlds.iter().any(|world| uses_model(world)) => {
+        [] if has_default(settings, keys) => {
+            "scripted   (it stays so: no character has a dialect of kind llm with a model)"
+                .to_owned()
+        }
+        [] if is_off(settings) || !worlds.iter().any(|world| takes_model(world)) => {
             "scripted".to_owned()
         }
         [] => {

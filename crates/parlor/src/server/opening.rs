@@ -108,6 +108,12 @@ impl OpenerState {
             return Ok(());
         };
         let names = open.iter().map(|(name, _)| name);
+        self.server
+            .parts
+            .models
+            .switches
+            .forget(&name)
+            .map_err(refused)?;
         self.remember(names.filter(|other| **other != name))?;
         let (_, tasks) = open.remove(place);
         self.stop(&name, &tasks).await;

@@ -160,9 +160,7 @@ fn environment(
     set("PARLOR_STORE", &settings.store);
     set("PARLOR_CACHE", &settings.cache);
     set("PARLOR_LLM", &settings.llm);
-    set("PARLOR_LLM_TIMEOUT", &settings.llm_timeout);
     set("PARLOR_LLM_ATTEMPTS_MAX", &settings.llm_attempts_max);
-    set("PARLOR_LLM_CONCURRENCY_MAX", &settings.llm_concurrency_max);
     set("PARLOR_LLM_ENDPOINTS", &settings.llm_endpoints.join(","));
     set("PARLOR_DATA_DIR", &settings.data_dir.display());
     set("PARLOR_LOG", &settings.log);

@@ -305,6 +305,7 @@ pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result
     ownership::claim(&*parts.bus, &*parts.store, &files).await?;
     let mut worlds = Vec::new();
     for file in files {
+        parts.models.switches.note_opened(&file.name);
         worlds.push(follower.add(file).await?);
     }
     // Held so that no other model is connected between reading the models and handing them over.

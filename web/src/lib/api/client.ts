@@ -30,8 +30,8 @@ export class Refusal extends Error {
 
 /** How long an answer may take. */
 const ANSWER_MS_MAX = 20_000;
-/** The server waits 25 seconds for a model that is being tested. */
-const MODEL_ANSWER_MS_MAX = 35_000;
+/** A local model may take minutes to begin; the server gives up sooner than this. */
+const MODEL_ANSWER_MS_MAX = 3_600_000;
 
 /** The token sent with the cookie on every request that changes something; null while nobody is signed in. */
 export const csrf: {

@@ -197,6 +197,26 @@ export interface paths {
         patch: operations["change_character"];
         trace?: never;
     };
+    "/api/characters/id/{id}/card": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Download a character of yours as a card
+         * @description A PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
+         */
+        get: operations["download_card"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/characters/id/{id}/picture": {
         parameters: {
             query?: never;
@@ -235,6 +255,26 @@ export interface paths {
          *     existing character is only replaced with `replace=true`.
          */
         post: operations["import"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/characters/read-card": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Read a character card
+         * @description The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. Nothing is stored.
+         */
+        post: operations["read_card"];
         delete?: never;
         options?: never;
         head?: never;
@@ -832,7 +872,8 @@ export interface paths {
         get: operations["model_state"];
         /**
          * Connect a model
-         * @description Tests it first. If it answers, characters use it from their next line on, and after a restart.
+         * @description Tests it first. If it answers, characters answer people with it from their next line on, and after a restart. The
+         *     worlds' own life is scripted until it is switched on.
          */
         put: operations["connect_model"];
         post?: never;
@@ -1404,7 +1445,8 @@ export interface paths {
         /**
          * Look at a quiet world
          * @description One conversation begins, however many people look. No language model is asked for it, unless the world's
-         *     `when_watched` is `model`. If characters travel and nobody has set out yet, a run begins instead.
+         *     own life is switched on or its `when_watched` is `model`.
+         *     If characters travel and nobody has set out yet, a run begins instead.
          */
         post: operations["look"];
         delete?: never;
@@ -1473,6 +1515,27 @@ export interface paths {
          *     so that the share of automatic moves can be measured.
          */
         post: operations["send"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/own-life": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Switch a world's own life
+         * @description Lets characters use the model among themselves, or keeps that scripted. It holds until the model is changed or the
+         *     world is closed.
+         */
+        put: operations["switch_own_life"];
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -2805,8 +2868,8 @@ export interface components {
             /** @description The same in a sentence for the person. */
             message?: string | null;
             /**
-             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
-             *     `out_of_budget`.
+             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
+             *     `unavailable` or `out_of_budget`.
              */
             state?: string | null;
         };
@@ -2820,8 +2883,8 @@ export interface components {
             /** @description The same in a sentence for the person. */
             message?: string | null;
             /**
-             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
-             *     `out_of_budget`.
+             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
+             *     `unavailable` or `out_of_budget`.
              */
             state?: string | null;
         };
@@ -3153,6 +3216,27 @@ export interface components {
             likes: string[];
             /** @description Its name. */
             name: string;
+        };
+        /** @description What a card file holds. */
+        CardContents: {
+            /** @description What they say first. */
+            greeting: string;
+            /** @description What they like to talk about. */
+            likes: string[];
+            /** @description Display name. */
+            name: string;
+            /** @description Their picture in base64; null if there is none. */
+            picture: string | null;
+            /** @description The card's description. */
+            system_prompt: string;
+            /** @description The parts that the card has, in words. */
+            taken: string[];
+            /** @description Which parts are not used, and why. */
+            warnings: string[];
+            /** @description The card as JSON of version 3. Send it along when you make the character. */
+            whole_card: {
+                [key: string]: unknown;
+            };
         };
         /**
          * @description A character of the cast.
@@ -3492,6 +3576,11 @@ export interface components {
             day: string;
             /**
              * Format: int64
+             * @description Replies that could not be used.
+             */
+            discarded: number;
+            /**
+             * Format: int64
              * @description Requests that failed.
              */
             failed: number;
@@ -3501,13 +3590,18 @@ export interface components {
             };
             /**
              * Format: int64
-             * @description Lines that a fallback spoke instead.
+             * @description Lines and decisions that a fallback made instead.
              */
             fallbacks: number;
             /** @description How long replies took. */
             latencyMs: components["schemas"]["LatencyMs"];
             /** @description Provider and model. */
             model: string;
+            /**
+             * Format: int64
+             * @description Calls that were not made, because a budget was spent.
+             */
+            overBudget: number;
             /**
              * Format: int64
              * @description Replies that came.
@@ -3538,6 +3632,11 @@ export interface components {
              * @description Of the tokens written, those that were reasoning.
              */
             tokensReasoning: number;
+            /**
+             * Format: int64
+             * @description Requests that `cost` leaves out, because the model had no price then.
+             */
+            unpricedCalls: number;
             /** @description The world's slug. */
             world: string;
         };
@@ -5086,6 +5185,7 @@ export interface components {
                 model: string | null;
                 /** @description Its slug. */
                 name: string;
+                ownLife: components["schemas"]["OwnLifeState"] | null;
                 /** @description The pause between lines: `0`, `500ms`, `1s`, .. */
                 pace: string;
                 /** @description Nothing is said while it is paused. */
@@ -5096,6 +5196,8 @@ export interface components {
                 routing: components["schemas"]["Routing"];
                 /** @description How the page draws it. */
                 stage: components["schemas"]["Stage"];
+                /** @description Somebody in it would speak through a model, if the server had one. */
+                takesModel: boolean;
                 talk: components["schemas"]["TalkKind"] | null;
                 /** @description Its display name. */
                 title: string;
@@ -5499,6 +5601,35 @@ export interface components {
          * @enum {string}
          */
         Origin: "world" | "catalogue" | "registered";
+        /**
+         * @description The position of the switch.
+         * @example {
+         *       "usesModel": false
+         *     }
+         */
+        OwnLifeRequest: {
+            /** @description Characters use the model among themselves too. */
+            usesModel: boolean;
+        };
+        /** @description What characters say and do among themselves, and what that takes with a model. */
+        OwnLifeState: {
+            /**
+             * Format: int64
+             * @description Its share of the world's calls; null for no limit.
+             */
+            callsPerDayMax: number | null;
+            /**
+             * Format: int64
+             * @description About how many calls an hour it takes with a quick model; null where a schedule decides.
+             */
+            callsPerHour: number | null;
+            /** @description False where roles run apart, or the run is recorded. */
+            canSwitch: boolean;
+            /** @description Conversations that begin because somebody watches are scripted all the same. */
+            scriptedWhenWatched: boolean;
+            /** @description It uses the model. */
+            usesModel: boolean;
+        };
         /**
          * @description The password, once more.
          * @example {
@@ -6586,6 +6717,11 @@ export interface components {
             greeting_number: number;
             /** @description The author's note; empty if there is none, and for everybody but the owner. */
             note: string;
+            /**
+             * @description Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
+             *     owner of a room that began as one.
+             */
+            share_story?: boolean | null;
         };
         /** @description Somebody in a conversation. */
         TalkPerson: {
@@ -6626,6 +6762,11 @@ export interface components {
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. An empty one removes it. */
             note?: string | null;
+            /**
+             * @description Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
+             *     been shared stays so.
+             */
+            share_story?: boolean | null;
             /** @description The title shown in lists. */
             title?: string | null;
         };
@@ -6809,6 +6950,13 @@ export interface components {
              * @example private
              */
             visibility?: string | null;
+            /**
+             * @description A whole card of version 3, as `POST /api/characters/read-card` gives it. It replaces the character's card, and
+             *     the other fields are applied to it. Its name, likes, owner, visibility and dialect are not taken.
+             */
+            whole_card?: {
+                [key: string]: unknown;
+            } | null;
             /** @description Slug of the world. Defaults to the first world with chats. */
             world?: string | null;
         };
@@ -6919,6 +7067,8 @@ export interface components {
          *         "/start-convo-bro"
          *       ],
          *       "model": null,
+         *       "takesModel": true,
+         *       "ownLife": null,
          *       "mayOperate": true
          *     }
          */
@@ -6944,6 +7094,7 @@ export interface components {
             model: string | null;
             /** @description Its slug. */
             name: string;
+            ownLife: components["schemas"]["OwnLifeState"] | null;
             /** @description The pause between lines: `0`, `500ms`, `1s`, .. */
             pace: string;
             /** @description Nothing is said while it is paused. */
@@ -6954,6 +7105,8 @@ export interface components {
             routing: components["schemas"]["Routing"];
             /** @description How the page draws it. */
             stage: components["schemas"]["Stage"];
+            /** @description Somebody in it would speak through a model, if the server had one. */
+            takesModel: boolean;
             talk: components["schemas"]["TalkKind"] | null;
             /** @description Its display name. */
             title: string;
@@ -8132,6 +8285,92 @@ export interface operations {
             };
         };
     };
+    download_card: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id or slug of the character. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The card's file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_yours` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     gallery_picture: {
         parameters: {
             query?: never;
@@ -8423,6 +8662,112 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_card: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The card; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CardContents"];
+                };
+            };
+            /** @description `invalid_card`, `broken_body` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -14595,6 +14940,124 @@ export interface operations {
                 };
             };
             /** @description `unknown_character`, `unknown_place`, `refused` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    switch_own_life: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["OwnLifeRequest"];
+            };
+        };
+        responses: {
+            /** @description It is switched. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_saved`, `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_model` */
             422: {
                 headers: {
                     [name: string]: unknown;

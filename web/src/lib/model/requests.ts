@@ -15,6 +15,7 @@ export const modelRequests = {
   list: (body: ProviderRequest) => ask(client.POST('/api/model/list', { body })),
   test: (body: ConnectRequest) => ask(client.POST('/api/model/test', { body })),
   connect: (body: ConnectRequest) => ask(client.PUT('/api/model', { body })),
+  switchOwnLife: (world: string, usesModel: boolean) => ask(client.PUT('/api/worlds/{world}/own-life', { params: { path: { world } }, body: { usesModel } })),
   disconnect: () => ask(client.DELETE('/api/model')),
 };
 
@@ -23,3 +24,5 @@ export const sentence = (text: string): string => text.replace(/^[a-z](?=[a-z]* 
 
 /** The server's own reason and remedy: the reader is the operator. */
 export const reasonOf = (error: unknown): string => sentence(describe(error));
+
+export const WAITING = 'Waiting for its first word. A local model can take a few minutes.';

@@ -11,12 +11,12 @@ export type GalleryCharacter = components['schemas']['GalleryCharacter'];
 /** The description of a character. */
 export interface CharacterDraft {
   name: string;
-  system_prompt: string;
+  system_prompt?: string;
   greeting: string;
   likes: string[];
   visibility: string;
-  /** What else their card says. */
-  card?: Record<string, unknown>;
+  /** The card that the other fields are applied to. */
+  whole_card?: Record<string, unknown>;
 }
 
 const PAGE = 200;

@@ -51,6 +51,8 @@ export abstract class Talk {
   rewriting = $state.raw<{ line: string; text: string; isAtSeam?: boolean } | null>(null);
   /** Why an answer is late, missing or not the model's, in words for the user. */
   trouble = $state<string | null>(null);
+  /** The server's word for it, such as `slow`. */
+  troubleState = $state<string | null>(null);
   /** What was refused, in words for the user. */
   failure = $state<string | null>(null);
   /** The URL of the talk that was just branched from a line of this one. */
@@ -64,8 +66,6 @@ export abstract class Talk {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #earlier: Promise<void> | null = null;
   #isClosed = false;
-  /** The current trouble is only a delay. */
-  #isSlow = false;
   /** Another answer follows the one that is being written. */
   #isAnotherDue = false;
 
@@ -240,10 +240,16 @@ export abstract class Talk {
       case 'changed':
         this.lines = updated(this.lines, [lineOf(frame)]);
         if (this.rewriting?.line === frame.id) this.rewriting = null;
-        if (this.#isSlow) this.trouble = null;
+        if (this.troubleState === 'slow') this.trouble = null;
         break;
       case 'outdated':
         void this.#catchUp();
+        // A story that was shared lies before all that is on the page. If it doesn't come, it can be asked for.
+        if (!this.hasEarlier && this.lines[0]?.order !== 1) {
+          this.loadEarlier().catch(() => {
+            this.hasEarlier = true;
+          });
+        }
         break;
       case 'typing':
       case 'delta':
@@ -252,7 +258,7 @@ export abstract class Talk {
         this.#writes(frame);
         break;
       case 'status':
-        this.#isSlow = frame.state === 'slow';
+        this.troubleState = frame.state;
         this.trouble = frame.state === 'writing' || (frame.state === 'stopped' && !this.tellsStop(frame.over)) ? null : frame.message;
         if (frame.over) {
           this.#stoppedAnswers = this.typing?.text ? this.typing.answers : null;
@@ -329,7 +335,7 @@ export abstract class Talk {
       this.#isAnotherDue = false;
     }
     // Keep showing the problem if the line is a fallback or was cut off.
-    if (this.#isSlow || !(line.isFallback || line.text.endsWith('…'))) this.trouble = null;
+    if (this.troubleState === 'slow' || !(line.isFallback || this.troubleState === 'cut_off' || line.text.endsWith('…'))) this.trouble = null;
   }
 
   #forgetHeard(): void {

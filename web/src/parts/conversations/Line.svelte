@@ -4,7 +4,6 @@
   import { fullTime, names, timeOfDay } from '../../lib/format';
   import { noteKind } from '../../lib/conversations/kinds';
   import Face from '../Face.svelte';
-  import ConnectButton from '../model/ConnectButton.svelte';
 
   interface Props {
     message: Message;
@@ -38,7 +37,7 @@
     </p>
     <p class="speech words">{message.text}</p>
     {#if message.heardFrom.length > 0}<p class="note soft">heard from {names(message.heardFrom)}</p>{/if}
-    {#if message.fallback}<p class="note soft">a scripted line, in place of the language model <ConnectButton inline /></p>{/if}
+    {#if message.fallback}<p class="note soft">a scripted line, in place of the language model</p>{/if}
   </div>
 </li>
 

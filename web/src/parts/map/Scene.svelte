@@ -2,6 +2,7 @@
   import { casts } from '../../lib/casts.svelte';
   import { fullTime, names, timeOfDay } from '../../lib/format';
   import type { Move } from '../../lib/live/happening';
+  import { worlds } from '../../lib/worlds.svelte';
   import Face from '../Face.svelte';
 
   let { world, move }: { world: string; move: Move } = $props();
@@ -15,6 +16,7 @@
 <div class="scene">
   <div class="where">
     <h2>{move.from ?? move.to}</h2>
+    {#if move.by === 'script' && worlds.named(world)?.ownLife?.usesModel}<span class="soft scripted">Scripted</span>{/if}
     <time class="soft figure" datetime={move.at} title={fullTime(move.at)}>{timeOfDay(move.at)}</time>
   </div>
   <p class="speech what">{move.scene}</p>
@@ -47,6 +49,9 @@
     justify-content: space-between;
     gap: var(--s3);
     font-size: var(--text-xs);
+  }
+  .scripted {
+    margin-left: auto;
   }
   h2 {
     font-size: var(--text-s);

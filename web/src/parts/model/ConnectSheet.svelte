@@ -5,6 +5,7 @@
   import { worlds } from '../../lib/worlds.svelte';
   import Sheet from '../Sheet.svelte';
   import LocalModels from './LocalModels.svelte';
+  import OwnLifeSwitch from './OwnLifeSwitch.svelte';
   import ProviderForm from './ProviderForm.svelte';
 
   let { onclose }: { onclose: () => void } = $props();
@@ -14,6 +15,7 @@
   let isChoosing = $state(false);
   let summary = $state<HTMLElement>();
   const scripted = $derived(status?.scriptedWorlds.map((name) => worlds.named(name)?.title ?? name) ?? []);
+  const lives = $derived(worlds.all?.flatMap(({ name, title, ownLife }) => (ownLife?.canSwitch ? [{ name, title, ownLife }] : [])) ?? []);
 
   modelRequests.state().then(
     (found) => (status = found),
@@ -42,7 +44,7 @@
           {status.current ? `${status.current.model} is connected` : 'The voices are scripted'}
         </h3>
         {#if status.connected}
-          <p>Characters answer you with it from now on, also after a restart. Conversations that you only watch stay scripted by default.</p>
+          <p>Characters answer you with it from now on, also after a restart.</p>
         {:else if status.current && !status.obstacle}
           <p>It speaks because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
         {/if}
@@ -54,6 +56,13 @@
           </p>
         {/if}
       </div>
+      {#if lives.length > 0 && !isChoosing}
+        <section aria-labelledby="own-life">
+          <h3 id="own-life">Use it among themselves, too</h3>
+          <p class="soft">Otherwise what characters say and do without you is scripted, and free. Travel goes on when nobody watches.</p>
+          {#each lives as { name, title, ownLife } (name)}<OwnLifeSwitch world={name} life={ownLife} label={title} />{/each}
+        </section>
+      {/if}
       {#if status.obstacle}
         <p>{sentence(status.obstacle.detail)}</p>
         {#if status.obstacle.code === 'roles_apart'}
@@ -93,6 +102,11 @@
     display: flex;
     flex-wrap: wrap;
     gap: var(--s2);
+  }
+  section {
+    display: grid;
+    gap: var(--s2);
+    font-size: var(--text-s);
   }
   .now,
   pre {

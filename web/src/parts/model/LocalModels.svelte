@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { type ConnectRequest, type FoundProvider, modelRequests, reasonOf } from '../../lib/model/requests';
+  import { type ConnectRequest, type FoundProvider, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
 
   /** The programs on the server's machine that serve models. They are looked for when this is shown. */
   let { connect }: { connect: (request: ConnectRequest) => Promise<void> } = $props();
@@ -45,7 +45,7 @@
   {/if}
   {#each offers ?? [] as offer (offer.title)}
     {#if offer.models.length === 0}
-      <p class="soft">{offer.title} is running, but has no model yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
+      <p class="soft">{offer.title} is running, but has no model for chat yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
     {:else}
       <div class="offer">
         <select class="field" aria-label="Models of {offer.title}" bind:value={offer.chosen}>
@@ -57,6 +57,7 @@
       </div>
     {/if}
   {/each}
+  {#if connecting}<p class="soft" role="status">{WAITING}</p>{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
 </section>
 

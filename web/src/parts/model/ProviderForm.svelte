@@ -1,7 +1,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import { duration } from '../../lib/format';
-  import { type ConnectRequest, type ModelState, modelRequests, reasonOf } from '../../lib/model/requests';
+  import { type ConnectRequest, type ModelState, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
 
   let { status, connect }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void> } = $props();
 
@@ -138,6 +138,7 @@
     <button type="button" class="button" onclick={test}>{doing === 'test' ? 'Testing …' : 'Test'}</button>
   </div>
   <div class="answer">
+    {#if doing === 'connect' || doing === 'test'}<p class="soft hint" role="status">{WAITING}</p>{/if}
     <p class="outcome" role="status">{outcome}</p>
     {#if failure}<p class="failure" role="alert">{failure} Nothing was changed.</p>{/if}
   </div>

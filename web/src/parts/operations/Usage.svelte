@@ -1,7 +1,7 @@
 <script lang="ts">
   import { describe } from '../../lib/api/client';
   import { questions, type UsageReport } from '../../lib/api/questions';
-  import { count, duration, fullTime, moment } from '../../lib/format';
+  import { count, duration, fullTime, moment, money, plural } from '../../lib/format';
 
   const DAYS = 7;
   const ROWS_MAX = 100;
@@ -12,8 +12,7 @@
     report?.budgets.filter(({ calls, tokens }) => calls.max !== null || tokens.max !== null) ?? [],
   );
   const rows = $derived(report?.items.slice(0, ROWS_MAX) ?? []);
-  /** Without prices there is no column for money. */
-  const hasCost = $derived(rows.some(({ cost }) => cost > 0));
+  const unpriced = $derived(report?.items.reduce((sum, { unpricedCalls }) => sum + unpricedCalls, 0) ?? 0);
   const total = $derived(report?.items.reduce((sum, { cost }) => sum + cost, 0) ?? 0);
 
   const EVERY_MS = 15_000;
@@ -31,7 +30,8 @@
   });
 
   const latency = (ms: number | null): string => (ms === null ? '–' : duration(ms * 1_000));
-  const money = (sum: number): string => sum.toFixed(4);
+  const costOf = ({ cost, unpricedCalls }: UsageReport['items'][number]): string =>
+    unpricedCalls === 0 ? money(cost) : `${cost > 0 ? `${money(cost)} + ` : ''}unpriced`;
   const left = (share: { left: number | null }): string => (share.left === null ? 'no limit' : count(share.left));
 </script>
 
@@ -57,9 +57,10 @@
               <th scope="col">Day</th><th scope="col">World</th><th scope="col">Model</th>
               <th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens in</th>
               <th scope="col" class="num">Of those, cached</th><th scope="col" class="num">Tokens out</th>
-              {#if hasCost}<th scope="col" class="num">Cost</th>{/if}
+              <th scope="col" class="num">Cost</th>
               <th scope="col" class="num">Median time</th><th scope="col" class="num">Slowest 1%</th>
-              <th scope="col" class="num">Failed</th><th scope="col" class="num">Fallbacks</th>
+              <th scope="col" class="num">Failed</th><th scope="col" class="num">Unusable</th>
+              <th scope="col" class="num">Over budget</th><th scope="col" class="num">Fallbacks</th>
             </tr>
           </thead>
           <tbody>
@@ -68,9 +69,10 @@
                 <td class="figure">{row.day}</td><td>{row.world}</td><td>{row.model}</td>
                 <td class="num">{count(row.calls)}</td><td class="num">{count(row.tokensIn)}</td>
                 <td class="num">{count(row.tokensCached)}</td><td class="num">{count(row.tokensOut)}</td>
-                {#if hasCost}<td class="num">{money(row.cost)}</td>{/if}
+                <td class="num">{costOf(row)}</td>
                 <td class="num">{latency(row.latencyMs.p50)}</td><td class="num">{latency(row.latencyMs.p99)}</td>
-                <td class="num">{count(row.failed)}</td><td class="num">{count(row.fallbacks)}</td>
+                <td class="num">{count(row.failed)}</td><td class="num">{count(row.discarded)}</td>
+                <td class="num">{count(row.overBudget)}</td><td class="num">{count(row.fallbacks)}</td>
               </tr>
             {/each}
           </tbody>
@@ -80,6 +82,7 @@
         <p class="soft">These are the newest {ROWS_MAX} rows. <code>parlor usage</code> prints them all.</p>
       {/if}
       {#if total > 0}<p>Together they cost {money(total)}, in the currency of the setting <code>prices</code>.</p>{/if}
+      {#if unpriced > 0}<p class="soft">The cost of {plural(unpriced, 'call')} is unknown: the setting <code>prices</code> had no price for the model then.</p>{/if}
     {/if}
     {#if report.latestFailures.length > 0}
       <h3>The latest failure of each model</h3>

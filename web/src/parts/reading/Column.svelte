@@ -3,10 +3,12 @@
   import { type Snippet, untrack } from 'svelte';
   import type { World } from '../../lib/api/client';
   import { plural } from '../../lib/format';
+  import { whoSpeaks } from '../../lib/model/voices';
   import type { Passage, Reader } from '../../lib/reading/reader.svelte';
   import { to } from '../../lib/route';
   import { sized } from '../../lib/size';
   import ConnectButton from '../model/ConnectButton.svelte';
+  import OwnLifeSwitch from '../model/OwnLifeSwitch.svelte';
   import PauseButton from '../world/PauseButton.svelte';
 
   interface Props {
@@ -60,12 +62,15 @@
 <section class="transcript" aria-label="What is said">
   <div class="head">
     <div class="who-speaks">
-      <p class="soft voice">{world.model ? `Model: ${world.model}` : 'Scripted voices'}</p>
-      {#if !world.model}<ConnectButton inline />{/if}
+      <p class="soft voice">{whoSpeaks(world)}</p>
+      {#if !world.model && world.takesModel}<ConnectButton inline />{/if}
     </div>
     {@render head?.()}
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
+  {#if world.mayOperate && world.ownLife?.canSwitch}
+    <div class="own-life"><OwnLifeSwitch world={world.name} life={world.ownLife} label="Use the model among themselves" /></div>
+  {/if}
   <!-- Shown below the lines but before them in tab order, since the lines may hold hundreds of links. -->
   <div class="foot">
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
@@ -98,7 +103,7 @@
 <style>
   .transcript {
     display: grid;
-    grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+    grid-template: auto auto minmax(0, 1fr) auto / minmax(0, 1fr);
   }
   .head {
     container: head / inline-size;
@@ -144,7 +149,13 @@
   .idle {
     visibility: hidden;
   }
+  .own-life {
+    padding: 0 var(--s4) var(--s1);
+    border-bottom: 1px solid var(--line);
+    font-size: var(--text-xs);
+  }
   .body {
+    grid-row: 3;
     position: relative;
   }
   .scroll {
@@ -173,7 +184,7 @@
     box-shadow: var(--shadow);
   }
   .foot {
-    grid-row: 3;
+    grid-row: 4;
     display: flex;
     flex-wrap: wrap;
     gap: var(--s2);

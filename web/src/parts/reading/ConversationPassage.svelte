@@ -2,8 +2,10 @@
   import type { Conversation, Message } from '../../lib/api/client';
   import { clock } from '../../lib/clock.svelte';
   import { ago, names } from '../../lib/format';
+  import { isScripted } from '../../lib/model/voices';
   import type { Passage } from '../../lib/reading/reader.svelte';
   import { to } from '../../lib/route';
+  import { worlds } from '../../lib/worlds.svelte';
   import Line from '../conversations/Line.svelte';
 
   interface Props {
@@ -26,6 +28,7 @@
         <span class="who">{who}</span>{#if isSide}<span class="side">, behind somebody’s back</span>{:else if conversation?.topic}<span class="soft">, about {conversation.topic}</span>{/if}
       </a>
     </h2>
+    {#if worlds.named(world)?.ownLife?.usesModel && isScripted(passage.thread)}<p class="mark">Scripted</p>{/if}
     {#if passage.isReplay && first}<p class="mark">Replay · {ago(first.createdAt, clock.now)}</p>{/if}
   </div>
   <ol class="lines">

@@ -48,7 +48,7 @@
 {#if character && world?.rooms}
   <section>
     <h3>More at the table</h3>
-    <p class="soft">The talk goes on as a table for several. Whoever joins knows nothing of what was said before.</p>
+    <p class="soft">The talk goes on as a table for several. Whoever joins knows nothing of what was said before, unless you share the story.</p>
     <button type="button" class="button small" disabled={isBusy} onclick={() => attempt(() => talk.invite())}><UserPlus size={16} aria-hidden="true" /> Invite a person</button>
     <!-- The first newcomer makes it a room, and this sheet goes. -->
     <BringCharacters {talk} {world} seated={[{ name, role: 'ai', character: character.slug }]} isSingle />

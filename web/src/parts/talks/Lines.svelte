@@ -9,7 +9,6 @@
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
-  import ConnectButton from '../model/ConnectButton.svelte';
   import Names from '../Names.svelte';
   import HelpNote from './HelpNote.svelte';
   import Introduction from './Introduction.svelte';
@@ -35,6 +34,7 @@
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted }) => !isDeleted));
+  const remedy = $derived(talk.troubleState === 'cut_off' ? 'continue' : 'regenerate');
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
   const today = $derived(new Date(clock.now).setHours(0, 0, 0, 0) + DAY_MS / 2);
@@ -85,7 +85,7 @@
     {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
-    {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span> <ConnectButton inline />{/if}
+    {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span>{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
     </button>
@@ -118,10 +118,10 @@
       <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
     {/each}
     {#if talk.trouble}
-      <li class="trouble">
+      <li class="trouble" class:calm={talk.troubleState === 'slow' || talk.troubleState === 'cut_off'}>
         <p role="status">{talk.trouble}</p>
-        {#if last && !talk.isBusy && talk.allows('regenerate', last)}
-          <button type="button" class="button small" onclick={() => talk.command({ type: 'regenerate', line: last.id })}>Try again</button>
+        {#if last && !talk.isBusy && talk.allows(remedy, last)}
+          <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
         {/if}
       </li>
     {/if}
@@ -180,5 +180,8 @@
     gap: var(--s2);
     color: var(--velvet);
     font-size: var(--text-s);
+  }
+  .calm {
+    color: var(--ink-soft);
   }
 </style>

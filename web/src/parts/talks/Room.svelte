@@ -71,7 +71,7 @@
       <Composer {talk} {label} {isHeld} onsay={say}>
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
-        {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before.</p>{/if}
+        {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
         {#if acquaintance && !me.isGuest}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
       </Composer>

@@ -41,6 +41,8 @@ impl Call<'_> {
             stop: self.stops(client),
             has_firm_limit,
             is_long: true,
+            is_from_client: true,
+            reasoning_effort: client.reasoning_effort.clone(),
             ..prompt(limits)
         };
         // Words that come instead of a required call are no answer, and must not be shown as one.

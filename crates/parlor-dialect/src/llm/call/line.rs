@@ -91,7 +91,10 @@ impl ReplyReader for SpeechReader<'_> {
         let speaker = &self.wanted.prompt.speaker;
         let name = data::name(&speaker.name);
         let line = self.draft.take().and_then(|draft| draft.finish(reply));
+        let chat = self.wanted.prompt.chat.as_ref();
+        let can_go_on = reply.is_cut && chat.is_some_and(|chat| chat.in_session);
         let said = line.map(|line| Utterance {
+            trouble: can_go_on.then_some(AnswerState::CutOff),
             is_cut: reply.is_cut,
             tokens: Some(reply.tokens),
             ..Utterance::new(line)

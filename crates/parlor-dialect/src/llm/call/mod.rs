@@ -17,7 +17,9 @@ mod text;
 pub(super) use fence::unfenced;
 pub(super) use line::LineWanted;
 
-use super::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
+use super::model::{
+    CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReplySink,
+};
 use super::prompt::PromptLimits;
 use super::prompt_size::REPLY_SHARE;
 use parlor_model::{Sampling, TokenCount};
@@ -41,6 +43,7 @@ const CONTEXT_TOKENS_MIN: u32 = 1_024;
 pub struct Call<'a> {
     model: &'a dyn Model,
     payer: Option<Uuid>,
+    rank: CallRank,
     limits: PromptLimits,
     takes_reported_context: bool,
     /// Tokens beyond the limits, where the provider reports no context.
@@ -55,6 +58,8 @@ pub struct ModelAnswer<T> {
     pub value: T,
     /// The tokens of all its requests.
     pub spent: TokenCount,
+    /// See [`Completion::version`].
+    pub version: Option<String>,
 }
 
 /// Makes a value of a reply.
@@ -90,12 +95,19 @@ impl<'a> Call<'a> {
         Self {
             model,
             payer,
+            rank: CallRank::default(),
             limits: PromptLimits::default(),
             takes_reported_context: false,
             extra_tokens: 0,
             sampling: Sampling::default(),
             patient_until: None,
         }
+    }
+
+    #[must_use]
+    pub fn ranked(mut self, rank: CallRank) -> Self {
+        self.rank = rank;
+        self
     }
 
     #[must_use]
@@ -139,14 +151,18 @@ impl<'a> Call<'a> {
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }
+        let habits = self.model.habits();
+        let assumed = habits
+            .assumed_context
+            .map(|tokens| tokens.saturating_add(self.extra_tokens));
         if self.takes_reported_context
-            && let Some(reported) = self.model.context_tokens().await
+            && let Some(reported) = self.model.context_tokens().await.or(assumed)
         {
             limits.reply_tokens_max = limits.reply_tokens_max.min(reported / REPLY_SHARE).max(1);
             limits.context_tokens_max =
                 (reported - limits.reply_tokens_max).max(CONTEXT_TOKENS_MIN);
         }
-        if let Some(learned) = self.model.habits().prompt_tokens_max {
+        if let Some(learned) = habits.prompt_tokens_max {
             limits.context_tokens_max = limits.context_tokens_max.min(learned);
         }
         limits
@@ -155,10 +171,16 @@ impl<'a> Call<'a> {
     async fn request(
         &self,
         prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
+        fitting: Option<&FittingSize>,
     ) -> ModelRequest {
-        let limits = self.limits().await;
+        let mut limits = self.limits().await;
+        if let Some(fitting) = fitting {
+            limits.context_tokens_max = limits.context_tokens_max.min(fitting.prompt);
+            limits.reply_tokens_max = limits.reply_tokens_max.min(fitting.reply);
+        }
         ModelRequest {
             payer: self.payer,
+            rank: self.rank,
             sampling: self.sampling,
             ..prompt(&limits)
         }
@@ -169,7 +191,7 @@ impl<'a> Call<'a> {
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         mut reader: R,
     ) -> Result<ModelAnswer<R::Value>, ModelError> {
-        let mut request = self.request(&prompt).await;
+        let mut request = self.request(&prompt, None).await;
         let mut spent = TokenCount::default();
         let mut repetitions = Repetitions::default();
         let mut error = loop {
@@ -180,8 +202,16 @@ impl<'a> Call<'a> {
                 Ok(reply) => {
                     spent += reply.spent;
                     repetitions.replies += 1;
-                    match reader.read(&reply) {
-                        Ok(value) => return Ok(ModelAnswer { value, spent }),
+                    let read = reader.read(&reply).inspect_err(|_| self.model.discarded());
+                    let version = reply.version;
+                    match read {
+                        Ok(value) => {
+                            return Ok(ModelAnswer {
+                                value,
+                                spent,
+                                version,
+                            });
+                        }
                         Err(_) if repetitions.replies < REPLIES_MAX => continue,
                         Err(what) => break self.nonsense(&what),
                     }
@@ -200,7 +230,11 @@ impl<'a> Call<'a> {
         error.spent = spent;
         let salvaged = reader.salvage();
         salvaged
-            .map(|value| ModelAnswer { value, spent })
+            .map(|value| ModelAnswer {
+                value,
+                spent,
+                version: None,
+            })
             .ok_or(error)
     }
 
@@ -217,7 +251,7 @@ impl<'a> Call<'a> {
                 repetitions.shortenings += 1;
                 let size =
                     |request: &ModelRequest| request.tokens() + request.tokens_out_max as usize;
-                let next = self.request(prompt).await;
+                let next = self.request(prompt, error.fitting.as_deref()).await;
                 (size(&next) < size(failed)).then_some(next)
             }
             ModelFault::RateLimited if repetitions.waits < WAITS_MAX => {

@@ -3,7 +3,8 @@
 use super::{Call, ModelAnswer, ReplyReader};
 use crate::llm::clean::without_reasoning;
 use crate::llm::model::{
-    Completion, Model, ModelError, ModelRequest, PromptTurn, ReplySink, TurnRole,
+    CallRank, Completion, Model, ModelError, ModelRequest, PromptTurn, ReplySink, TurnRole,
+    Unwatched,
 };
 use crate::llm::prompt::PromptLimits;
 
@@ -24,6 +25,7 @@ impl Call<'_> {
         let reader = TextReader {
             read,
             correction: Vec::new(),
+            sink: (self.rank != CallRank::Person).then_some(Unwatched),
         };
         self.ask(prompt, reader).await
     }
@@ -33,6 +35,8 @@ struct TextReader<F> {
     read: F,
     /// The last reply, and what was wrong with it.
     correction: Vec<PromptTurn>,
+    /// Set for calls that share a server with people: only a stream shows that it is at work, and on how many.
+    sink: Option<Unwatched>,
 }
 
 impl<T, F: Fn(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F> {
@@ -43,7 +47,7 @@ impl<T, F: Fn(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F> {
     }
 
     fn begin(&mut self, _: &dyn Model) -> Option<&mut dyn ReplySink> {
-        None
+        Some(self.sink.as_mut()?)
     }
 
     fn read(&mut self, reply: &Completion) -> Result<T, String> {

@@ -218,6 +218,7 @@ impl ProviderError {
         };
         let told = SIGNS.iter().find(fits).map(|signs| signs.kind);
         match (status, told) {
+            (None | Some(429), _) if self.is_daily_quota => F::BudgetSpent,
             (None, told) => told.unwrap_or(F::ServerError),
             (Some(300..=399), _) => F::BadRequest,
             (Some(401), _) => F::BadKey,
@@ -239,6 +240,12 @@ impl ProviderError {
     pub(super) fn is_out_of_memory(&self) -> bool {
         let text = self.text.to_lowercase();
         OUT_OF_MEMORY.iter().any(|phrase| text.contains(phrase))
+    }
+
+    pub(super) fn refuses_tools_with_reasoning(&self) -> bool {
+        ["tools", "reasoning_effort"]
+            .iter()
+            .all(|word| self.text.contains(word))
     }
 
     /// Parlor's turns always alternate, so a template that says otherwise has stumbled over the system text.

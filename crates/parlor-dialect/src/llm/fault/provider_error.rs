@@ -16,7 +16,7 @@ const WORD_CHARS_MAX: usize = 40;
 
 /// The fields in which providers explain what is wrong. OpenRouter has the error of the provider behind it in
 /// `metadata.raw`. Fields that repeat the request (`input`, `flagged_input`, `failed_generation`) are not among them.
-const EXPLAINING_FIELDS: [&str; 15] = [
+const EXPLAINING_FIELDS: [&str; 16] = [
     "error",
     "errors",
     "title",
@@ -28,6 +28,7 @@ const EXPLAINING_FIELDS: [&str; 15] = [
     "detail",
     "details",
     "fieldViolations",
+    "violations",
     "innererror",
     "metadata",
     "reasons",
@@ -59,6 +60,8 @@ pub(super) struct ProviderError {
     /// The size of the context, which llama.cpp names in a field.
     pub(super) context: Option<u32>,
     pub(super) retry_delay: Option<Duration>,
+    /// Gemini names a quota that lasts a day, whatever delay it asks for.
+    pub(super) is_daily_quota: bool,
 }
 
 impl ProviderError {
@@ -134,6 +137,7 @@ impl ProviderError {
             .or(self.status);
         let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
         self.context = context.filter(|tokens| *tokens > 0).or(self.context);
+        self.is_daily_quota |= text("quotaId").is_some_and(|id| id.contains("PerDay"));
         let delay = text("retryDelay").and_then(|delay| seconds(delay.strip_suffix('s')?));
         self.retry_delay = delay.or(self.retry_delay);
         if let Some(field) = text("param").filter(|field| !field.is_empty()) {

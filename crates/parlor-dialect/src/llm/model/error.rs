@@ -112,6 +112,15 @@ pub struct ModelError {
     pub provider_said: Option<String>,
     /// The budget that is spent is the payer's own: others can still ask.
     pub is_payers_budget: bool,
+    /// What may fit, if a client's request was too long.
+    pub fitting: Option<Box<FittingSize>>,
+}
+
+/// Limits for one call, in tokens.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct FittingSize {
+    pub prompt: u32,
+    pub reply: u32,
 }
 
 impl ModelError {
@@ -125,6 +134,7 @@ impl ModelError {
             spent: TokenCount::default(),
             provider_said: None,
             is_payers_budget: false,
+            fitting: None,
         }
     }
 

@@ -3,11 +3,15 @@
 //! They are read here and not by the library, which loses or doubles them where a compatible server leaves out their
 //! `index`, repeats it, or begins at 1.
 
+use super::reasoning::CallReasoning;
 use parlor_model::client::{ReplyForm, ToolCall};
 use serde_json::{Map, Value};
 
-/// Every frame that has to do with a call holds one of these.
-const MARKS: [&str; 4] = [
+/// Every frame that has to do with a call or its reasoning holds one of these.
+const MARKS: [&str; 7] = [
+    "\"reasoning_",
+    "thinking\"",
+    "\"signature\"",
     "\"tool_calls\"",
     "\"tool_use\"",
     "\"partial_json\"",
@@ -21,6 +25,7 @@ const CALL_BYTES: usize = 64;
 pub(in crate::llm) struct CallReader {
     /// Each with the index under which further pieces of it come.
     calls: Vec<(Option<u64>, ToolCall)>,
+    reasoning: CallReasoning,
     calls_max: usize,
     bytes: usize,
 }
@@ -48,6 +53,7 @@ impl CallReader {
 
     /// Reads a whole reply, or a frame.
     pub(in crate::llm) fn read(&mut self, reply: &Value) {
+        self.reasoning.read(reply);
         let items = |pointer| {
             reply
                 .pointer(pointer)
@@ -95,6 +101,21 @@ impl CallReader {
             name.clone_into(&mut call.name);
         }
         self.extend(index, &json_text(&function["arguments"]));
+        if let Some(call) = self.latest(index) {
+            let mut reasoning = CallReasoning::default();
+            reasoning.extra = piece
+                .get("extra_content")
+                .filter(|extra| extra.is_object())
+                .cloned();
+            reasoning.sign(call);
+        }
+    }
+
+    /// Reads a piece of Ollama's reasoning.
+    pub(in crate::llm) fn read_thinking(&mut self, piece: &str) {
+        if self.calls_max > 0 && !piece.is_empty() {
+            self.reasoning.add_text("thinking", piece);
+        }
     }
 
     /// How much has been read so far.
@@ -110,7 +131,7 @@ impl CallReader {
             .take(self.calls_max)
     }
 
-    /// The same, for the client.
+    /// The same, for the client. The first carries the reasoning of all.
     pub(in crate::llm) fn finished(&self) -> Vec<ToolCall> {
         let mut calls: Vec<_> = self.calls().cloned().collect();
         for call in calls
@@ -118,6 +139,11 @@ impl CallReader {
             .filter(|call| call.arguments.trim().is_empty())
         {
             "{}".clone_into(&mut call.arguments);
+        }
+        if let Some(first) = calls.first_mut() {
+            let mut reasoning = self.reasoning.clone();
+            reasoning.extra = CallReasoning::of(first).and_then(|own| own.extra);
+            reasoning.sign(first);
         }
         calls
     }

@@ -1,6 +1,7 @@
 //! Earlier calls and their results in a request.
 
-use crate::llm::model::PromptTurn;
+use super::reasoning::CallReasoning;
+use crate::llm::model::{ModelRequest, PromptTurn};
 use crate::llm::spec::Provider;
 use genai::chat::{ChatMessage, ContentPart, MessageContent, ToolResponse};
 use parlor_model::client::{ToolCall, ToolUse};
@@ -10,7 +11,8 @@ use serde_json::{Value, json};
 pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) -> [ChatMessage; 2] {
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
         let signature = call.signature.clone();
-        let signature = signature.filter(|_| provider == Provider::Gemini);
+        let signature =
+            signature.filter(|_| provider == Provider::Gemini && CallReasoning::of(call).is_none());
         ContentPart::ToolCall(genai::chat::ToolCall {
             call_id: id(call, provider),
             fn_name: call.name.clone(),
@@ -30,7 +32,33 @@ pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) ->
     ]
 }
 
-/// The same as JSON, for requests whose messages the library can't write: Ollama's, and those with cache marks.
+/// Writes the messages of a request whose calls have reasoning, which the library would drop.
+pub(in crate::llm) fn add_rounds(body: &mut Value, request: &ModelRequest, provider: Provider) {
+    let has_reasoning = request.turns.iter().flat_map(reasoning_of).next().is_some();
+    if !has_reasoning || provider == Provider::Gemini {
+        return;
+    }
+    let mut messages = Vec::new();
+    if provider == Provider::OpenAi && !request.system.is_empty() {
+        messages.push(json!({ "role": "system", "content": request.system }));
+    }
+    for turn in request.alternating() {
+        if turn.uses.is_empty() {
+            messages.push(json!({ "role": turn.role, "content": turn.text }));
+        } else {
+            messages.extend(raw_messages(&turn, provider));
+        }
+    }
+    body["messages"] = messages.into();
+}
+
+fn reasoning_of(turn: &PromptTurn) -> impl Iterator<Item = CallReasoning> {
+    turn.uses
+        .iter()
+        .filter_map(|one| CallReasoning::of(&one.call))
+}
+
+/// A turn with calls, and its results, for requests whose messages the library can't write.
 pub(in crate::llm) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec<Value> {
     if provider == Provider::Anthropic {
         return anthropic_messages(turn);
@@ -41,10 +69,17 @@ pub(in crate::llm) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec
         if !is_ollama {
             function["arguments"] = function["arguments"].to_string().into();
         }
-        json!({ "id": call.id, "type": "function", "function": function })
+        let mut written = json!({ "id": call.id, "type": "function", "function": function });
+        if let Some(extra) = CallReasoning::of(call).and_then(|reasoning| reasoning.extra) {
+            written["extra_content"] = extra;
+        }
+        written
     });
     let calls = Vec::from_iter(calls);
-    let said = json!({ "role": "assistant", "content": turn.text, "tool_calls": calls });
+    let mut said = json!({ "role": "assistant", "content": turn.text, "tool_calls": calls });
+    for reasoning in reasoning_of(turn) {
+        reasoning.add_to(&mut said);
+    }
     let results = turn.uses.iter().map(|ToolUse { call, result }| {
         let mut message = json!({ "role": "tool", "tool_call_id": call.id, "content": result });
         if is_ollama {
@@ -64,8 +99,9 @@ fn anthropic_messages(turn: &PromptTurn) -> Vec<Value> {
         json!({ "type": "tool_result", "tool_use_id": id(call), "content": result })
     });
     let said = words(turn).map(|text| json!({ "type": "text", "text": text }));
+    let thoughts = reasoning_of(turn).flat_map(CallReasoning::into_blocks);
     vec![
-        json!({ "role": "assistant", "content": Vec::from_iter(said.into_iter().chain(calls)) }),
+        json!({ "role": "assistant", "content": Vec::from_iter(thoughts.chain(said).chain(calls)) }),
         json!({ "role": "user", "content": Vec::from_iter(results) }),
     ]
 }

@@ -5,14 +5,14 @@
 mod calls;
 mod history;
 mod offer;
+mod reasoning;
 
 pub(super) use calls::CallReader;
-pub(super) use history::{library_messages, raw_messages};
+pub(super) use history::{add_rounds, library_messages, raw_messages};
 pub(super) use offer::add_form;
 
 use super::fault::{Clue, RequestFailure};
 use super::model::{ModelError, ModelFault, ModelRequest};
-use super::spec::{NamedModel, Provider};
 use parlor_model::client::{InterludeContent, ReplyForm};
 use parlor_model::{Prompt, TokenCount, Utterance};
 use parlor_ports::PortError;
@@ -31,9 +31,12 @@ const FORM_STEMS: [&str; 9] = [
     "responseschema",
 ];
 
-/// True if a call is required of a provider that knows no such thing.
-pub(super) fn is_call_unenforced(request: &ModelRequest, model: &NamedModel) -> bool {
-    request.form.must_call() && model.provider() == Provider::Ollama
+/// Not every server enforces a required call, and none says so.
+pub(super) fn lacks_required_call(form: &ReplyForm, reply: &CallReader) -> bool {
+    form.must_call()
+        && !reply
+            .calls()
+            .any(|call| offer::is_allowed(form, &call.name))
 }
 
 /// A failure that is about the tools or the format of `request` is a bad request, whatever its status. Nothing about
@@ -43,6 +46,7 @@ pub(super) fn as_meant(mut failure: RequestFailure, request: &ModelRequest) -> R
     let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
     let said = match &failure.clue {
         Some(Clue::Complaint(complaint)) => Some(complaint),
+        Some(Clue::ToolsOrReasoning) => None,
         _ => failure.error.provider_said.as_ref(),
     };
     if (has_uses || !request.form.is_plain())

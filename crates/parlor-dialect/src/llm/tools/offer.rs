@@ -46,14 +46,26 @@ fn function(tool: &OfferedTool) -> Value {
     json!({ "type": "function", "function": without_nulls(json!(tool)) })
 }
 
+pub(super) fn is_allowed(form: &ReplyForm, tool: &str) -> bool {
+    !matches!(&form.tool_choice, Some(ToolChoice::Named(name)) if name != tool)
+}
+
+/// A tool that is named is offered alone, because llama.cpp, LM Studio and Ollama take no name as a choice.
+fn allowed_functions(form: &ReplyForm) -> Value {
+    let allowed = form
+        .tools
+        .iter()
+        .filter(|tool| is_allowed(form, &tool.name));
+    allowed.map(function).collect()
+}
+
 fn openai_tools(body: &mut Value, form: &ReplyForm) {
-    body["tools"] = form.tools.iter().map(function).collect();
+    body["tools"] = allowed_functions(form);
     if let Some(choice) = &form.tool_choice {
         body["tool_choice"] = match choice {
             ToolChoice::Auto => json!("auto"),
             ToolChoice::Never => json!("none"),
-            ToolChoice::Any => json!("required"),
-            ToolChoice::Named(name) => json!({ "type": "function", "function": { "name": name } }),
+            ToolChoice::Any | ToolChoice::Named(_) => json!("required"),
         };
     }
     if let Some(parallel) = form.parallel_calls {
@@ -112,12 +124,8 @@ fn gemini_tools(body: &mut Value, form: &ReplyForm) {
 
 /// Ollama takes no choice, so it is offered only the tools that it may call.
 fn ollama_tools(body: &mut Value, form: &ReplyForm) {
-    let is_allowed = |tool: &&OfferedTool| match &form.tool_choice {
-        Some(ToolChoice::Named(name)) => tool.name == *name,
-        _ => true,
-    };
     if form.may_call() {
-        body["tools"] = form.tools.iter().filter(is_allowed).map(function).collect();
+        body["tools"] = allowed_functions(form);
     }
 }
 

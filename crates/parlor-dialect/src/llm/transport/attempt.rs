@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures::StreamExt;
 use genai::chat::{ChatStreamEvent, StopReason};
@@ -18,6 +18,7 @@ use crate::llm::fault::{
     Clue, ErrorContext, FELL_SILENT, NOT_JSON, RequestFailure, TOO_SLOW, UNREADABLE,
 };
 use crate::llm::model::{ModelFault, ReplySink};
+use crate::llm::queue::CallSlot;
 use crate::llm::settings::RequestSetting;
 use crate::llm::spec::Provider;
 use crate::llm::{ollama, tools, wire};
@@ -26,7 +27,7 @@ const BROKE_OFF: &str = "sent an incomplete reply";
 /// More than the tokens of any text have on average.
 const TOKEN_BYTES_MAX: usize = 16;
 /// Slower than any model that can be talked to.
-const TOKEN_TIME_MAX: Duration = Duration::from_secs(1);
+const TOKEN_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// How the reading of a reply ended, if nothing failed.
 #[derive(PartialEq, Eq)]
@@ -42,10 +43,12 @@ pub(super) struct ModelAttempt<'a> {
     transport: &'a Transport,
     plan: &'a RequestPlan<'a>,
     pub(super) errors: ErrorContext<'a>,
-    started: Instant,
+    slot: &'a CallSlot<'a>,
+    /// Reasoning within the text is held to the timeout, and that has not been checked yet.
+    limits_reasoning: bool,
     /// The time that the call had left at the start.
     left: Duration,
-    timeout: StreamTimeout,
+    timeout: StreamTimeout<'a>,
     pub(super) incoming: IncomingReply,
 }
 
@@ -54,26 +57,25 @@ impl<'a> ModelAttempt<'a> {
         transport: &'a Transport,
         plan: &'a RequestPlan<'a>,
         errors: ErrorContext<'a>,
+        slot: &'a CallSlot<'a>,
         left: Duration,
     ) -> Self {
         Self {
             transport,
             plan,
             errors,
-            started: Instant::now(),
+            slot,
+            limits_reasoning: !plan.request.is_long && !plan.waits_for_reasoning,
             left,
-            timeout: StreamTimeout::new(transport.options.timeout.min(left)),
+            timeout: StreamTimeout::new(slot, transport.options.timeout.min(left)),
             incoming: IncomingReply::new(&plan.request.form),
         }
     }
 
     /// How long it may take in all. A stream also has timeouts for its first piece and between pieces.
     pub(super) fn time_max(&self) -> Duration {
-        let is_streamed = self.plan.has(RequestSetting::Stream);
-        if is_streamed && self.plan.request.is_long {
+        if self.plan.has(RequestSetting::Stream) {
             self.left + TOKEN_TIME_MAX * self.plan.reply_tokens()
-        } else if is_streamed && self.plan.waits_for_reasoning {
-            self.left
         } else {
             self.transport.options.timeout.min(self.left)
         }
@@ -122,6 +124,8 @@ impl<'a> ModelAttempt<'a> {
         if let Some(body) = body {
             self.incoming.watch.lock().facts().read(body);
             self.incoming.calls.lock().read(body);
+            let version = body["model"].as_str().or(body["modelVersion"].as_str());
+            self.incoming.version = version.map(str::to_owned);
         }
         let response = response.map_err(|error| self.errors.fault(&error))?;
         let thought = response.reasoning_content.as_deref();
@@ -152,7 +156,10 @@ impl<'a> ModelAttempt<'a> {
             let event = tokio::select! {
                 biased;
                 event = stream.next() => event,
-                () = self.timeout.ends() => return Err(self.fell_silent()),
+                () = self.timeout.ends() => {
+                    self.wait_for_hidden_reasoning()?;
+                    continue;
+                }
             };
             match event {
                 Some(Ok(ChatStreamEvent::Chunk(chunk))) => {
@@ -170,6 +177,7 @@ impl<'a> ModelAttempt<'a> {
                 Some(Ok(ChatStreamEvent::End(_))) if !is_gemini => return Ok(ReplyEnd::Complete),
                 Some(Ok(ChatStreamEvent::End(_))) | None => return Ok(ReplyEnd::Closed),
                 Some(Ok(ChatStreamEvent::ToolCallChunk(_))) => {
+                    self.timeout.begin();
                     self.timeout.renew(transport.options.timeout);
                 }
                 Some(Ok(ChatStreamEvent::Start | ChatStreamEvent::Heartbeat)) => {}
@@ -179,6 +187,7 @@ impl<'a> ModelAttempt<'a> {
                 Some(Err(error)) => return Err(self.errors.fault(&error)),
             }
             self.check_size(0)?;
+            self.check_reasoning()?;
         }
     }
 
@@ -188,8 +197,11 @@ impl<'a> ModelAttempt<'a> {
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<ReplyEnd, RequestFailure> {
         // It answers once it has loaded the model, which may take longer than a reply.
-        let opened = tokio::time::timeout(self.left, self.open_ollama()).await;
-        let mut response = opened.map_err(|_| self.fell_silent())??;
+        let patience = self.transport.options.local_timeout.unwrap_or(self.left);
+        let mut response = tokio::select! {
+            opened = self.open_ollama() => opened?,
+            () = self.slot.outlasts(patience) => return Err(self.fell_silent()),
+        };
         self.timeout.renew(self.transport.options.timeout);
         let mut lines = ollama::ChunkSplitter::default();
         loop {
@@ -206,6 +218,10 @@ impl<'a> ModelAttempt<'a> {
                     return Err(self.errors.in_place_of_reply(error));
                 }
                 self.take_thought(&part.message.thinking);
+                self.incoming
+                    .calls
+                    .lock()
+                    .read_thinking(&part.message.thinking);
                 for call in part.message.tool_calls.iter().flatten() {
                     self.incoming.calls.lock().read_function(call);
                 }
@@ -224,6 +240,7 @@ impl<'a> ModelAttempt<'a> {
                 }
             }
             self.check_size(lines.waiting())?;
+            self.check_reasoning()?;
             if is_end {
                 return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
             }
@@ -259,6 +276,7 @@ impl<'a> ModelAttempt<'a> {
         if piece.is_empty() {
             return ControlFlow::Continue(());
         }
+        self.timeout.begin();
         self.incoming.text.push_str(piece);
         // A model may think before its first words. After that, pieces should arrive quickly, unless a call may
         // follow, which some providers send only when it is complete.
@@ -276,11 +294,42 @@ impl<'a> ModelAttempt<'a> {
         if piece.is_empty() {
             return;
         }
+        self.timeout.begin();
         self.incoming.add_thought(piece);
         if self.plan.waits_for_reasoning {
-            let left = self.left.saturating_sub(self.started.elapsed());
-            self.timeout.extend(self.transport.options.idle.min(left));
+            self.timeout
+                .extend(self.transport.options.idle.min(self.left_now()));
         }
+    }
+
+    fn left_now(&self) -> Duration {
+        self.left.saturating_sub(self.slot.due_since().elapsed())
+    }
+
+    /// After a silence: fails, unless the model is reasoning without showing it and may take its time.
+    fn wait_for_hidden_reasoning(&mut self) -> Result<(), RequestFailure> {
+        let is_thinking = self.incoming.watch.lock().is_thinking();
+        let left = self.left_now();
+        if !is_thinking || !self.plan.waits_for_reasoning || left.is_zero() {
+            return Err(self.fell_silent());
+        }
+        self.timeout.renew(left);
+        Ok(())
+    }
+
+    /// Fails if the timeout has passed, and all the text so far is reasoning.
+    fn check_reasoning(&mut self) -> Result<(), RequestFailure> {
+        if self.limits_reasoning && self.slot.due_since().elapsed() > self.transport.options.timeout
+        {
+            self.limits_reasoning = false;
+            if self
+                .incoming
+                .is_only_thought(self.transport.begins_with_thoughts())
+            {
+                return Err(self.fell_silent());
+            }
+        }
+        Ok(())
     }
 
     fn check_size(&self, unread_bytes: usize) -> Result<(), RequestFailure> {
@@ -318,16 +367,19 @@ impl<'a> ModelAttempt<'a> {
         }
         let is_cut = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
         let request = &self.plan.request;
+        let text = &self.incoming.text;
+        let has_run_out = is_cut
+            && !request.has_firm_limit
+            && is_all_thought(text, self.transport.begins_with_thoughts());
+        if !has_run_out && tools::lacks_required_call(&request.form, &self.incoming.calls.lock()) {
+            let what = "did not call the tool that was required";
+            return Err(self.failure(ModelFault::BadRequest, what));
+        }
         let has_calls = self.incoming.calls.lock().calls().next().is_some();
         if has_calls || is_cut && request.has_firm_limit {
             return self.check_size(0).map(|()| is_cut);
         }
-        if tools::is_call_unenforced(request, &self.transport.model) {
-            let what = "did not call a tool, and can't be made to";
-            return Err(self.failure(ModelFault::BadRequest, what));
-        }
-        let text = &self.incoming.text;
-        if is_cut && is_all_thought(text, self.transport.begins_with_thoughts()) {
+        if has_run_out {
             let what = "used up its tokens before it said anything; raise reply_tokens_max";
             return Err(self.failure(ModelFault::Garbage, what).with(Clue::RanOut));
         }
@@ -342,12 +394,7 @@ impl<'a> ModelAttempt<'a> {
         RequestFailure::processed(self.errors.error(kind, what))
     }
 
-    fn fell_silent(&self) -> RequestFailure {
-        let has_begun = self.incoming.bytes() > 0;
-        self.timed_out(if has_begun { FELL_SILENT } else { TOO_SLOW })
-    }
-
-    pub(super) fn timed_out(&self, what: &str) -> RequestFailure {
+    pub(super) fn fell_silent(&self) -> RequestFailure {
         let begins = self.transport.begins_with_thoughts();
         if self.incoming.is_only_thought(begins) {
             let what = "was still reasoning when its time was up; raise llm_timeout";
@@ -355,6 +402,10 @@ impl<'a> ModelAttempt<'a> {
                 .failure(ModelFault::Timeout, what)
                 .with(Clue::StillReasoning);
         }
-        self.failure(ModelFault::Timeout, what)
+        let has_begun = self.incoming.bytes() > 0;
+        self.failure(
+            ModelFault::Timeout,
+            if has_begun { FELL_SILENT } else { TOO_SLOW },
+        )
     }
 }

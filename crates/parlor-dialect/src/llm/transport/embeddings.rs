@@ -82,6 +82,7 @@ impl Transport {
             calls: Vec::new(),
             embeddings: embeddings.ok_or_else(|| errors.error(ModelFault::Garbage, what))?,
             is_cut: false,
+            version: None,
             tokens: TokenCount::new(reported.unwrap_or(request.tokens() as u64), 0),
         })
     }

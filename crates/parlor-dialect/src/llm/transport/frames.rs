@@ -88,6 +88,8 @@ fn is_set(error: &Value) -> bool {
 pub(super) struct StreamWatch {
     facts: ReplyFacts,
     has_events: bool,
+    /// Anthropic's latest block is one of reasoning, whose text it may leave out.
+    is_thinking: bool,
     /// The latest event that had only token counts. Gemini sends them with every piece, so only the last is parsed.
     counted: String,
 }
@@ -95,6 +97,9 @@ pub(super) struct StreamWatch {
 impl StreamWatch {
     pub(super) fn see(&mut self, data: &str) {
         self.has_events |= !data.is_empty();
+        if data.contains("\"content_block_start\"") {
+            self.is_thinking = data.contains("thinking\"");
+        }
         let mut has_counts = false;
         for field in TELLING.find_iter(data) {
             // Anthropic has the prompt only in its first count, so that one can't wait for a later one.
@@ -106,6 +111,10 @@ impl StreamWatch {
         if has_counts {
             data.clone_into(&mut self.counted);
         }
+    }
+
+    pub(super) fn is_thinking(&self) -> bool {
+        self.is_thinking
     }
 
     pub(super) fn has_events(&self) -> bool {

@@ -15,6 +15,7 @@ use crate::llm::tools::CallReader;
 #[derive(Default)]
 pub(super) struct IncomingReply {
     pub(super) text: String,
+    pub(super) version: Option<String>,
     /// An estimate of the reasoning that came apart from the text.
     thought_tokens: u64,
     /// The size of all that is not text.
@@ -48,7 +49,7 @@ impl IncomingReply {
     /// True if reasoning has arrived and nothing else. See [`is_all_thought`] for `begins`.
     pub(super) fn is_only_thought(&self, begins: bool) -> bool {
         if self.text.trim().is_empty() {
-            self.thought_tokens > 0
+            self.thought_tokens > 0 || self.watch.lock().is_thinking()
         } else {
             is_all_thought(&self.text, begins)
         }

@@ -8,8 +8,8 @@ use super::plan::RequestPlan;
 use super::{AttemptError, NextAttempt, Reply, Transport};
 use crate::llm::clean::{Thoughts, thoughts_of, without_reasoning};
 use crate::llm::fault::{Clue, RequestFailure};
-use crate::llm::model::ModelError;
-use crate::llm::prompt_size::{RefusedRequest, StatedSize};
+use crate::llm::model::{FittingSize, ModelError, ModelFault};
+use crate::llm::prompt_size::{AcceptedSize, RefusedRequest, StatedSize, reply_room};
 use crate::llm::settings::RequestSetting;
 use crate::llm::tokens::{call_tokens, estimate, use_tokens};
 
@@ -48,7 +48,11 @@ impl Transport {
         failure: RequestFailure,
         now: DateTime<Utc>,
     ) -> AttemptError {
-        let RequestFailure { error, clue, .. } = failure;
+        let RequestFailure {
+            mut error, clue, ..
+        } = failure;
+        // A local server that is slow is not down, and must not be reported so.
+        let is_slow = error.kind == ModelFault::Timeout && self.model.is_local();
         let is_answer = matches!(clue, Some(Clue::OutOfMemory | Clue::StillReasoning));
         if !matches!(clue, Some(Clue::CannotStream)) {
             self.learned.lock().settings.failed(&plan.settings);
@@ -56,16 +60,18 @@ impl Transport {
         let next = match clue {
             Some(Clue::Complaint(complaint)) => self.refused_setting(plan, &complaint, &error),
             Some(Clue::NoSystemRole) => self.refused_system_role(plan, &error),
-            Some(Clue::TooLong(stated)) => self.refused_size(plan, stated, &error, now),
+            Some(Clue::TooLong(stated)) => self.refused_size(plan, stated, &mut error, now),
             Some(Clue::OutOfMemory) => self.ran_out_of_memory(plan, &error, now),
             Some(Clue::StillReasoning) => self.reasoned_too_long(plan),
             Some(Clue::RanOut) => self.ran_out_of_tokens(plan),
             Some(Clue::CannotStream) => self.sent_no_stream(),
+            Some(Clue::ToolsOrReasoning) => self.refused_tools_with_reasoning(plan),
+            None if is_slow && self.options.local_timeout.is_some() => NextAttempt::Never,
             None => NextAttempt::AsUsual,
         };
         let mut failed = AttemptError::from(*error);
         failed.next = next;
-        failed.is_provider_up |= is_answer;
+        failed.is_provider_up |= is_answer || is_slow;
         failed
     }
 
@@ -77,23 +83,37 @@ impl Transport {
     ) -> NextAttempt {
         let provider = self.model.provider();
         let settings = &mut self.learned.lock().settings;
-        if let Some(tokens) = settings.refuse_length(complaint, plan.request.tokens_out_max) {
+        let said = error.provider_said.as_deref().unwrap_or_default();
+        if let Some(tokens) = settings.refuse_length(&plan.request, complaint, said) {
             tracing::info!(
                 model = self.name,
                 reply_tokens_max = tokens,
                 provider_said = error.provider_said,
-                "the model writes shorter replies than were asked for"
+                "the model refuses a length of reply, and gets the nearest that it takes"
             );
             return NextAttempt::Amended;
         }
-        let Some(refused) = settings.refuse(complaint, &plan.settings, provider) else {
+        let Some(refused) = settings.refuse(&plan.request, complaint, &plan.settings, provider)
+        else {
             return NextAttempt::AsUsual;
         };
         tracing::info!(
             model = self.name,
             setting = refused.name(provider),
             provider_said = error.provider_said,
-            "the model refuses a setting, which is left out from now on"
+            "the model refuses a setting, which is left out of requests with the same settings"
+        );
+        NextAttempt::Amended
+    }
+
+    fn refused_tools_with_reasoning(&self, plan: &RequestPlan<'_>) -> NextAttempt {
+        if plan.has(RequestSetting::NoEffort) || plan.request.form.tools.is_empty() {
+            return NextAttempt::Never;
+        }
+        self.learned.lock().settings.forgo_reasoning(&plan.request);
+        tracing::info!(
+            model = self.name,
+            "the model takes tools only without reasoning, so it is asked for none"
         );
         NextAttempt::Amended
     }
@@ -116,7 +136,7 @@ impl Transport {
         &self,
         plan: &RequestPlan<'_>,
         stated: Option<StatedSize>,
-        error: &ModelError,
+        error: &mut ModelError,
         now: DateTime<Utc>,
     ) -> NextAttempt {
         let last_turn = plan.request.turns.last();
@@ -126,6 +146,10 @@ impl Transport {
             reply_wanted: plan.request.tokens_out_max,
             reply_sent: plan.reply_tokens(),
         };
+        if plan.request.is_from_client {
+            error.fitting = Some(Box::new(fitting_alone(&refused, stated, now)));
+            return NextAttempt::Never;
+        }
         let size = &mut self.learned.lock().size;
         let reply_fits = size.refused(&refused, stated, now);
         tracing::warn!(
@@ -192,10 +216,32 @@ impl Transport {
     fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>) -> NextAttempt {
         let settings = &mut self.learned.lock().settings;
         let had_room = plan.is_cramped || plan.has(RequestSetting::Room);
-        if !had_room && settings.give_room() {
+        if !had_room && settings.give_room(&plan.request) {
             return NextAttempt::AtOnce;
         }
         settings.reasons_at_length();
         NextAttempt::Never
+    }
+}
+
+/// What a refusal teaches the call that was refused, and no other.
+fn fitting_alone(
+    refused: &RefusedRequest,
+    stated: Option<StatedSize>,
+    now: DateTime<Utc>,
+) -> FittingSize {
+    let mut size = AcceptedSize::default();
+    size.refused(refused, stated, now);
+    let prompt = size.prompt_tokens_max(now).unwrap_or(u32::MAX);
+    let room = |context| {
+        reply_room(
+            context,
+            refused.prompt.min(prompt as usize),
+            refused.reply_wanted,
+        )
+    };
+    FittingSize {
+        prompt,
+        reply: size.stated_context(now).map_or(refused.reply_wanted, room),
     }
 }

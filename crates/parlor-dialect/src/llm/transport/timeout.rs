@@ -1,22 +1,40 @@
-//! Notices that a stream has gone silent.
+//! Notices that a stream does not begin, or has gone silent.
 
 use std::pin::Pin;
 use std::time::Duration;
 
 use tokio::time::{Instant, Sleep};
 
+use crate::llm::queue::CallSlot;
+
 /// The idle timeout of a stream. Pieces arrive by the thousand, so each only moves the deadline, which is checked
 /// when the timer fires.
-pub(super) struct StreamTimeout {
+pub(super) struct StreamTimeout<'a> {
+    slot: &'a CallSlot<'a>,
+    /// The time for the first piece, until that has come.
+    first: Option<Duration>,
     timer: Pin<Box<Sleep>>,
     until: Instant,
 }
 
-impl StreamTimeout {
-    pub(super) fn new(timeout: Duration) -> Self {
+impl<'a> StreamTimeout<'a> {
+    pub(super) fn new(slot: &'a CallSlot<'a>, timeout: Duration) -> Self {
         let until = Instant::now() + timeout;
         let timer = Box::pin(tokio::time::sleep_until(until));
-        Self { timer, until }
+        Self {
+            slot,
+            first: Some(timeout),
+            timer,
+            until,
+        }
+    }
+
+    /// Notes that something of the reply has arrived.
+    pub(super) fn begin(&mut self) {
+        if let Some(first) = self.first.take() {
+            self.slot.begin();
+            self.until = self.until.max(self.slot.due_since() + first);
+        }
     }
 
     pub(super) fn renew(&mut self, timeout: Duration) {
@@ -35,6 +53,9 @@ impl StreamTimeout {
     pub(super) async fn ends(&mut self) {
         loop {
             self.timer.as_mut().await;
+            if let Some(first) = self.first {
+                self.until = self.until.max(self.slot.due_since() + first);
+            }
             if self.until <= self.timer.deadline() {
                 return;
             }

@@ -163,7 +163,11 @@ async fn retry_after_is_waited_for() {
 
     let done = ask(&*model).await.unwrap();
 
-    assert_eq!(done.attempts, 2);
+    assert_eq!(
+        (provider.count(), done.attempts),
+        (2, 1),
+        "the first is free"
+    );
     assert!(started.elapsed() >= Duration::from_secs(1));
 }
 

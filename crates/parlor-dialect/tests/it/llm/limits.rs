@@ -1,7 +1,7 @@
 //! Slots, breaker, deadline and size: what a client never exceeds.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use chrono::DateTime;
 use futures::future::join_all;
@@ -9,7 +9,7 @@ use parlor_dialect::llm::model::{ModelFault, ModelRequest};
 use parlor_dialect::llm::{
     BreakerOptions, ClientBuildError, ClientOptions, Clients, ModelSpec, Provider, ProviderKeys,
 };
-use parlor_dialect::testkit::{FakeProvider, Fault, Script};
+use parlor_dialect::testkit::{FakeProvider, Fault};
 use parlor_model::{Dice, ManualClock, SystemClock};
 use uuid::Uuid;
 
@@ -32,23 +32,40 @@ async fn no_more_calls_run_than_there_are_slots() {
 }
 
 #[tokio::test]
-async fn waiting_for_a_slot_ends_with_the_deadline() {
+async fn waiting_for_a_slot_is_no_part_of_the_deadline() {
     let provider = FakeProvider::start().await;
-    provider.fail(Script::new(1).share(Fault::Silence, 1.0));
+    provider.fail_next([Some(Fault::Silence)]);
     let options = ClientOptions {
         concurrency_max: 1,
         timeout: Duration::from_secs(60),
-        deadline: Duration::from_millis(300),
+        deadline: Duration::from_secs(1),
         ..options()
     };
     let model = client(&provider, Provider::OpenAi, &options);
-    let started = Instant::now();
 
-    let results = join_all((0..3).map(|_| ask(&*model))).await;
+    let (first, second) = futures::join!(ask(&*model), ask(&*model));
 
-    assert!(started.elapsed() < Duration::from_secs(5));
-    for result in results {
-        assert_eq!(result.unwrap_err().kind, ModelFault::Timeout);
+    assert_eq!(first.unwrap_err().kind, ModelFault::Timeout);
+    second.unwrap();
+}
+
+#[tokio::test]
+async fn a_local_model_is_waited_for_once_and_the_error_names_the_setting() {
+    let provider = FakeProvider::start().await;
+    provider.fail_where(|_| Some(Fault::Silence));
+    let options = ClientOptions {
+        local_timeout: Some(Duration::from_millis(200)),
+        attempts_max: 3,
+        ..options()
+    };
+    for of in Provider::ALL {
+        let error = watch(&*client(&provider, of, &options))
+            .await
+            .0
+            .unwrap_err();
+
+        assert_eq!(error.requests, 1, "{of}");
+        assert!(error.message.contains("llm_timeout"), "{error}");
     }
 }
 

@@ -7,6 +7,7 @@ mod limits;
 mod meaning;
 mod metrics;
 mod refusals;
+mod rounds;
 mod secrets;
 mod settings;
 mod spent;

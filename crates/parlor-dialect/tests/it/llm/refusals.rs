@@ -212,19 +212,56 @@ async fn reasoning_that_outlasts_the_timeout_is_asked_to_be_less_and_then_waited
 }
 
 #[tokio::test]
-async fn a_long_answer_that_keeps_arriving_is_read_to_its_end() {
+async fn a_reply_that_keeps_arriving_is_read_to_its_end() {
     let provider = FakeProvider::start().await;
     provider.fail_next([Some(slowly("Well, ", "content", "yes."))]);
     let tight = ClientOptions {
+        timeout: Duration::from_millis(500),
         deadline: Duration::from_millis(500),
         reply_bytes_max: 20,
         ..options()
     };
-    let mut asked = request("Well?");
-    asked.is_long = true;
+    let asked = request("Well?");
     let model = client(&provider, Provider::OpenAi, &tight);
 
     let done = model.complete(&asked, Some(&mut Watcher::default())).await;
 
     assert!(done.unwrap().text.ends_with("hm yes."));
+}
+
+#[tokio::test]
+async fn a_thinking_block_without_text_is_reasoning() {
+    let provider = FakeProvider::start().await;
+    let block = json!({"type": "thinking", "thinking": ""});
+    let mut events =
+        vec![json!({"type": "content_block_start", "index": 0, "content_block": block})];
+    events.extend(vec![json!({"type": "ping"}); 500]);
+    provider.fail_next([Some(Fault::Streams(events, Duration::from_millis(20)))]);
+    let hasty = ClientOptions {
+        timeout: Duration::from_secs(1),
+        ..options()
+    };
+
+    watch(&*client(&provider, Provider::Anthropic, &hasty))
+        .await
+        .0
+        .unwrap();
+
+    assert_eq!(last_body(&provider)["output_config"]["effort"], "low");
+}
+
+#[tokio::test]
+async fn a_clients_long_prompt_shortens_nobody_elses() {
+    let provider = FakeProvider::start().await;
+    limit_to_6000(&provider, false);
+    let model = client(&provider, Provider::OpenAi, &options());
+    let asked = ModelRequest {
+        is_from_client: true,
+        ..of_size(7_000)
+    };
+
+    let error = model.complete(&asked, None).await.unwrap_err();
+
+    assert!(error.fitting.unwrap().prompt < 5_000);
+    assert_eq!(model.habits().prompt_tokens_max, None);
 }

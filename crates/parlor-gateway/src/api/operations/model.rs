@@ -126,7 +126,8 @@ pub(crate) async fn model_state(_: Operator, State(app): State<AppState>) -> Jso
 
 /// Connect a model
 ///
-/// Tests it first. If it answers, characters use it from their next line on, and after a restart.
+/// Tests it first. If it answers, characters answer people with it from their next line on, and after a restart. The
+/// worlds' own life is scripted until it is switched on.
 #[utoipa::path(put, path = "/api/model", tag = "operation",
     request_body = ConnectRequest,
     responses(

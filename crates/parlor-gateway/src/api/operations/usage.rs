@@ -11,7 +11,7 @@ use crate::state::AppState;
 use crate::usage::{self, UsageFilter, UsageReport};
 use axum::Json;
 use axum::extract::State;
-use parlor_ports::usage::DAYS_MAX;
+use parlor_ports::usage::{DAYS_MAX, DailyLimits};
 use serde::Deserialize;
 use utoipa::IntoParams;
 use uuid::Uuid;
@@ -54,7 +54,7 @@ pub(crate) async fn model_usage(
     let served = app.worlds.all();
     let worlds: Vec<_> = served
         .iter()
-        .map(|world| (world.name.clone(), usage::limits_of(world)))
+        .map(|world| (world.name.clone(), DailyLimits::of(world)))
         .collect();
     let wanted = UsageFilter {
         world: only.as_ref().map(|world| &world.name),

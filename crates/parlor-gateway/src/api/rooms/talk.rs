@@ -51,8 +51,8 @@ pub(crate) struct AnsweredRoomLine {
     answer: Option<RoomLineShape>,
     /// The answers, and what characters said to those; oldest first. Empty if no character felt addressed.
     answers: Vec<RoomLineShape>,
-    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
-    /// `out_of_budget`.
+    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
+    /// `unavailable` or `out_of_budget`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     state: Option<AnswerState>,

@@ -7,9 +7,10 @@ use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::help::Help;
 use super::request::TalkRequest;
 use super::stream::{AnswerStream, PIECES_MAX};
-use super::{CHAT_TIME_MAX, OpenAiState, models};
+use super::{OpenAiState, models};
 use crate::access::Viewer;
 use crate::api::events::EVENT_STREAM_HEADERS;
+use crate::limits::MODEL_TIME_MAX;
 use crate::problem::Problem;
 use axum::Json;
 use axum::body::Body;
@@ -32,7 +33,7 @@ pub(super) async fn answer<F: AnswerFormat>(
     mut sent: TalkRequest,
     format: impl FnOnce(AnswerHeader) -> F,
 ) -> Result<Response, Problem> {
-    let deadline = Instant::now() + CHAT_TIME_MAX;
+    let deadline = Instant::now() + MODEL_TIME_MAX;
     let (world, character) = models::find(state, viewer, &sent.model)?;
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
@@ -58,6 +59,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         interludes: sent.talk.interludes,
         form: sent.form,
         stops: sent.stops,
+        reasoning_effort: sent.reasoning_effort,
     });
     let question = PendingQuestion {
         completion: options.completion.clone(),

@@ -1,5 +1,5 @@
 //! The id under which a client knows a call of a tool. Nothing is stored, and the id is all that every client sends
-//! back, so it also carries the signature that Gemini wants to see again.
+//! back, so it also carries the reasoning or signature that the provider wants to see again.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;

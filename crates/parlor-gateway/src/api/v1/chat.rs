@@ -2,10 +2,10 @@
 
 use super::access::Caller;
 use super::answer::answer;
+use super::body_of;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::request::TalkRequest;
 use super::{OpenAiState, call_id, error};
-use crate::extract::read_body;
 use crate::problem::Problem;
 use axum::extract::{Request, State};
 use axum::response::Response;
@@ -21,7 +21,7 @@ pub(super) async fn complete(
     Caller(viewer): Caller,
     request: Request,
 ) -> Result<Response, Problem> {
-    let body = read_body(request, state.app.limits.body_bytes_max).await?;
+    let body = body_of(request, &state).await?;
     let talk = TalkRequest::of_chat(&body)?;
     let with_usage = talk.usage_in_stream;
     let chunks = |header| Chunks { header, with_usage };

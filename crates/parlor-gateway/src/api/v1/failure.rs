@@ -3,6 +3,7 @@
 use super::form::FormFields;
 use crate::problem::Problem;
 use axum::http::{HeaderValue, StatusCode, header};
+use parlor_model::AnswerState;
 use parlor_model::client::ReplyForm;
 use parlor_ports::PortError;
 use parlor_ports::completion::CompletionError;
@@ -58,8 +59,13 @@ fn form_refused(character: &str, form: &ReplyForm, fields: FormFields) -> Proble
         (Some(_), true) => (fields.format, format!("'{}'", fields.format)),
         (Some(_), false) => ("tools", format!("'tools' or '{}'", fields.format)),
     };
+    let missed = if form.must_call() {
+        "did not make the required call, or "
+    } else {
+        ""
+    };
     let detail = format!(
-        "the language model of '{character}' does not support {named} as sent: change the \
+        "the language model of '{character}' {missed}does not support {named} as sent: change the \
          request, or use another model; the server's log says more"
     );
     Problem::malformed("unsupported_parameter", detail).with("param", param)
@@ -71,7 +77,12 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
         return Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "no_words", detail);
     }
     let seconds = cause.retry_after().unwrap_or_default().as_secs().max(1);
-    let detail = format!("'{character}' finds no words just now: try again in a moment");
+    let remedy = match cause.state() {
+        AnswerState::OutOfBudget => "the budget for its model is spent; try again tomorrow",
+        AnswerState::TooSlow => "its model is too slow; raise the server's llm_timeout",
+        _ => "try again in a moment",
+    };
+    let detail = format!("'{character}' finds no words just now: {remedy}");
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_words_yet", detail)
         .with_header(header::RETRY_AFTER, HeaderValue::from(seconds))
 }

@@ -20,7 +20,7 @@ mod request;
 mod responses;
 mod stream;
 
-use crate::limits::RequestLimits;
+use crate::extract::read_body;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -34,8 +34,8 @@ use serde_json::json;
 use std::time::Duration;
 
 const PATH_PREFIX: &str = "/v1/";
-/// The deadline for answering a chat, or for the next piece of its stream. A language model may be called more than once.
-const CHAT_TIME_MAX: Duration = Duration::from_secs(120);
+/// How long a client may take to send its request.
+const BODY_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// The routes, which have their own deadlines.
 pub(crate) fn router(app: AppState) -> Router {
@@ -48,11 +48,12 @@ pub(crate) fn router(app: AppState) -> Router {
         .with_state(OpenAiState { app, started_at })
 }
 
-pub(crate) fn limits(limits: RequestLimits) -> RequestLimits {
-    RequestLimits {
-        request_time_max: CHAT_TIME_MAX,
-        ..limits
-    }
+async fn body_of(request: Request, state: &OpenAiState) -> Result<Vec<u8>, Problem> {
+    let reading = read_body(request, state.app.limits.body_bytes_max);
+    let too_late = |_| Problem::unavailable("the request took too long to arrive: send it again");
+    tokio::time::timeout(BODY_TIME_MAX, reading)
+        .await
+        .map_err(too_late)?
 }
 
 #[derive(Clone)]

@@ -12,6 +12,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+const EFFORT_BYTES_MAX: usize = 16;
 const STOPS_MAX: usize = 16;
 const STOP_BYTES_MAX: usize = 200;
 
@@ -37,6 +38,7 @@ struct ChatBody {
     frequency_penalty: Option<f64>,
     presence_penalty: Option<f64>,
     seed: Option<i64>,
+    reasoning_effort: Option<String>,
     tools: Option<Vec<Value>>,
     tool_choice: Option<Value>,
     parallel_tool_calls: Option<bool>,
@@ -61,6 +63,7 @@ pub(super) struct TalkRequest {
     pub(super) sampling: Sampling,
     pub(super) form: ReplyForm,
     pub(super) stops: Vec<String>,
+    pub(super) reasoning_effort: Option<String>,
     pub(super) seed: Option<u64>,
     pub(super) fields: FormFields,
 }
@@ -98,6 +101,7 @@ impl TalkRequest {
             sampling,
             form: form.read(FIELDS)?,
             stops: stops(sent.stop)?,
+            reasoning_effort: effort("reasoning_effort", sent.reasoning_effort)?,
             seed: sent.seed.map(i64::cast_unsigned),
             fields: FIELDS,
         })
@@ -123,6 +127,20 @@ impl ChatBody {
 pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
     let model = sent.filter(|model| !model.is_empty());
     model.ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
+}
+
+/// Which levels there are is the provider's to say.
+pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<String>, Problem> {
+    if sent
+        .as_ref()
+        .is_some_and(|level| level.len() > EFFORT_BYTES_MAX)
+    {
+        return Err(invalid(
+            name,
+            format!("'{name}' must be a level, such as 'low'"),
+        ));
+    }
+    Ok(sent)
 }
 
 /// Checks each setting against its documented range.

@@ -1,10 +1,10 @@
 //! Streams an answer as it is generated. All the work happens inside the response body, so a client that disconnects
 //! cancels the model call.
 
-use super::CHAT_TIME_MAX;
 use super::cut::StopFilter;
 use super::format::{AnswerFormat, FinalAnswer};
 use super::help::Help;
+use crate::limits::MODEL_TIME_MAX;
 use crate::problem::Problem;
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -96,7 +96,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
         match self.next_event().await? {
             AnswerEvent::Piece(piece) => {
                 // An answer that keeps arriving is never too late; the model's own limits end it.
-                self.deadline = Instant::now() + CHAT_TIME_MAX;
+                self.deadline = Instant::now() + MODEL_TIME_MAX;
                 self.raw.push_str(&piece);
                 self.show(&piece);
                 if self.filter.has_stopped() && !self.needs_end {

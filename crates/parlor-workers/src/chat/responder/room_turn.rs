@@ -1,12 +1,13 @@
 //! Writes a turn that a room has asked for over the bus.
 
 use super::answer::Responder;
-use crate::chat::room_turns::address_of;
+use crate::chat::room_turns::{SILENCE_MAX, address_of};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
+use parking_lot::Mutex;
 use parlor_model::room::{Room, RoomTurn};
-use parlor_model::{AnswerTask, SessionEvent};
+use parlor_model::{AnswerState, AnswerTask, SessionEvent};
 use parlor_ports::talk::turn::{TurnEnd, TurnNews};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 /// How often the store is asked whether a turn is still wanted.
@@ -18,12 +19,18 @@ impl Responder {
         let _permit = self.speaking.acquire().await;
         let (room, turn) = self.find_turn(asked).await?;
         let address = address_of(&turn);
+        let told_at = &Mutex::new(Instant::now());
         let tell = |news: TurnNews| async move {
+            *told_at.lock() = Instant::now();
             self.parts.tell_turn(address, news).await;
         };
         let unwanted = async {
             loop {
                 sleep(POLL_EVERY).await;
+                // Or the room would ask again, while a slow model has not yet begun.
+                if told_at.lock().elapsed() > SILENCE_MAX / 4 {
+                    tell(TurnNews::Delayed(AnswerState::Slow)).await;
+                }
                 let now = self.find_turn(asked).await;
                 if now.is_none_or(|(_, now)| now != turn) {
                     return;

@@ -74,7 +74,8 @@ impl PreparedAnswer {
             character: self.prompt.speaker.slug.clone(),
             cause,
         })?;
-        if let Some(trace) = self.trace.as_ref().filter(|_| said.trouble.is_none()) {
+        let is_answered = said.trouble.is_none() || said.is_cut;
+        if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {
             trace.answered(&self.runtime, &self.prompt);
         }
         Ok(said)

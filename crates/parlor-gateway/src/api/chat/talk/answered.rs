@@ -16,8 +16,8 @@ pub(super) struct AnsweredLine {
     /// The character's line; omitted if there is none, or none yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<LineShape>,
-    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
-    /// `out_of_budget`.
+    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
+    /// `unavailable` or `out_of_budget`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     state: Option<AnswerState>,

@@ -7,7 +7,7 @@ mod request;
 use super::OpenAiState;
 use super::access::Caller;
 use super::answer::answer;
-use crate::extract::read_body;
+use super::body_of;
 use crate::problem::Problem;
 use axum::extract::{Request, State};
 use axum::response::Response;
@@ -18,7 +18,7 @@ pub(super) async fn create(
     Caller(viewer): Caller,
     request: Request,
 ) -> Result<Response, Problem> {
-    let body = read_body(request, state.app.limits.body_bytes_max).await?;
+    let body = body_of(request, &state).await?;
     let (talk, echo) = request::read(&body)?;
     let events = |header| ResponseEvents::new(header, echo);
     answer(&state, &viewer, talk, events).await

@@ -37,6 +37,12 @@ struct ResponsesBody {
     tools: Option<Vec<Value>>,
     tool_choice: Option<Value>,
     parallel_tool_calls: Option<bool>,
+    reasoning: Option<SentReasoning>,
+}
+
+#[derive(Deserialize)]
+struct SentReasoning {
+    effort: Option<String>,
 }
 
 /// An item of the input that is a call of a tool.
@@ -83,6 +89,10 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         sampling,
         form: form.read(FIELDS)?,
         stops: Vec::new(),
+        reasoning_effort: request::effort(
+            "reasoning.effort",
+            sent.reasoning.and_then(|sent| sent.effort),
+        )?,
         seed: sent.seed.map(i64::cast_unsigned),
         fields: FIELDS,
     };

@@ -1,0 +1,253 @@
+//! The queue of one provider: who is asked next, and how many at once.
+//!
+//! A request that has been sent can't be overtaken. So what nobody waits for is held back here until the server has
+//! room for it, and a person finds no queue there.
+
+mod capacity;
+mod rate;
+
+use super::model::CallRank;
+use capacity::ServerCapacity;
+use parking_lot::Mutex;
+use rate::RateLimitPause;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+/// How long a server's only slot is kept free after a person's call. Often another follows: a second attempt, or the
+/// next character of a room.
+const KEPT_FREE_MAX: Duration = Duration::from_secs(2);
+/// A call that a rate limit would hold back for longer fails, so that its fallback speaks.
+const PAUSE_WAITED_MAX: Duration = Duration::from_secs(150);
+
+pub(super) struct CallQueue(Mutex<QueueState>);
+
+struct QueueState {
+    slots: usize,
+    /// `None` if the server is trusted to have all the slots.
+    capacity: Option<ServerCapacity>,
+    rate: RateLimitPause,
+    kept_free_until: Instant,
+    last_number: u64,
+    /// Only the first is ever woken, and wakes the next when it leaves.
+    waiting: BTreeMap<(CallRank, u64), Arc<Notify>>,
+    /// In the order in which they were sent.
+    sent: BTreeMap<u64, SentCall>,
+}
+
+struct SentCall {
+    has_begun: bool,
+    /// When it was sent, or an earlier call last made way for it.
+    due_since: Instant,
+}
+
+enum QueueTurn {
+    Now,
+    At(Instant),
+    AfterAnother,
+}
+
+impl CallQueue {
+    /// With `measures`, calls that nobody waits for get only the slots that the server is seen to have.
+    pub(super) fn new(slots: usize, measures: bool) -> Self {
+        let now = Instant::now();
+        Self(Mutex::new(QueueState {
+            slots: slots.max(1),
+            capacity: measures.then(|| ServerCapacity::new(now)),
+            rate: RateLimitPause::new(now),
+            kept_free_until: now,
+            last_number: 0,
+            waiting: BTreeMap::new(),
+            sent: BTreeMap::new(),
+        }))
+    }
+
+    /// Waits for a slot. Fails with the time that a rate limit still lasts, if that is too long to wait.
+    pub(super) async fn enter(&self, rank: CallRank) -> Result<CallSlot<'_>, Duration> {
+        let place = QueuePlace::take(self, rank);
+        loop {
+            let now = Instant::now();
+            let paused_until = {
+                let mut state = self.0.lock();
+                match state.turn_of(place.key, now) {
+                    QueueTurn::Now => {
+                        return Ok(CallSlot {
+                            queue: self,
+                            number: state.send(rank, now),
+                            rank,
+                            sent_at: now,
+                        });
+                    }
+                    QueueTurn::At(time) => Some(time),
+                    QueueTurn::AfterAnother => None,
+                }
+            };
+            match paused_until {
+                Some(time) if time - now > PAUSE_WAITED_MAX => return Err(time - now),
+                Some(time) => drop(timeout_at(time, place.wake.notified()).await),
+                None => place.wake.notified().await,
+            }
+        }
+    }
+
+    /// True if a world's own life may be what has used up a rate limit.
+    pub(super) fn has_served_world(&self) -> bool {
+        self.0.lock().rate.has_served_world(Instant::now())
+    }
+}
+
+impl QueueState {
+    fn next_number(&mut self) -> u64 {
+        self.last_number += 1;
+        self.last_number
+    }
+
+    fn turn_of(&mut self, key: (CallRank, u64), now: Instant) -> QueueTurn {
+        let (rank, _) = key;
+        let under_way = self.sent.len();
+        if self.waiting.keys().next() != Some(&key) || under_way >= self.slots {
+            return QueueTurn::AfterAnother;
+        }
+        if rank == CallRank::Person {
+            return QueueTurn::Now;
+        }
+        let from = self.rate.until(rank).max(self.kept_free_until);
+        if from > now {
+            return QueueTurn::At(from);
+        }
+        let capacity = self.capacity.as_mut();
+        if capacity.is_none_or(|capacity| capacity.admit(under_way, now)) {
+            QueueTurn::Now
+        } else {
+            QueueTurn::AfterAnother
+        }
+    }
+
+    fn send(&mut self, rank: CallRank, now: Instant) -> u64 {
+        let number = self.next_number();
+        let call = SentCall {
+            has_begun: false,
+            due_since: now,
+        };
+        self.sent.insert(number, call);
+        self.rate.sent(rank, now);
+        number
+    }
+
+    fn has_one_slot(&self) -> bool {
+        self.slots == 1 || self.capacity.as_ref().is_some_and(ServerCapacity::is_one)
+    }
+
+    fn wake_first(&self) {
+        if let Some(wake) = self.waiting.values().next() {
+            wake.notify_one();
+        }
+    }
+}
+
+/// A place among the waiting, until it is dropped.
+struct QueuePlace<'a> {
+    queue: &'a CallQueue,
+    key: (CallRank, u64),
+    wake: Arc<Notify>,
+}
+
+impl<'a> QueuePlace<'a> {
+    fn take(queue: &'a CallQueue, rank: CallRank) -> Self {
+        let mut state = queue.0.lock();
+        let key = (rank, state.next_number());
+        let wake = Arc::new(Notify::new());
+        state.waiting.insert(key, wake.clone());
+        Self { queue, key, wake }
+    }
+}
+
+impl Drop for QueuePlace<'_> {
+    fn drop(&mut self) {
+        let mut state = self.queue.0.lock();
+        state.waiting.remove(&self.key);
+        state.wake_first();
+    }
+}
+
+/// The right to have one request under way, until it is dropped.
+pub(super) struct CallSlot<'a> {
+    queue: &'a CallQueue,
+    number: u64,
+    rank: CallRank,
+    sent_at: Instant,
+}
+
+impl CallSlot<'_> {
+    /// Notes that the reply has begun to arrive. Idempotent.
+    pub(super) fn begin(&self) {
+        let state = &mut *self.queue.0.lock();
+        let call = state.sent.get_mut(&self.number);
+        if call.is_none_or(|call| std::mem::replace(&mut call.has_begun, true)) {
+            return;
+        }
+        if let Some(capacity) = &mut state.capacity {
+            let writing = state.sent.values().filter(|call| call.has_begun).count();
+            capacity.began(self.sent_at, writing, Instant::now());
+        }
+        state.wake_first();
+    }
+
+    /// Notes that the provider has refused the request as one too many. `first_pause` is for one that names no time.
+    pub(super) fn limited(&self, retry_after: Option<Duration>, first_pause: Duration) {
+        let rate = &mut self.queue.0.lock().rate;
+        rate.limited(retry_after, first_pause, Instant::now());
+    }
+
+    /// Since when the server could have worked on this request. Before that it may have been busy with earlier ones.
+    pub(super) fn due_since(&self) -> Instant {
+        let state = self.queue.0.lock();
+        let Some(call) = state.sent.get(&self.number) else {
+            return self.sent_at;
+        };
+        let mut earlier = state.sent.range(..self.number);
+        if !call.has_begun && earlier.any(|(_, other)| other.has_begun) {
+            return Instant::now();
+        }
+        call.due_since
+    }
+
+    /// Resolves when the server has had `limit` for this request.
+    pub(super) async fn outlasts(&self, limit: Duration) {
+        let mut end = self.sent_at + limit;
+        loop {
+            sleep_until(end).await;
+            end = self.due_since() + limit;
+            if end <= Instant::now() {
+                return;
+            }
+        }
+    }
+}
+
+impl Drop for CallSlot<'_> {
+    fn drop(&mut self) {
+        let now = Instant::now();
+        let state = &mut *self.queue.0.lock();
+        let call = state.sent.remove(&self.number);
+        if call.is_some_and(|call| call.has_begun) {
+            let later = state.sent.range_mut(self.number..);
+            for (_, call) in later.filter(|(_, call)| !call.has_begun) {
+                call.due_since = now;
+            }
+            state.rate.answered(now);
+            if let Some(capacity) = &mut state.capacity {
+                capacity.ended(self.sent_at, now);
+            }
+        }
+        if self.rank == CallRank::Person && state.has_one_slot() {
+            state.kept_free_until = now + (now - self.sent_at).min(KEPT_FREE_MAX);
+        }
+        state.wake_first();
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,80 @@
+//! What a provider has refused, kept apart by what was asked of it.
+//!
+//! An error seldom tells whether it is about a setting, its value, or two settings together. So a refusal holds only
+//! for requests with the very same wishes, and one client or character changes nothing for the others.
+
+use super::RequestSetting;
+use crate::llm::model::ModelRequest;
+use parlor_model::Sampling;
+use std::collections::{BTreeSet, VecDeque};
+
+/// Beyond this many the oldest are forgotten, which costs them one more refused request.
+const WISHES_MAX: usize = 256;
+
+#[derive(Debug, PartialEq)]
+struct RequestWishes {
+    is_from_client: bool,
+    has_tools: bool,
+    sampling: Sampling,
+    stop: Vec<String>,
+    reasoning_effort: Option<String>,
+}
+
+impl RequestWishes {
+    fn of(request: &ModelRequest) -> Self {
+        Self {
+            is_from_client: request.is_from_client,
+            has_tools: !request.form.tools.is_empty(),
+            sampling: request.sampling,
+            stop: request.stop.clone(),
+            reasoning_effort: request.reasoning_effort.clone(),
+        }
+    }
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct RefusedParts {
+    pub(super) settings: BTreeSet<RequestSetting>,
+    pub(super) reply_tokens_min: u32,
+    pub(super) reply_tokens_max: Option<u32>,
+    pub(super) is_reasoning_refused: bool,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct RefusalsByWishes(VecDeque<(RequestWishes, RefusedParts)>);
+
+impl RefusalsByWishes {
+    fn place(&self, request: &ModelRequest) -> Option<usize> {
+        let wishes = RequestWishes::of(request);
+        self.0.iter().position(|(known, _)| *known == wishes)
+    }
+
+    pub(super) fn of(&self, request: &ModelRequest) -> RefusedParts {
+        let known = self.place(request).map(|place| self.0[place].1.clone());
+        known.unwrap_or_default()
+    }
+
+    pub(super) fn entry(&mut self, request: &ModelRequest) -> &mut RefusedParts {
+        let place = self.place(request).unwrap_or_else(|| {
+            self.0.truncate(WISHES_MAX - 1);
+            self.0
+                .push_front((RequestWishes::of(request), RefusedParts::default()));
+            0
+        });
+        &mut self.0[place].1
+    }
+
+    pub(super) fn forget(&mut self, request: &ModelRequest) {
+        if let Some(place) = self.place(request) {
+            self.0.remove(place);
+        }
+    }
+
+    /// The settings that were refused in any request of Parlor's own.
+    pub(super) fn own(&self) -> BTreeSet<RequestSetting> {
+        let own = self.0.iter().filter(|(wishes, _)| !wishes.is_from_client);
+        own.flat_map(|(_, refused)| &refused.settings)
+            .copied()
+            .collect()
+    }
+}

@@ -1,1 +1,0 @@
-import{Nn as e,Rn as t,pn as n,zn as r}from"./index-BYm8CHJO.js";import{t as i}from"./Wall-Cmh6gkQN.js";function a(a,o){r(o,!0);{let t=e(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return n(t)}})}t()}export{a as default};

@@ -1,1 +1,0 @@
-import{U as e}from"./index-BYm8CHJO.js";function t({about:t,likes:n}){return t?.trim()||(n.length>0?`Likes ${e(n.slice(0,3))}.`:``)}export{t};
