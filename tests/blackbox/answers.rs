@@ -113,7 +113,12 @@ async fn a_character_answers_for_itself_and_remembers_what_it_was_told() {
             "{entrance:?} {who}: {said:#?}"
         );
         let anew = visit.talk(entrance, who, &["where do i live"]).await;
-        assert!(!anew[0].contains("Lisbon"), "{entrance:?} {who}: {anew:?}");
+        // A program brings its own talk, and nothing of it is kept.
+        assert_eq!(
+            anew[0].contains("Lisbon"),
+            !matches!(entrance, Entrance::OpenAi),
+            "{entrance:?} {who}: {anew:?}"
+        );
     }
 }
 

@@ -144,6 +144,8 @@ async fn a_model_that_is_connected_while_the_server_runs_writes_the_next_convers
     let choice = json!({ "provider": "ollama", "model": "fake", "address": address });
     let connect = api.request(Method::PUT, "/api/model").json(&choice);
     Api::send(connect).await.expect(200);
+    let worlds = api.get("/api/worlds").await.expect(200);
+    crate::connecting::switch_on(&api, worlds["items"][0]["name"].as_str().unwrap()).await;
     let ann = Signed::up(&api, "ann").await;
     let choose = api.request(Method::POST, "/api/chatroom/companions");
     let choose = choose.json(&json!({ "character": "ember" }));

@@ -67,7 +67,7 @@ async fn model_answers_in(talk: &mut Socket, line: &str) -> bool {
     talk.until("ai_response").await.to_string().contains(MARK)
 }
 
-async fn switch_on(api: &Api, world: &str) {
+pub(crate) async fn switch_on(api: &Api, world: &str) {
     let path = format!("/api/worlds/{world}/own-life");
     let answer = ask(api, Method::PUT, &path, &json!({ "usesModel": true })).await;
     assert_eq!(answer.status, 204, "{}", answer.text);

@@ -189,9 +189,12 @@ async fn a_room_has_each_answer_once_from_a_mind_that_is_killed() {
     }
     assert_eq!(seat.stored(&seat.talk).await, expected);
 
+    chat.provider
+        .reply_with(|_| (0..40).map(|n| format!("Here is thought {n}. ")).collect());
     chat.provider.fail_next([Some(Fault::Stall)]);
     seat.act(json!({ "content": "And now?" }), "delta").await;
-    send(&mut seat.socket, json!({ "type": "stop" })).await;
+    let kept = seat.act(json!({ "type": "stop" }), "ai_response").await;
+    assert!(text(&kept["content"]).starts_with("Here"), "{kept}");
     until("the call ends", || async { chat.provider.running() == 0 }).await;
 }
 

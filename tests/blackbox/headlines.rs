@@ -6,11 +6,11 @@ use std::path::Path;
 const CLAIMS: [(&str, &str); 2] = [
     (
         "stores # messages a second on the embedded default",
-        "the Friends on the embedded default: messages/s",
+        "the Friends on the embedded default",
     ),
     (
         "one process stores # with every line on the broker",
-        "one process on RabbitMQ and PostgreSQL, every line on the broker: messages/s",
+        "one process on RabbitMQ and PostgreSQL, every line on the broker",
     ),
 ];
 
@@ -23,7 +23,8 @@ fn measured<'t>(table: &'t str, row: &str) -> &'t str {
     let begin = format!("| {row}");
     let line = table.lines().find(|line| line.starts_with(&begin));
     let cell = line.and_then(|line| line.split(" | ").nth(1));
-    cell.and_then(|cell| cell.split(';').next()).expect(row)
+    cell.and_then(|cell| cell.split([';', ' ']).next())
+        .expect(row)
 }
 
 #[test]

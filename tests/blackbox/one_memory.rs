@@ -184,7 +184,7 @@ async fn a_prompt_says_who_missed_a_line_and_has_no_whisper_before_another_perso
         prompt.contains("(whispers to Tony Stark) My PIN"),
         "{prompt}"
     );
-    assert!(prompt.contains("keep it from Ines Okafor"), "{prompt}");
+    assert!(prompt.contains("keep it from Ines."), "{prompt}");
     assert!(!prompt.contains("(not heard by Ines)"), "{prompt}");
 
     let talk = bob.accept(&chat.api, &anns.talk).await.expect(200);

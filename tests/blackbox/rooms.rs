@@ -157,7 +157,8 @@ async fn each_knows_only_what_they_witnessed(setting: Setting) {
         );
         ["copper", "geranium", "zloty"].map(|fact| prompt.contains(fact))
     };
-    assert_eq!(knows(&mut anns, "Tony").await, [true, true, true]);
+    // Bob listens, so Tony has what was said aloud, and not the whisper.
+    assert_eq!(knows(&mut anns, "Tony").await, [true, true, false]);
     assert_eq!(knows(&mut anns, "Ines").await, [true, true, false]);
     assert_eq!(knows(&mut anns, "Wren").await, [true, false, false]);
     assert!(text(&bobs.until("echo").await["content"]).starts_with("Tony, where"));

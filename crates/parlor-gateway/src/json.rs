@@ -2,7 +2,9 @@
 //! as they are: [`Conversation`] and [`Message`] only describe them (a test keeps the two in sync).
 
 use crate::access::Viewer;
-use crate::api::operations::own_life::OwnLifeState;
+mod own_life;
+
+use self::own_life::OwnLifeState;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;

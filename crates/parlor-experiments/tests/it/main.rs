@@ -382,7 +382,7 @@ fn a_sweep_has_every_combination() {
     let source = format!(
         "{RUMOUR}\n[sweep]\n\"follows.kind\" = [\"random\", \"scale-free\"]\n\"feed.weights.interest\" = [0, 0.5, 2]\n"
     );
-    let study = study(&source);
+    let study = study(&source.replace("\"time\"", "\"interest\""));
     assert_eq!(study.swept, ["feed.weights.interest", "follows.kind"]);
     assert_eq!(study.conditions.len(), 6);
     let last = &study.conditions[5];

@@ -250,6 +250,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/bus/inboxes",
             "GET /api/characters",
             "GET /api/characters/id/{id}",
+            "GET /api/characters/id/{id}/card",
             "GET /api/characters/id/{id}/picture",
             "GET /api/characters/{character}/journey",
             "GET /api/chatroom/companions",
@@ -333,6 +334,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/bots",
             "POST /api/characters",
             "POST /api/characters/import",
+            "POST /api/characters/read-card",
             "POST /api/chatroom/companions",
             "POST /api/chatroom/generate",
             "POST /api/chatroom/mark-read",
@@ -436,7 +438,7 @@ async fn every_operation_answers_as_documented() {
             || operation.path.starts_with("/me/rooms")
             || ["/me/sessions/{id}/characters", "/me/sessions/{id}/invite"].contains(&operation.path.as_str())
             || ["/api/invitations/preview", "/api/bundled-worlds/{world}"].contains(&operation.path.as_str())
-            || (operation.path == "/api/characters" && operation.method == "POST")
+            || (["/api/characters", "/api/characters/read-card"].contains(&operation.path.as_str()) && operation.method == "POST")
             || good.status.is_success();
         assert!(
             expected,

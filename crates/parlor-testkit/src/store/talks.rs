@@ -153,9 +153,9 @@ pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>
     assert!(has_summary(&store).await);
 }
 
-/// Another version of a line takes nothing back.
+/// Also by another version of a line, but not by a change to one that it doesn't cover.
 pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn Store>) {
-    let lines = chat(&store, 3).await;
+    let lines = chat(&store, 4).await;
     let mut room = converted(&store).await;
     let edits = [
         LineEdit::Replace("other words".to_owned()),
@@ -165,9 +165,14 @@ pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn 
     for (line, edit) in lines.iter().zip(&edits) {
         summarise(&store).await;
         edit_in_room(&store, &mut room, line, edit).await;
-        assert_eq!(has_summary(&store).await, !edit.takes_back(), "{edit:?}");
+        assert!(!has_summary(&store).await, "{edit:?}");
     }
     summarise(&store).await;
+    let mut memory = store.memory(&anns()).await.expect("it can be read");
+    memory.through = lines[3].at - chrono::TimeDelta::seconds(1);
+    assert_eq!(store.keep_memory(&anns(), &memory, false).await, Ok(true));
+    edit_in_room(&store, &mut room, &lines[3], &LineEdit::Delete).await;
+    assert!(has_summary(&store).await);
     assert_eq!(store.delete_room(room.id).await, Ok(()));
     assert!(!has_summary(&store).await);
 }

@@ -34,10 +34,10 @@ struct QueueState {
     /// Only the first is ever woken, and wakes the next when it leaves.
     waiting: BTreeMap<(CallRank, u64), Arc<Notify>>,
     /// In the order in which they were sent.
-    sent: BTreeMap<u64, SentCall>,
+    sent: BTreeMap<u64, CallUnderWay>,
 }
 
-struct SentCall {
+struct CallUnderWay {
     has_begun: bool,
     /// When it was sent, or an earlier call last made way for it.
     due_since: Instant,
@@ -127,7 +127,7 @@ impl QueueState {
 
     fn send(&mut self, rank: CallRank, now: Instant) -> u64 {
         let number = self.next_number();
-        let call = SentCall {
+        let call = CallUnderWay {
             has_begun: false,
             due_since: now,
         };

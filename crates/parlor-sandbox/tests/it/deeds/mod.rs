@@ -36,7 +36,7 @@ fn dice(round: u64) -> Roll {
 }
 
 fn character(name: &str) -> (RoomCharacter, Name) {
-    let slug = Slug::new(&name.to_lowercase().replace(' ', "-")).unwrap();
+    let slug = Slug::new(name.to_lowercase().replace(' ', "-")).unwrap();
     (
         RoomCharacter {
             slug,
