@@ -257,8 +257,10 @@ test('a talk is given another title, all that is kept is saved, and the account 
   const talks = yourTalks(page);
   await talks.getByText('rust').waitFor();
   await page.getByRole('button', { name: /^This talk/ }).click();
+  // The sheet takes the focus a moment after it opens.
+  await page.getByRole('dialog').and(page.locator(':focus-within')).waitFor();
   await page.getByLabel('What is it about?').fill('<b>Rust</b> & other enemies');
-  await page.keyboard.press('Enter');
+  await page.getByLabel('What is it about?').press('Enter');
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();
   await page.reload();
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();

@@ -148,7 +148,8 @@ test('a stand-in is replaced, and check-ins end with one click', async () => {
   await say(page, 'I keep bees.');
   await page.getByText('The budget for the model is spent.').waitFor();
   await answered(page, 1);
-  await page.locator('.line.ai').getByRole('button', { name: 'Connect a model' }).waitFor();
+  await page.locator('.line.ai').getByText('Scripted, since the language model gave no answer').waitFor();
+  assert.equal(await page.locator('.line.ai').getByRole('button', { name: 'Connect a model' }).count(), 0);
   assert.deepEqual(await faultsOf(page, 'line-trouble'), []);
   await press(page, 'Try again');
   await lastIs(page, 'Bees are small engines.');

@@ -141,7 +141,7 @@ test('a character of one’s own can be made, and a click on them resumes the ta
   await sheet.getByLabel('Name', { exact: true }).fill('Marla');
   await sheet.locator('textarea').first().fill('She keeps a lighthouse.');
   await sheet.locator('button[type=submit]').click();
-  await page.getByRole('link', { name: 'Marla' }).click();
+  await page.getByRole('link', { name: 'Marla', exact: true }).click();
   await box(page).waitFor();
   await say(page, 'Is the lamp lit?');
   await answered(page, 1);

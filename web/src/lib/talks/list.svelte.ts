@@ -54,6 +54,8 @@ class TalkList {
   #rooms = $state.raw<readonly ListedTalk[]>([]);
   /** The cursor for the next page of sessions. */
   #next = $state<string | null>(null);
+  /** How often a talk was renamed or dropped here. A list that was asked for before that is stale. */
+  #changes = 0;
 
   all = $derived([...this.#chats, ...this.#rooms].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)));
 
@@ -69,11 +71,12 @@ class TalkList {
   /** Fetches the latest talks, and keeps the older ones that are already loaded. */
   load(): Promise<void> {
     return this.#attempt(async () => {
-      const all = worlds.all ?? [];
+      const [all, changes] = [worlds.all ?? [], this.#changes];
       const [chats, tables] = await Promise.all([
         all.some(hasTalks) ? sessions.page(null) : { items: [], next: null },
         all.some((world) => world.rooms) ? rooms.list() : [],
       ]);
+      if (changes !== this.#changes) return this.load();
       const latest = new Set(chats.items.map(({ id }) => id));
       const older = chats.next === null ? [] : this.#chats.filter(({ id }) => !latest.has(id) && !tables.some((room) => room.id === id));
       this.#chats = [...chats.items.map(listedSession), ...older];
@@ -98,6 +101,7 @@ class TalkList {
   }
 
   retitle(id: string, title: string): void {
+    this.#changes += 1;
     const retitled = (talk: ListedTalk): ListedTalk => (talk.id === id ? { ...talk, title } : talk);
     this.#chats = this.#chats.map(retitled);
     this.#rooms = this.#rooms.map(retitled);
@@ -105,6 +109,7 @@ class TalkList {
 
   /** It was deleted, or left. */
   forget(id: string): void {
+    this.#changes += 1;
     this.#chats = this.#chats.filter((talk) => talk.id !== id);
     this.#rooms = this.#rooms.filter((talk) => talk.id !== id);
   }
