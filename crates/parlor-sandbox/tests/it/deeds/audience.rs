@@ -1,7 +1,7 @@
 //! Whatever people do, no marker reaches somebody who may not hear it, and none survives its deletion.
 
-use super::parrot::{Reach, markers};
-use super::{House, Seat, character, dice};
+use super::parrot::{AnswerStage, markers};
+use super::{Seat, TalkHouse, character, dice};
 use crate::chat::{PATIENCE, ann, bob};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{RoomLine, TalkChange};
@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 
 /// A marker ends with the name of the only person who may hear it, or with `all`.
 struct Table<'a> {
-    house: &'a House,
+    house: &'a TalkHouse,
     id: ConversationId,
     seats: Vec<Seat<'a>>,
     branches: Vec<ConversationId>,
@@ -38,7 +38,7 @@ fn markers_of(line: &RoomLine) -> BTreeSet<String> {
 
 impl<'a> Table<'a> {
     /// Ann has told Tony one thing in another chat, and one in the chat that this room was.
-    async fn of_chat(house: &'a House, has_past: bool) -> Self {
+    async fn of_chat(house: &'a TalkHouse, has_past: bool) -> Self {
         let mut seat = house.begin(has_past).await;
         let id = seat.talk();
         if has_past {
@@ -169,7 +169,7 @@ impl<'a> Table<'a> {
     }
 
     async fn settle(&mut self) {
-        self.house.let_answers_get(Reach::End);
+        self.house.let_answers_get(AnswerStage::End);
         let is_busy = async || {
             let room = self
                 .house
@@ -215,10 +215,14 @@ impl<'a> Table<'a> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
     for round in 0..6 {
-        let (house, mut roll) = (House::open(true).await, dice(round));
+        let (house, mut roll) = (TalkHouse::open(true).await, dice(round));
         let mut table = Table::of_chat(&house, round % 2 == 0).await;
         for number in 0..50 {
-            house.let_answers_get(*roll.pick(&[Reach::Nowhere, Reach::Halfway]).unwrap());
+            house.let_answers_get(
+                *roll
+                    .pick(&[AnswerStage::Nowhere, AnswerStage::Halfway])
+                    .unwrap(),
+            );
             table.play(&mut roll, number).await;
             match roll.chance(0.5) {
                 true => table.settle().await,
@@ -239,10 +243,10 @@ async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_returns_in_mid_answer_hears_nothing_private() {
-    let house = House::open(true).await;
+    let house = TalkHouse::open(true).await;
     let mut table = Table::of_chat(&house, true).await;
     table.invite().await;
-    house.let_answers_get(Reach::Nowhere);
+    house.let_answers_get(AnswerStage::Nowhere);
     table.seats[0].send("Psst.", true).await;
     let line = table.seats[0].send("What do I earn?", false).await;
     table.order(1, RoomCommand::SetPresent(None, false)).await;
@@ -254,7 +258,7 @@ async fn who_returns_in_mid_answer_hears_nothing_private() {
         .unwrap();
     let delete = TalkCommand::Edit(whisper.id, LineEdit::Delete);
     table.seats[0].command(delete).await.unwrap();
-    house.let_answers_get(Reach::Halfway);
+    house.let_answers_get(AnswerStage::Halfway);
     table.seats[0]
         .until(|update| matches!(update, TalkUpdate::Piece(piece) if piece.answers == line))
         .await;
@@ -264,7 +268,7 @@ async fn who_returns_in_mid_answer_hears_nothing_private() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_shared_story_is_known_to_who_has_come_and_who_comes_but_for_a_crisis() {
-    let house = House::open(true).await;
+    let house = TalkHouse::open(true).await;
     let mut chat = house.begin(true).await;
     let id = chat.talk();
     chat.ask("My tortoise is zqtortoise.").await;

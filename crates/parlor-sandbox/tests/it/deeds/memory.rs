@@ -1,7 +1,7 @@
 //! What scripts remember, and how the summary follows the lines.
 
 use super::parrot::markers;
-use super::{House, Seat};
+use super::{Seat, TalkHouse};
 use crate::chat::ann;
 use parlor_model::{LineEdit, Slug};
 use parlor_ports::memories::Acquaintance;
@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_script_knows_what_it_was_told_a_hundred_lines_later_and_in_the_next_talk() {
     for is_chat in [true, false] {
-        let house = House::open(false).await;
+        let house = TalkHouse::open(false).await;
         let mut first = house.begin(is_chat).await;
         let told = first
             .send("My name is Nora and I live in Lisbon.", false)
@@ -38,7 +38,7 @@ async fn a_script_knows_what_it_was_told_a_hundred_lines_later_and_in_the_next_t
     }
 }
 
-async fn summary(house: &House) -> String {
+async fn summary(house: &TalkHouse) -> String {
     let of = Acquaintance {
         owner: ann().account,
         world: Slug::new("companions").unwrap(),
@@ -62,7 +62,7 @@ async fn talk_until_summary_is(seat: &mut Seat<'_>, wanted: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_summary_follows_the_lines_as_they_now_are() {
     for is_chat in [true, false] {
-        let house = House::open(true).await;
+        let house = TalkHouse::open(true).await;
         let mut seat = house.begin(is_chat).await;
         let sword = seat.ask("zqearly").await.id;
         let edit = |line, text: &str| TalkCommand::Edit(line, LineEdit::Replace(text.into()));

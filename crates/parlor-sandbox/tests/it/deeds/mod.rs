@@ -17,7 +17,7 @@ use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
 use parlor_workers::chat::ChatOptions;
 use parlor_workers::rooms::RoomService;
 use parlor_workers::talk::hub::ConnectionCounter;
-use parrot::{Parrot, Reach};
+use parrot::{AnswerStage, MarkerParrot};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::time::timeout;
@@ -46,23 +46,23 @@ fn character(name: &str) -> (RoomCharacter, Name) {
     )
 }
 
-struct House {
+struct TalkHouse {
     server: Server,
     rooms: RoomService,
-    parrot: Arc<Parrot>,
+    parrot: Arc<MarkerParrot>,
     _place: Place,
 }
 
 /// Somebody's connection to a talk of either kind.
 struct Seat<'a> {
-    house: &'a House,
+    house: &'a TalkHouse,
     who: Visitor,
     connection: TalkConnection,
 }
 
-impl House {
+impl TalkHouse {
     async fn open(has_model: bool) -> Self {
-        let (mut place, parrot) = (Place::new(), Arc::new(Parrot::default()));
+        let (mut place, parrot) = (Place::new(), Arc::new(MarkerParrot::default()));
         if has_model {
             place.voice = Some(parrot.clone());
         }
@@ -90,7 +90,7 @@ impl House {
         }
     }
 
-    fn let_answers_get(&self, reach: Reach) {
+    fn let_answers_get(&self, reach: AnswerStage) {
         self.parrot.reach.send_replace(reach);
     }
 

@@ -11,7 +11,7 @@ use tokio::sync::{mpsc, watch};
 
 /// How far an answer gets.
 #[derive(Debug, Clone, Copy, Default, PartialEq, PartialOrd)]
-pub(super) enum Reach {
+pub(super) enum AnswerStage {
     Nowhere,
     Halfway,
     #[default]
@@ -19,8 +19,8 @@ pub(super) enum Reach {
 }
 
 #[derive(Default)]
-pub(super) struct Parrot {
-    pub(super) reach: watch::Sender<Reach>,
+pub(super) struct MarkerParrot {
+    pub(super) reach: watch::Sender<AnswerStage>,
     pub(super) refuses_next_summary: AtomicBool,
 }
 
@@ -37,8 +37,8 @@ fn repeated<'a>(texts: impl Iterator<Item = &'a str>) -> String {
     format!("So: {}", Vec::from_iter(all).join(" "))
 }
 
-impl Parrot {
-    async fn until(&self, wanted: Reach) {
+impl MarkerParrot {
+    async fn until(&self, wanted: AnswerStage) {
         self.reach
             .subscribe()
             .wait_for(|reach| *reach >= wanted)
@@ -48,7 +48,7 @@ impl Parrot {
 }
 
 #[async_trait]
-impl Dialect for Parrot {
+impl Dialect for MarkerParrot {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         self.speak_in_pieces(prompt, &mpsc::channel(1).0).await
     }
@@ -62,9 +62,9 @@ impl Dialect for Parrot {
         let recalled = memories.lines().map(|line| &*line.text);
         let lines = prompt.memory.iter().map(|line| &*line.text);
         let text = repeated(lines.chain(recalled).chain([&*memories.summary]));
-        self.until(Reach::Halfway).await;
+        self.until(AnswerStage::Halfway).await;
         let _ = pieces.send(text.clone()).await;
-        self.until(Reach::End).await;
+        self.until(AnswerStage::End).await;
         Ok(Utterance::new(format!("{text}, is it?")))
     }
 
@@ -74,7 +74,7 @@ impl Dialect for Parrot {
 }
 
 #[async_trait]
-impl ChatModel for Parrot {
+impl ChatModel for MarkerParrot {
     /// Most lines count as out of sight, so they come through memory as well.
     async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
         MemoryRoom {

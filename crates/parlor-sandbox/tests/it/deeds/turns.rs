@@ -1,7 +1,7 @@
 //! The same deeds leave the same lines in a chat and in a room of two seats.
 
-use super::parrot::{Reach, markers};
-use super::{House, Seat, dice};
+use super::parrot::{AnswerStage, markers};
+use super::{Seat, TalkHouse, dice};
 use parlor_model::{LineEdit, SpeakerRole};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
@@ -12,9 +12,9 @@ const DEEDS: [&str; 5] = ["go on", "stop", "edit", "delete", "regenerate"];
 async fn play(seat: &mut Seat<'_>, deed: &str, number: usize) {
     let (house, first, second) = (seat.house, format!("zq{number}a"), format!("zq{number}b"));
     house.let_answers_get(if deed == "go on" {
-        Reach::Nowhere
+        AnswerStage::Nowhere
     } else {
-        Reach::Halfway
+        AnswerStage::Halfway
     });
     let line = seat.send(&first, false).await;
     if deed != "go on" {
@@ -36,7 +36,7 @@ async fn play(seat: &mut Seat<'_>, deed: &str, number: usize) {
         ),
         _ => {}
     }
-    house.let_answers_get(Reach::End);
+    house.let_answers_get(AnswerStage::End);
     if deed == "delete" {
         seat.until(|update| matches!(update, TalkUpdate::Status { is_over: true, .. }))
             .await;
@@ -62,7 +62,7 @@ async fn play(seat: &mut Seat<'_>, deed: &str, number: usize) {
 
 /// The lines of a branch at the end, which has all that are not deleted.
 async fn outcome(is_chat: bool, deeds: &[&str]) -> Vec<(SpeakerRole, String, Vec<String>)> {
-    let house = House::open(true).await;
+    let house = TalkHouse::open(true).await;
     let mut seat = house.begin(is_chat).await;
     for (number, deed) in deeds.iter().enumerate() {
         play(&mut seat, deed, number).await;
