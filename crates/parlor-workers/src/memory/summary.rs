@@ -20,8 +20,6 @@ use std::sync::Arc;
 
 /// How far back a summary that is written anew begins.
 const SUMMARIZED_LINES_MAX: usize = 4_000;
-/// The very first one begins no further back than this: nobody has asked to pay for a long past to be read.
-const FIRST_LINES_MAX: usize = 2 * UNSUMMARIZED_MAX;
 /// The most calls that one answer leads to. The next answer goes on from there.
 const CALLS_MAX: usize = 8;
 /// The summary is renewed once it lacks this many lines in total, or this many from other talks.
@@ -122,15 +120,8 @@ impl Summaries {
         };
         let mut memory = due.memory.clone();
         let mut done = 0;
-        if due.lines.len() > FIRST_LINES_MAX && memory.revision == 1 {
-            done = due.lines.len() - FIRST_LINES_MAX;
-            memory.through = due.times[done - 1];
-            if !self.store.keep_memory(&due.of, &memory, false).await? {
-                return Ok(());
-            }
-            memory.revision += 1;
-        } else if due.lines.len() > FIRST_LINES_MAX && memory.through == memory.since {
-            // It was voided, and lacks too much to wait for the prompt's beginning to move.
+        if due.lines.len() > 2 * UNSUMMARIZED_MAX && memory.through == memory.since {
+            // It is written anew, and lacks too much to wait for the prompt's beginning to move.
             memory.pinned_for.clear();
         }
         for _ in 0..CALLS_MAX {
