@@ -1,6 +1,7 @@
 //! Store adapter: PostgreSQL.
 //!
-//! One schema holds all worlds; any number of processes share it.
+//! One schema holds all worlds; any number of processes share it. Most queries are in `parlor-store-sql`, and `shared`
+//! runs them. The ones here read and write messages.
 //!
 //! # How a commit works
 //! [`PostgresStore`] evaluates every guard in memory (`ledger`) and writes a whole batch of steps with one
@@ -40,12 +41,14 @@ mod connection;
 mod core;
 mod decode;
 mod error;
+mod history;
 mod ledger;
 mod parameter;
 mod pooler;
 mod recent;
 mod row;
 mod schema;
+mod shared;
 mod spare;
 mod statement;
 mod store;

@@ -4,7 +4,7 @@
 use crate::ledger::Ledger;
 use parking_lot::Mutex;
 use parlor_model::{Conversation, ConversationId, ConversationStatus};
-use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
+use parlor_store_sql::recent_messages::{CommittedMessage, RecentMessages};
 use std::collections::HashMap;
 use std::sync::Arc;
 

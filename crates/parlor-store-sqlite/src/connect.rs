@@ -3,7 +3,7 @@
 use crate::fault::{Fault, Result};
 use crate::options::{Location, SqliteOptions};
 use parking_lot::Mutex;
-use parlor_ports::private;
+use parlor_model::private;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::ffi::OsString;
 use std::fs::OpenOptions;

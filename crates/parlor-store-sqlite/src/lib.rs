@@ -17,13 +17,14 @@
 //!
 //! **Permanently deleted data** is erased from the files as well: `erase`.
 //!
-//! **Ephemeral lines** (`?lines=passing`) never reach the database: `ephemeral`.
+//! **Ephemeral lines** (`?lines=passing`) never reach the database: `parlor-store-memory`.
+//!
+//! Most queries are in `parlor-store-sql`, and `shared` runs them. The ones here read and write messages.
 //!
 //! To change a column, add a file to `migrations/` (an applied one never changes), and update `codec`, the queries
 //! beside it, and `transfer` if PostgreSQL stores it differently. A query lives in the module of its trait. Hot
 //! queries are covered by the test that reads their plan (`plan.rs`).
 
-mod any_result;
 mod backup;
 mod bots;
 mod chat;
@@ -33,9 +34,9 @@ mod companions;
 mod connect;
 mod core;
 mod decode;
-mod ephemeral;
 mod erase;
 mod fault;
+mod history;
 mod migrate;
 mod options;
 mod parameter;
@@ -44,6 +45,7 @@ mod plan;
 mod query;
 mod ration;
 mod readers;
+mod shared;
 mod statements;
 mod store;
 mod transfer;

@@ -47,6 +47,8 @@ const ALL: &[(&str, &str)] = &[
     migration!("0044_talks"),
     migration!("0047_memory"),
     migration!("0048_care"),
+    migration!("0049_retention"),
+    migration!("0050_facts"),
 ];
 
 /// In a new database nobody has deleted anything yet.

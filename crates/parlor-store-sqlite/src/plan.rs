@@ -1,18 +1,35 @@
 //! Checks in SQLite's query plans that hot queries use an index.
 
 use crate::bots::feeds;
-use crate::core::{changes, commit, inspect, library, outbox, recall, scenes, usage, words};
+use crate::core::{changes, commit, inspect, library, outbox, recall, scenes, words};
 use crate::migrate;
 use parlor_model::{ConversationId, ConversationStatus, MessageId, Slug};
 use parlor_ports::feeds::PostFilter;
 use parlor_ports::store::ConversationFilter;
+use parlor_store_sql::{DatabaseKind, all_statements};
 use rusqlite::{Connection, params_from_iter};
 use uuid::Uuid;
 
-/// The lines of a query's plan. Parameter values don't affect it, so all are NULL.
-fn plan(sql: &str) -> String {
+fn migrated() -> Connection {
     let mut conn = Connection::open_in_memory().unwrap();
     migrate::migrate(&mut conn).unwrap();
+    conn
+}
+
+/// A statement of `parlor-store-sql`, by the end of its path.
+fn shared(name: &str) -> &'static str {
+    let found = all_statements()
+        .into_iter()
+        .find(|statement| statement.name.ends_with(name));
+    found.unwrap().sql(DatabaseKind::Sqlite)
+}
+
+fn plan(sql: &str) -> String {
+    plan_on(&migrated(), sql)
+}
+
+/// The lines of a query's plan. Parameter values don't affect it, so all are NULL.
+fn plan_on(conn: &Connection, sql: &str) -> String {
     let mut explain = conn.prepare(&format!("EXPLAIN QUERY PLAN {sql}")).unwrap();
     let nulls = vec![None::<i64>; explain.parameter_count()];
     let lines = explain
@@ -45,7 +62,7 @@ fn the_guard_and_its_effects_touch_one_row() {
 
 #[test]
 fn a_budget_is_one_row() {
-    assert_indexed(usage::SPENT, "PRIMARY KEY (world=? AND day=?)");
+    assert_indexed(shared("usage::SPENT"), "PRIMARY KEY (world=? AND day=?)");
 }
 
 #[test]
@@ -149,7 +166,7 @@ fn lines_of_long_ago_are_found_by_the_index_of_words() {
         assert_indexed(sql, index);
     }
     assert_indexed(
-        &recall::lately_query(),
+        &recall::recent_lines_query(),
         "messages_by_world (world=? AND rowid<?)",
     );
     let plan = plan(&words::matching_query());
@@ -215,13 +232,16 @@ fn conversations_with_a_participant_are_searched_from_the_newest_on() {
 
 #[test]
 fn companions_are_found_by_their_owner_cl61_cl63() {
-    use crate::companions::{people, runs, talks};
+    use crate::companions::runs;
     assert_indexed(
-        &talks::talks_query().replace("c.created_at DESC, c.seq DESC", "c.created_at DESC"),
+        &shared("talks::LIST").replace(", seq DESC", ""),
         "conversations_of_owner (owner=? AND created_at<?)",
     );
-    assert_indexed(talks::READ, "sqlite_autoindex_conversations_1 (id=?)");
-    let unread = plan(talks::UNREAD);
+    assert_indexed(
+        shared("people::MARK_READ"),
+        "sqlite_autoindex_conversations_1 (id=?)",
+    );
+    let unread = plan(shared("people::UNREAD"));
     assert!(
         unread.contains("conversations_of_owner (owner=?)"),
         "{unread}"
@@ -231,7 +251,7 @@ fn companions_are_found_by_their_owner_cl61_cl63() {
     let index = "sqlite_autoindex_companions_2 (world=? AND owner=?)";
     assert!(homes.contains(index) && !homes.contains("SCAN"), "{homes}");
     assert_indexed(
-        people::NOTICES,
+        shared("people::NOTICES"),
         "notifications_of_owner (owner=? AND created_at<?)",
     );
     let moods = plan("SELECT count(*) FROM companions WHERE owner = ?1 AND mood = ?2");
@@ -264,4 +284,43 @@ fn feeds_are_read_from_the_latest_post_back() {
             && !timeline.contains("SCAN"),
         "{timeline}"
     );
+}
+
+#[test]
+fn every_shared_statement_is_valid_and_scans_no_table_of_lines() {
+    let conn = migrated();
+    let mut wrong = Vec::new();
+    for statement in all_statements() {
+        let sql = statement.sql(DatabaseKind::Sqlite);
+        if sql.is_empty() {
+            continue;
+        }
+        if let Err(error) = conn.prepare(sql) {
+            wrong.push(format!("{}: {error}", statement.name));
+            continue;
+        }
+        let plan = plan_on(&conn, sql);
+        let tables = ["messages", "session_lines", "room_lines", "line_embeddings"];
+        if tables
+            .iter()
+            .any(|table| plan.contains(&format!("SCAN {table}")))
+        {
+            wrong.push(format!("{}: {plan}", statement.name));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn the_lines_of_a_talk_are_read_from_an_order_on() {
+    for name in ["session_lines::LINES", "past_lines::CHAT_LINES"] {
+        assert_indexed(shared(name), "(session=? AND ord>?");
+    }
+    for name in [
+        "room_lines::EARLIEST",
+        "room_lines::LATEST",
+        "past_lines::ROOM_LINES",
+    ] {
+        assert_indexed(shared(name), "(room=? AND ord>? AND ord<?)");
+    }
 }

@@ -1,9 +1,9 @@
 //! Connections that read.
 
-use crate::any_result::AnyResult;
 use crate::connect;
 use crate::fault::{Fault, Result};
 use parking_lot::Mutex;
+use parlor_store_sql::AnyResult;
 use rusqlite::Connection;
 use std::path::PathBuf;
 use std::sync::Arc;

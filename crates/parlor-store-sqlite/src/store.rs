@@ -1,17 +1,17 @@
 //! The store: one writer, a few readers.
 
-use crate::any_result::AnyResult;
 use crate::connect;
-use crate::ephemeral::EphemeralStore;
 use crate::fault::Result;
 use crate::options::{LineRetention, Location, SqliteOptions};
 use crate::readers::{ReadWork, Readers};
 use crate::writer::{Tx, Writer, find_world};
 use parlor_model::{Clock, Slug};
 use parlor_ports::faults::FaultSwitches;
-use parlor_ports::recent_messages::RecentMessages;
 use parlor_ports::store::{Store, Upkeep};
 use parlor_ports::{PortError, PortResult};
+use parlor_store_memory::EphemeralStore;
+use parlor_store_sql::AnyResult;
+use parlor_store_sql::recent_messages::RecentMessages;
 use rusqlite::Connection;
 use std::sync::Arc;
 

@@ -1,6 +1,5 @@
 //! The thread that writes.
 
-use crate::any_result::AnyResult;
 use crate::checkpoints::Checkpoints;
 use crate::codec::{self, first};
 use crate::erase::{self, Eraser, Turn};
@@ -11,6 +10,7 @@ use crate::statements::Statements;
 use foldhash::{HashMap, HashMapExt};
 use parking_lot::MutexGuard;
 use parlor_model::Clock;
+use parlor_store_sql::AnyResult;
 use rusqlite::Connection;
 use std::path::Path;
 use std::sync::Arc;
@@ -81,7 +81,7 @@ pub(crate) const FIRST_BULK: i64 = 1 << 62;
 pub(crate) fn latest_change(conn: &Connection) -> Result<i64> {
     let max =
         "SELECT max(ifnull((SELECT max(seq) FROM messages WHERE seq < 4611686018427387904), 0),
-                          ifnull((SELECT max(seq) FROM happenings), 0))";
+                          ifnull((SELECT max(seq) FROM happenings), 0), change) FROM removed_positions";
     conn.one_row(max, [], first)
 }
 

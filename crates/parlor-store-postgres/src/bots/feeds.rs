@@ -1,15 +1,15 @@
-//! Public posts, and who follows whom.
+//! Public posts.
 
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_at, decode_fields};
-use crate::parameter::{array, bind, query};
+use crate::decode::{decode, decode_at};
+use crate::parameter::{bind, query};
 use crate::row::{count, first, message_columns, slug, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind};
+use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::{ConversationStatus, Message, MessageId, Slug};
-use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
+use parlor_ports::feeds::{FeedCounts, Feeds, PostFilter, PostResult, Words};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::{PortError, PortResult};
 use sqlx::postgres::PgRow;
@@ -38,23 +38,10 @@ WITH liked AS (
     ON CONFLICT (post, who) DO NOTHING RETURNING post
 )
 UPDATE posts p SET likes = p.likes + 1 FROM liked WHERE p.id = liked.post";
-/// $1 world, $2 who, $3 whom, $4 now, $5 how many at most.
-const FOLLOW_SQL: &str = "
-INSERT INTO follows (world, who, whom, since)
-SELECT $1, $2, $3, $4
-WHERE (SELECT count(*) FROM follows WHERE world = $1 AND who = $2) < $5
-ON CONFLICT (world, who, whom) DO NOTHING";
-const UNFOLLOW_SQL: &str = "DELETE FROM follows WHERE world = $1 AND who = $2 AND whom = $3";
-const FOLLOWS_SQL: &str =
-    "SELECT whom FROM follows WHERE world = $1 AND who = $2 AND whom = ANY ($3)";
-const FOLLOWED_BY_SQL: &str = "
-SELECT who FROM follows WHERE world = $1 AND whom = $2 ORDER BY since DESC, who LIMIT $3";
-const FOLLOWING_SQL: &str = "
-SELECT whom FROM follows WHERE world = $1 AND who = $2 ORDER BY since DESC, whom LIMIT $3";
 const STANDING_SQL: &str = "
 SELECT (SELECT count(*) FROM follows WHERE world = $1 AND who = $2),
     (SELECT count(*) FROM follows WHERE world = $1 AND whom = $2),
-    (SELECT count(*) FROM posts WHERE world = $1 AND author = $2)";
+    coalesce((SELECT exchanges FROM conversations WHERE id = $3), 0)";
 /// Selects the posts before joining. Otherwise the planner, which assumes the columns of a message's key are
 /// independent, would join all rows.
 const WORDS_SQL: &str = "
@@ -70,14 +57,15 @@ ORDER BY p.created_at DESC";
 macro_rules! posts {
     ($which:literal) => {
         concat!(
-            "SELECT p.seq, p.author, p.kind, p.about, o.likes, o.replies, o.reposts, ",
+            "SELECT p.seq, p.author, p.kind, p.about,
+                coalesce(o.likes, 0), coalesce(o.replies, 0), coalesce(o.reposts, 0), ",
             message_columns!(),
             " FROM (SELECT * FROM posts WHERE ",
             $which,
             ") p
             JOIN messages m ON m.conversation_id = p.feed AND m.position = p.position
                 AND m.created_at = p.created_at
-            JOIN posts o ON o.id = CASE p.kind WHEN 'repost' THEN p.about ELSE p.id END
+            LEFT JOIN posts o ON o.id = CASE p.kind WHEN 'repost' THEN p.about ELSE p.id END
             ORDER BY p.seq DESC"
         )
     };
@@ -113,10 +101,6 @@ const FOLLOWED_SQL: &str = posts!(
     )) LIMIT $3"
 );
 
-decode_fields! {
-    FeedCounts: following, followers, posts;
-}
-
 #[async_trait]
 impl Feeds for PostgresStore {
     async fn put_post(&self, post: NewPost) -> PortResult<PostResult> {
@@ -135,7 +119,7 @@ impl Feeds for PostgresStore {
             let steps = post.effects(on_feed);
             if self.finish(transaction, &steps, true).await?.is_some() {
                 self.tick();
-                return Ok(PostResult::Now);
+                return Ok(PostResult::Posted);
             }
         }
         let reason = "other processes keep opening the same feed";
@@ -192,44 +176,10 @@ impl Feeds for PostgresStore {
         self.changed("can't like a post", like).await
     }
 
-    async fn set_follows(
-        &self,
-        world: &Slug,
-        who: &Slug,
-        whom: &Slug,
-        follows: bool,
-        now: DateTime<Utc>,
-    ) -> PortResult<bool> {
-        let query = if follows {
-            query!(FOLLOW_SQL, world, who, whom, now, FOLLOWING_MAX)
-        } else {
-            query!(UNFOLLOW_SQL, world, who, whom)
-        };
-        self.changed("can't change who follows whom", query).await
-    }
-
-    async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>> {
-        let list = query!(FOLLOWS_SQL, world, who, array(whom));
-        self.rows("can't read who follows whom", list, decode).await
-    }
-
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        let find = query!(STANDING_SQL, world, name);
+        let find = query!(STANDING_SQL, world, name, feed_of(world, name));
         self.one_row("can't count somebody's posts and followers", find, decode)
             .await
-    }
-
-    async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
-        const WHAT: &str = "can't list somebody's follows and followers";
-        self.with_connection(WHAT, |mut connection| async move {
-            let follows = query!(FOLLOWING_SQL, world, name, limit);
-            let followed_by = query!(FOLLOWED_BY_SQL, world, name, limit);
-            Ok(Ties {
-                follows: connection.rows(follows, decode).await?,
-                followed_by: connection.rows(followed_by, decode).await?,
-            })
-        })
-        .await
     }
 }
 
@@ -243,7 +193,7 @@ async fn insert_post(
     connection.run(query!(LOCK_SQL, feed.to_string())).await?;
     let is_there: bool = connection.one_row(query!(IS_THERE_SQL, id), first).await?;
     if is_there {
-        return Ok(Err(PostResult::Before));
+        return Ok(Err(PostResult::Duplicate));
     }
     let found: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), decode).await?;
     let on_feed = match found {

@@ -1,4 +1,4 @@
-//! Bots: the directory and their feeds.
+//! Bots: their conversations and their feeds.
 
-pub(crate) mod directory;
+mod activity;
 pub(crate) mod feeds;

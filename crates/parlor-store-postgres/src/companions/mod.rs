@@ -6,10 +6,6 @@
 mod bulk;
 mod copy;
 mod households;
-mod people;
-mod pool;
 mod rows;
 pub(crate) mod runs;
-mod talks;
-
-pub(crate) use talks::time_of;
+mod seed;

@@ -2,18 +2,18 @@
 
 use super::households::households;
 use super::rows::named;
+use super::seed::seed;
 use crate::connection::TimedConnection;
 use crate::parameter::{bind, query};
 use crate::row::{count, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::world::Topic;
 use parlor_model::{AccountId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanionRun, PoolState,
-    RunTotals,
+    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanion,
+    NewCompanionRun, RunTotals,
 };
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
@@ -74,20 +74,6 @@ WITH free AS MATERIALIZED (
 UPDATE generation_batches b SET claimed_until = $3, tries = b.tries + 1
 FROM free WHERE b.run_id = free.run_id AND b.number = free.number
 RETURNING b.number, b.first_owner, b.last_owner";
-/// If $1 is the first or last owner of an unfinished batch, replaces it with the next or previous owner, or with the
-/// nil id if there is no other. Finished batches name no owners.
-pub(crate) const FORGET_OWNER_SQL: &str = "
-UPDATE generation_batches b SET
-    first_owner = CASE WHEN b.first_owner <> $1 THEN b.first_owner ELSE coalesce(
-        (SELECT h.owner FROM households h WHERE h.world = r.world AND h.owner > $1
-            AND h.owner <= b.last_owner ORDER BY h.owner LIMIT 1),
-        '00000000-0000-0000-0000-000000000000') END,
-    last_owner = CASE WHEN b.last_owner <> $1 THEN b.last_owner ELSE coalesce(
-        (SELECT h.owner FROM households h WHERE h.world = r.world AND h.owner < $1
-            AND h.owner >= b.first_owner ORDER BY h.owner DESC LIMIT 1),
-        '00000000-0000-0000-0000-000000000000') END
-FROM generation_runs r
-WHERE r.id = b.run_id AND b.tally IS NULL AND $1 IN (b.first_owner, b.last_owner)";
 const FINISH_SQL: &str = "
 UPDATE generation_runs r SET status = 'done', ended_at = coalesce(r.ended_at, $2)
 WHERE r.id = $1 AND r.status <> 'done'
@@ -100,6 +86,20 @@ RETURNING true";
 
 #[async_trait]
 impl Generation for PostgresStore {
+    async fn seed_households(
+        &self,
+        world: &Slug,
+        people: &[(AccountId, Vec<NewCompanion>)],
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
+        const WHAT: &str = "can't create trial accounts";
+        self.with_transaction(WHAT, |mut transaction| async move {
+            seed(&mut transaction, world, people, now).await?;
+            transaction.commit().await
+        })
+        .await
+    }
+
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun> {
         const WHAT: &str = "can't begin a run";
         let id = self
@@ -202,37 +202,6 @@ impl Generation for PostgresStore {
             one(&mut connection, run).await
         })
         .await
-    }
-
-    async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>> {
-        self.read_pool(world, now).await
-    }
-
-    async fn pool_state(&self, world: &Slug) -> PortResult<PoolState> {
-        self.read_pool_state(world).await
-    }
-
-    async fn refresh_pool(
-        &self,
-        world: &Slug,
-        topics: &[Topic],
-        now: DateTime<Utc>,
-        expires_at: DateTime<Utc>,
-    ) -> PortResult<()> {
-        self.write_pool(world, topics, now, expires_at).await
-    }
-
-    async fn publish_topics(
-        &self,
-        world: &Slug,
-        topics: &[Topic],
-        now: DateTime<Utc>,
-    ) -> PortResult<()> {
-        self.write_own_topics(world, topics, now).await
-    }
-
-    async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()> {
-        self.write_pool_failure(world, reason, now).await
     }
 
     async fn take_lease(

@@ -10,7 +10,7 @@ use parlor_model::{Effects, EventId, Guard, NewMove, RunId, Slug};
 use sqlx::Error;
 use std::collections::{BTreeMap, HashSet};
 
-const WRITE_SQL: &str = "SELECT write_arrivals($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, \
+const WRITE_SQL: &str = "SELECT write_travel($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, \
     $14, $15, $16, $17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27)";
 
 /// A departing character, with the number of their move within the batch, from 1.

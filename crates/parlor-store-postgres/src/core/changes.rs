@@ -1,7 +1,7 @@
 //! The log of changes: messages and happenings in (xact, seq) order, up to the point where a running transaction
 //! could still add entries.
 
-use crate::decode::{decode, decode_at, decode_fields};
+use crate::decode::{decode, decode_at};
 use crate::parameter::query;
 use crate::row::{count, message_columns, pace_from_micros, slug, strange};
 use crate::store::PostgresStore;
@@ -15,30 +15,36 @@ use sqlx::types::Json;
 use sqlx::{Error, Row};
 use tokio::sync::watch;
 
-/// Both kinds in one statement, so that both are read up to the same horizon.
+/// Both kinds in one statement, so that both are read up to the same horizon. Happenings of removed moves are left out.
+/// Each `LIMIT 1` keeps the planner from reading a table whole that it takes for empty.
 const CHANGES_SQL: &str = concat!(
-    "SELECT h.xact::text::bigint, h.seq, h.world, h.what, h.conversation, h.carried, h.pace, h.moved, ",
+    "SELECT h.xact::text::bigint, h.seq, h.world, h.what, h.conversation, h.carried, h.pace, h.moved, h.arrived_at, ",
     message_columns!(),
     " FROM (
-        (SELECT xact, seq, world, what, conversation, carried, pace, moved, NULL::timestamptz AS created_at,
+        (SELECT xact, seq, world, what, conversation, carried, pace, coalesce(moved, v.data::json) AS moved,
+            CASE WHEN is_arrival THEN v.arrived_at END AS arrived_at, NULL::timestamptz AS created_at,
             NULL::uuid AS conversation_id, NULL::bigint AS position
         FROM happenings
+        LEFT JOIN LATERAL (SELECT data, arrived_at FROM moves WHERE id = happenings.move LIMIT 1) v ON true
         WHERE (xact, seq) > ($1::text::xid8, $2)
             AND xact < pg_snapshot_xmin(pg_current_snapshot())
+            AND (what <> 'moved' OR moved IS NOT NULL OR v.data IS NOT NULL)
         ORDER BY xact, seq LIMIT $3)
         UNION ALL
-        (SELECT xact, seq, world, 'said', NULL, 0, NULL, NULL, created_at, conversation_id, position
+        (SELECT xact, seq, world, 'said', NULL, 0, NULL, NULL, NULL, created_at, conversation_id, position
         FROM messages
         WHERE (xact, seq) > ($1::text::xid8, $2)
             AND xact < pg_snapshot_xmin(pg_current_snapshot())
         ORDER BY xact, seq LIMIT $3)
         ORDER BY xact, seq LIMIT $3
     ) h
-    LEFT JOIN messages m ON m.conversation_id = h.conversation_id AND m.position = h.position
-        AND m.created_at = h.created_at
+    LEFT JOIN LATERAL (
+        SELECT * FROM messages
+        WHERE conversation_id = h.conversation_id AND position = h.position AND created_at = h.created_at LIMIT 1
+    ) m ON true
     ORDER BY h.xact, h.seq"
 );
-const CHANGE_MESSAGE: usize = 8;
+const CHANGE_MESSAGE: usize = 9;
 
 const LATEST_SQL: &str = "
 SELECT xact::text::bigint, seq FROM (
@@ -48,10 +54,6 @@ SELECT xact::text::bigint, seq FROM (
     (SELECT xact, seq FROM happenings WHERE xact < pg_snapshot_xmin(pg_current_snapshot())
     ORDER BY xact DESC, seq DESC LIMIT 1)
 ) latest ORDER BY latest.xact DESC, latest.seq DESC LIMIT 1";
-
-decode_fields! {
-    Cursor: major, minor;
-}
 
 #[async_trait]
 impl Changes for PostgresStore {
@@ -86,7 +88,10 @@ fn change(row: &PgRow) -> Result<Change, Error> {
                 pace_from_micros(micros).ok_or_else(|| strange("pace", &micros.to_string()))?;
             Happening::Paced(pace)
         }
-        "moved" => Happening::Moved(row.try_get::<Json<Box<Move>>, _>(7)?.0),
+        "moved" => {
+            let Json(made) = row.try_get::<Json<Move>, _>(7)?;
+            Happening::Moved(Box::new(made.with_arrival(row.try_get(8)?)))
+        }
         other => return Err(strange("happening", other)),
     };
     Ok(Change {

@@ -1,7 +1,7 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_at, decode_fields};
+use crate::decode::{decode, decode_at};
 use crate::parameter::{array, query};
 use crate::row::{first, message_columns, names};
 use crate::store::PostgresStore;
@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::inspect::{
-    AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
+    COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
 use sqlx::{Error, Row};
 
@@ -58,13 +58,10 @@ UNION SELECT slug COLLATE "C" FROM worlds
 UNION SELECT world COLLATE "C" FROM catalogue_versions
 UNION SELECT world COLLATE "C" FROM directory_versions
 UNION SELECT world COLLATE "C" FROM llm_usage
+UNION SELECT world COLLATE "C" FROM journey_runs
+UNION SELECT world COLLATE "C" FROM removed_months
 UNION SELECT world COLLATE "C" FROM sessions
 ORDER BY 1"#;
-
-decode_fields! {
-    AnswerTiming: created_at, latency;
-    StoreCounts: active, conversations;
-}
 
 #[async_trait]
 impl Inspection for PostgresStore {

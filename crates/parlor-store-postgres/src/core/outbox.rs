@@ -2,7 +2,7 @@
 
 use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_fields};
+use crate::decode::decode;
 use crate::parameter::{array, query};
 use crate::row::{envelope_data, first, message_columns, strange};
 use crate::store::PostgresStore;
@@ -115,10 +115,6 @@ struct Sendable {
     inbox: String,
     attributes: BTreeMap<String, String>,
     data: String,
-}
-
-decode_fields! {
-    DeadLetter: id, world, inbox, reason, at, headers, body;
 }
 
 #[async_trait]

@@ -16,8 +16,8 @@ use parlor_model::{Conversation, Message, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::recall::{
-    BEST_OF, Hits, LATELY, Recall, SearchRequest, SearchResult, Sort, best_page, newest_page,
-    reminder,
+    BEST_OF, Hits, RECENT_LINES_SEARCHED, Recall, SearchRequest, SearchResult, Sort, best_page,
+    newest_page, reminder,
 };
 use parlor_ports::store::{SceneRecord, SceneRequest};
 use sqlx::Error;
@@ -86,7 +86,7 @@ impl Recall for PostgresStore {
     }
 
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {
-        let list = query!(LATELY_SQL, world, LATELY, name, limit);
+        let list = query!(LATELY_SQL, world, RECENT_LINES_SEARCHED, name, limit);
         self.rows("can't read what somebody witnessed", list, decode)
             .await
     }

@@ -1,8 +1,8 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_at, decode_fields};
-use crate::parameter::{array, query};
+use crate::decode::{decode, decode_at};
+use crate::parameter::{Query, array, query};
 use crate::row::{array_text, first, message_columns, names, ordinal};
 use chrono::{DateTime, Utc};
 use parlor_model::recall::{QueryWord, Volume};
@@ -23,6 +23,14 @@ FROM messages
 WHERE (xact, seq) > ($1::text::xid8, $2) AND xact < pg_snapshot_xmin(pg_current_snapshot())
 ORDER BY xact, seq LIMIT $3";
 
+/// The same columns of the message `t`. One that is not in the log of changes, and so is never indexed, has `xact` 0.
+pub(crate) const LINE_COLUMNS: &str =
+    "coalesce(t.xact::text::bigint, 0), t.seq, t.world, t.conversation_id, t.position,
+    t.created_at, t.sender, t.recipients, t.audience, t.body";
+const REMOVE_SQL: &str = "DELETE FROM line_words WHERE seq = ANY ($1) RETURNING seq";
+const FORGET_WORDS_SQL: &str =
+    "DELETE FROM word_counts WHERE world = $1 AND word = ANY ($2) AND lines <= 0";
+
 /// Returns the `seq` of each new row. Some may exist already, as indexing can restart after a restore.
 const ADD_SQL: &str = "
 INSERT INTO line_words (seq, world, conversation_id, position, created_at, terms)
@@ -42,7 +50,7 @@ const COUNT_LINES_SQL: &str = "
 INSERT INTO word_volumes AS v (world, lines, words)
 SELECT * FROM unnest($1::text[], $2::bigint[], $3::bigint[])
 ON CONFLICT (world) DO UPDATE
-SET lines = v.lines + excluded.lines, words = v.words + excluded.words";
+SET lines = GREATEST(v.lines + excluded.lines, 0), words = GREATEST(v.words + excluded.words, 0)";
 
 const DONE_SQL: &str = "UPDATE words_done SET xact = $1::text::xid8, seq = $2";
 
@@ -130,12 +138,42 @@ pub(crate) async fn index(connection: &mut TimedConnection, limit: u32) -> Resul
     let Some(last) = lines.last() else {
         return Ok(0);
     };
-    let added = add(connection, &lines).await?;
-    let new: Vec<&UnindexedLine> = lines.iter().filter(|l| added.contains(&l.seq)).collect();
-    count(connection, &new).await?;
+    add(connection, &lines).await?;
     let done = query!(DONE_SQL, last.xact.to_string(), last.seq);
     connection.run(done).await?;
     Ok(u32::try_from(lines.len()).unwrap_or(u32::MAX))
+}
+
+/// Waits for whoever is changing the index, and keeps others from it until the transaction ends.
+pub(crate) async fn lock(connection: &mut TimedConnection) -> Result<(), Error> {
+    connection
+        .run(query!("SELECT FROM words_done FOR UPDATE"))
+        .await
+        .map(drop)
+}
+
+/// Takes messages of one world out of the index. `select` gives their [`LINE_COLUMNS`].
+pub(crate) async fn forget(
+    connection: &mut TimedConnection,
+    select: Query<'_>,
+) -> Result<(), Error> {
+    let lines = connection.rows(select, line).await?;
+    let remove = query!(REMOVE_SQL, array(lines.iter().map(|line| line.seq)));
+    apply(connection, &lines, remove, -1).await?;
+    let world = lines.first().map(|line| &line.world);
+    let words: BTreeSet<_> = lines.iter().flat_map(|line| &line.words).collect();
+    let forget = query!(FORGET_WORDS_SQL, world, array(words));
+    connection.run(forget).await.map(drop)
+}
+
+/// Indexes restored messages, which the indexer may have passed.
+pub(crate) async fn restore(
+    connection: &mut TimedConnection,
+    select: Query<'_>,
+) -> Result<(), Error> {
+    let mut lines = connection.rows(select, line).await?;
+    lines.retain(|line| line.xact != 0);
+    add(connection, &lines).await
 }
 
 fn line(row: &PgRow) -> Result<UnindexedLine, Error> {
@@ -156,10 +194,7 @@ fn line(row: &PgRow) -> Result<UnindexedLine, Error> {
     })
 }
 
-async fn add(
-    connection: &mut TimedConnection,
-    lines: &[UnindexedLine],
-) -> Result<BTreeSet<i64>, Error> {
+async fn add(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Result<(), Error> {
     let terms = |line: &UnindexedLine| {
         let all: Vec<String> = line.marks.iter().chain(&line.words).cloned().collect();
         array_text(&all)
@@ -173,19 +208,25 @@ async fn add(
         array(lines.iter().map(|l| l.created_at)),
         array(lines.iter().map(terms)),
     );
-    let added: Vec<i64> = connection.rows(add, first).await?;
-    Ok(added.into_iter().collect())
+    apply(connection, lines, add, 1).await
 }
 
-async fn count(connection: &mut TimedConnection, lines: &[&UnindexedLine]) -> Result<(), Error> {
+/// Runs `change`, and counts `times` times the words of those lines whose `seq` it returns.
+async fn apply(
+    connection: &mut TimedConnection,
+    lines: &[UnindexedLine],
+    change: Query<'_>,
+    times: i64,
+) -> Result<(), Error> {
+    let changed = BTreeSet::<i64>::from_iter(connection.rows(change, first).await?);
     let mut counts: BTreeMap<(&str, &str), i64> = BTreeMap::new();
     let mut volumes: BTreeMap<&str, (i64, i64)> = BTreeMap::new();
-    for line in lines {
+    for line in lines.iter().filter(|line| changed.contains(&line.seq)) {
         for word in &line.words {
-            *counts.entry((&line.world, word)).or_default() += 1;
+            *counts.entry((&line.world, word)).or_default() += times;
         }
         let volume = volumes.entry(&line.world).or_default();
-        *volume = (volume.0 + 1, volume.1 + line.length);
+        *volume = (volume.0 + times, volume.1 + times * line.length);
     }
     let count_words = query!(
         COUNT_WORDS_SQL,
@@ -201,10 +242,6 @@ async fn count(connection: &mut TimedConnection, lines: &[&UnindexedLine]) -> Re
         array(volumes.values().map(|(_, words)| *words)),
     );
     connection.run(count_lines).await.map(drop)
-}
-
-decode_fields! {
-    Volume: lines, words;
 }
 
 /// How common each word is in its world, and how much of that world is indexed, in order.

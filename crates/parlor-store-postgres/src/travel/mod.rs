@@ -4,12 +4,12 @@ mod past;
 mod relief;
 
 use crate::connection::TimedConnection;
-use crate::decode::{decode, decode_at, decode_fields};
+use crate::decode::{decode, decode_at};
 use crate::parameter::{array, query};
 use crate::row::{first, json_text, ordinal, pace_from_micros, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
+use parlor_model::travel::{HERE_MAX, PlaceRecord};
 use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, RunId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
@@ -66,8 +66,10 @@ use this_run;
 const RUN_SQL: &str = "
 SELECT id, number, began_at FROM journey_runs WHERE world = $1 ORDER BY number DESC LIMIT 1";
 const COUNTS_SQL: &str = "
-SELECT made_by, count(*) FROM moves WHERE run = $1 AND made_by <> 'start' GROUP BY made_by
-ORDER BY made_by";
+SELECT made_by, sum(moves)::bigint FROM (
+    SELECT made_by, count(*) AS moves FROM moves WHERE run = $1 GROUP BY made_by
+    UNION ALL SELECT made_by, moves FROM removed_moves WHERE run = $1
+) counted WHERE made_by <> 'start' GROUP BY made_by ORDER BY made_by";
 /// Reads by primary key, so in name order. Numbering people within each place takes much longer.
 const CROWDS_SQL: &str = concat!(
     "SELECT character, place, state, since, tired, moves FROM whereabouts WHERE world = $1 AND run = ",
@@ -97,19 +99,14 @@ FROM unnest($4::text[], $5::text[]) AS u (character, place)";
 const STARTS_SQL: &str = "
 WITH batch AS MATERIALIZED (SELECT nextval('change_batches') * 65536 AS base),
 logged AS (
-    INSERT INTO happenings (xact, seq, world, what, carried, logged_at, moved)
+    INSERT INTO happenings (xact, seq, world, what, carried, logged_at, move, is_arrival)
     SELECT GREATEST(pg_current_xact_id(), $6::text::xid8), batch.base + u.n, $1, 'moved', 0, $3,
-        u.data::json
-    FROM batch, unnest($5::text[]) WITH ORDINALITY AS u (data, n)
+        u.id, false
+    FROM batch, unnest($4::uuid[]) WITH ORDINALITY AS u (id, n)
 )
 INSERT INTO moves (id, world, run, from_place, to_place, state, made_by, scene, sent_at, data)
 SELECT u.id, $1, $2, NULL, u.data::json -> 'to' ->> 'slug', 'sent', 'start', '', $3, u.data
 FROM unnest($4::uuid[], $5::text[]) AS u (id, data)";
-
-decode_fields! {
-    Whereabouts: character, place, state, since, tired, moves;
-    Occupant: slug, tired, since, arriving;
-}
 
 #[async_trait]
 impl TravelStore for PostgresStore {
@@ -180,10 +177,10 @@ impl TravelStore for PostgresStore {
         .await
     }
 
-    async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
+    async fn recent_moves(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
         const WHAT: &str = "can't list recent moves";
         self.with_connection(WHAT, |mut connection| async move {
-            past::lately(&mut connection, request).await
+            past::recent_moves(&mut connection, request).await
         })
         .await
     }

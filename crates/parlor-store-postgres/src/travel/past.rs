@@ -18,15 +18,13 @@ JOIN travellers t ON t.run = r.id AND t.character = $2
 JOIN moves m ON m.id = t.move
 WHERE r.world = $1 AND r.number >= $3 AND (r.number > $3 OR t.nth > $4)
 ORDER BY r.number, t.nth LIMIT $5";
-/// Scans the latest 2,000 entries of the log of changes, as no index finds the moves that left a place.
+/// Scans the world's latest 1,000 moves, as no index finds those that left a place.
 const LEFT_SQL: &str = concat!(
-    "SELECT h.moved::text, 'sent', NULL::timestamptz FROM (
-        SELECT world, what, moved, xact, seq FROM happenings ORDER BY xact DESC, seq DESC LIMIT 2000
-    ) h
-    WHERE h.world = $1 AND h.what = 'moved' AND h.moved ->> 'state' = 'sent'
-        AND h.moved -> 'from' ->> 'slug' = $2 AND h.moved ->> 'run' = ",
+    "SELECT m.data, m.state, m.arrived_at FROM (
+        SELECT * FROM moves WHERE world = $1 ORDER BY sent_at DESC LIMIT 1000
+    ) m WHERE m.from_place = $2 AND m.run = ",
     this_run!(),
-    "::text ORDER BY h.xact DESC, h.seq DESC LIMIT $3"
+    " ORDER BY m.sent_at DESC LIMIT $3"
 );
 const OWN_SQL: &str = concat!(
     "SELECT m.data, m.state, m.arrived_at FROM unnest($2::text[]) AS p (character),
@@ -58,7 +56,7 @@ pub(super) async fn journey(
 }
 
 /// Moves that left the place or involved one of the people, oldest first, without duplicates.
-pub(super) async fn lately(
+pub(super) async fn recent_moves(
     connection: &mut TimedConnection,
     request: &PastRequest,
 ) -> Result<Vec<Move>, Error> {

@@ -136,3 +136,33 @@ async fn a_restored_database_shows_its_log_although_transactions_count_anew() {
     assert_eq!(orders, [1, 2]);
     store.close().await;
 }
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
+async fn a_transaction_that_holds_up_the_log_is_named() {
+    let place = Place::new();
+    let store = place.store().await;
+    store.migrate().await.unwrap();
+    let mut connection = place.connection().await;
+    let mut older = connection.begin().await.unwrap();
+    let write = sqlx::query_scalar("SELECT pg_backend_pid(), pg_current_xact_id()::text");
+    let pid: i32 = write.fetch_one(&mut *older).await.unwrap();
+    assert_eq!(store.live_view_delay(Duration::ZERO).await, Ok(None));
+    apply(&store, vec![open(&conversation(1))]).await;
+    assert_eq!(
+        store.live_view_delay(Duration::from_secs(3_600)).await,
+        Ok(None)
+    );
+    // Other tests may have older transactions for a while.
+    let named = async {
+        while !store
+            .live_view_delay(Duration::ZERO)
+            .await
+            .unwrap()
+            .is_some_and(|delay| delay.what.contains(&format!("process {pid} ")))
+        {}
+    };
+    tokio::time::timeout(Duration::from_secs(60), named)
+        .await
+        .unwrap();
+}

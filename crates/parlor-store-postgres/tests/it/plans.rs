@@ -298,3 +298,44 @@ async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
     let read: i64 = read.fetch_one(&mut connection).await.unwrap();
     assert!(read < 100, "{read} rows were read");
 }
+
+/// As after an archive, or a nightly `VACUUM ANALYZE` of a new store.
+#[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
+async fn plans_for_empty_tables_are_replaced_once_those_fill() {
+    let place = Place::new();
+    let url = format!("{}?application_name={}", place.url, place.schema);
+    let mut connection = place.connection().await;
+    let filler = place.store_at(&url).await;
+    filler.migrate().await.unwrap();
+    for sql in [
+        "VACUUM ANALYZE conversations",
+        "SET enable_seqscan = off; SET plan_cache_mode = force_generic_plan;
+         PREPARE scenes AS SELECT c.* FROM unnest($1::uuid[]) AS u (id) JOIN conversations c USING (id);
+         EXECUTE scenes('{}')",
+    ] {
+        sqlx::raw_sql(sql).execute(&mut connection).await.unwrap();
+    }
+    apply(
+        &filler,
+        (1..=TALKS).map(|n| open(&conversation(n))).collect(),
+    )
+    .await;
+    filler.close().await;
+    wait_for_the_end_of_connections(&mut connection, &place.schema).await;
+
+    let store = place.store().await;
+    let looks_rows_up = async {
+        let mut plan: Vec<String> = Vec::new();
+        while !plan.concat().contains("Index Cond") {
+            store.refresh_plans().await.unwrap();
+            plan = sqlx::query_scalar("EXPLAIN EXECUTE scenes('{}')")
+                .fetch_all(&mut connection)
+                .await
+                .unwrap();
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(20), looks_rows_up)
+        .await
+        .unwrap();
+}

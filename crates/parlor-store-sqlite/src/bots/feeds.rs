@@ -1,9 +1,9 @@
-//! Public posts, and who follows whom.
+//! Public posts.
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_COLUMNS};
 use crate::core::commit::{self, EncodedStep};
 use crate::core::library::{one_more, page};
-use crate::decode::{decode, decode_fields};
+use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::query::query;
@@ -12,10 +12,12 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind};
+use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::{MessageId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
+use parlor_ports::feeds::{
+    FOLLOWING_MAX, FeedCounts, Feeds, FollowStore, PostFilter, PostResult, Words,
+};
 use parlor_ports::page::{Cursor, Page};
 use rusqlite::Row;
 use rusqlite::types::Value;
@@ -36,24 +38,11 @@ const LIKE: &str = "INSERT INTO post_likes (post, who, at)
      WHERE id = ?1 AND world = (SELECT id FROM worlds WHERE name = ?2)
      ON CONFLICT (post, who) DO NOTHING";
 const COUNT_LIKE: &str = "UPDATE posts SET likes = likes + 1 WHERE id = ?1";
-const FOLLOW: &str = "INSERT INTO follows (world, who, whom, since)
-     SELECT ?1, ?2, ?3, ?4
-     WHERE (SELECT count(*) FROM follows WHERE world = ?1 AND who = ?2) < ?5
-     ON CONFLICT (world, who, whom) DO NOTHING";
-const UNFOLLOW: &str = "DELETE FROM follows WHERE world = ?1 AND who = ?2 AND whom = ?3";
-const FOLLOWS: &str = "SELECT 1 FROM follows
-     WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND who = ?2 AND whom = ?3";
 const STANDING: &str = "SELECT
      (SELECT count(*) FROM follows WHERE world = w.id AND who = ?2),
      (SELECT count(*) FROM follows WHERE world = w.id AND whom = ?2),
-     (SELECT count(*) FROM posts WHERE world = w.id AND author = ?2)
+     ifnull((SELECT exchanges FROM conversations WHERE id = ?3), 0)
      FROM worlds AS w WHERE w.name = ?1";
-const FOLLOWED: &str = "SELECT whom FROM follows
-     WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND who = ?2
-     ORDER BY since DESC, whom LIMIT ?3";
-const FOLLOWERS: &str = "SELECT who FROM follows
-     WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND whom = ?2
-     ORDER BY since DESC, who LIMIT ?3";
 pub(crate) const WORDS: &str = "SELECT p.author, m.text FROM posts AS p
      CROSS JOIN messages AS m ON m.seq = p.seq
      WHERE p.world = (SELECT id FROM worlds WHERE name = ?1) AND p.at >= ?2 AND p.at < ?3
@@ -63,11 +52,12 @@ pub(crate) const WORDS: &str = "SELECT p.author, m.text FROM posts AS p
 /// The query for the posts matching `which`, a condition on `p`. A repost shows the original's counts.
 fn posts_where(which: &str) -> String {
     format!(
-        "SELECT {MESSAGE}, {CONTEXT}, p.author, p.kind, p.about, o.likes, o.replies, o.reposts
+        "SELECT {MESSAGE}, {CONTEXT}, p.author, p.kind, p.about,
+            ifnull(o.likes, 0), ifnull(o.replies, 0), ifnull(o.reposts, 0)
          FROM posts AS p
          CROSS JOIN messages AS m ON m.seq = p.seq
          CROSS JOIN conversations AS c ON c.seq = m.conversation
-         CROSS JOIN posts AS o ON o.id = iif(p.kind = {REPOST}, p.about, p.id)
+         LEFT JOIN posts AS o ON o.id = iif(p.kind = {REPOST}, p.about, p.id)
          WHERE {which}"
     )
 }
@@ -101,10 +91,6 @@ pub(crate) fn posts_query(which: &PostFilter) -> String {
         }
     };
     format!("{} ORDER BY p.seq DESC LIMIT ?3", posts_where(which))
-}
-
-decode_fields! {
-    FeedCounts: following, followers, posts;
 }
 
 #[async_trait]
@@ -190,44 +176,8 @@ impl Feeds for SqliteStore {
         .await
     }
 
-    async fn set_follows(
-        &self,
-        world: &Slug,
-        who: &Slug,
-        whom: &Slug,
-        follows: bool,
-        now: DateTime<Utc>,
-    ) -> PortResult<bool> {
-        let (world, who, whom) = (world.clone(), who.clone(), whom.clone());
-        self.write("follow somebody", move |tx| {
-            let world = tx.world(world.as_str())?;
-            let changed = if follows {
-                tx.run(FOLLOW, params![world, who, whom, now, FOLLOWING_MAX])?
-            } else {
-                tx.run(UNFOLLOW, params![world, who, whom])?
-            };
-            Ok(changed > 0)
-        })
-        .await
-    }
-
-    async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>> {
-        let (world, who, whom) = (world.clone(), who.clone(), whom.to_vec());
-        self.read("read who follows whom", move |conn| {
-            let mut follows = conn.prepare_cached(FOLLOWS)?;
-            let mut followed = Vec::new();
-            for name in &whom {
-                if follows.exists(params![world, who, name])? {
-                    followed.push(name.clone());
-                }
-            }
-            Ok(followed)
-        })
-        .await
-    }
-
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        let find = query!(STANDING, world, name);
+        let find = query!(STANDING, world, name, feed_of(world, name));
         let found = self.row("count somebody's posts and followers", find, decode);
         let mut counts: FeedCounts = found.await?.unwrap_or_default();
         if let Some(ephemeral) = &self.ephemeral {
@@ -235,24 +185,12 @@ impl Feeds for SqliteStore {
         }
         Ok(counts)
     }
-
-    async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
-        let (world, name) = (world.clone(), name.clone());
-        self.read("list somebody's follows and followers", move |conn| {
-            let names = |sql| conn.rows(sql, params![world, name, limit], decode);
-            Ok(Ties {
-                follows: names(FOLLOWED)?,
-                followed_by: names(FOLLOWERS)?,
-            })
-        })
-        .await
-    }
 }
 
 fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     let (id, feed) = (post.message.id, post.feed.id);
     if tx.exists(IS_THERE, params![id])? {
-        return Ok(PostResult::Before);
+        return Ok(PostResult::Duplicate);
     }
     let found: Option<(u32, i64)> = tx.row(FEED, params![feed], decode)?;
     if found.is_some_and(|(_, status)| status == codec::CLOSED) {
@@ -266,12 +204,12 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     let values = params![feed, id, world, post.author, post.kind, post.about, at];
     tx.run(INSERT, values)?;
     let count = match post.kind {
-        PostKind::Post => return Ok(PostResult::Now),
+        PostKind::Post => return Ok(PostResult::Posted),
         PostKind::Reply => COUNT_REPLY,
         PostKind::Repost => COUNT_REPOST,
     };
     tx.run(count, params![post.about])?;
-    Ok(PostResult::Now)
+    Ok(PostResult::Posted)
 }
 
 fn post(row: &Row<'_>) -> rusqlite::Result<Post> {

@@ -16,7 +16,8 @@ const LEFT: &str =
 /// Also clears the batch's range of owners, which is no longer needed.
 const DONE: &str = "UPDATE generation_batches SET tally = ?3, first_owner = zeroblob(16), \
      last_owner = zeroblob(16) WHERE run = ?1 AND number = ?2";
-const LAST: &str = "SELECT max(ifnull((SELECT max(seq) FROM messages), 0), ?1)";
+const LAST: &str =
+    "SELECT max(ifnull((SELECT max(seq) FROM messages), 0), ?1, bulk) FROM removed_positions";
 const CHANGE: &str = "UPDATE companions SET mood = ?3, unhappy_count = ?4, activity = ?5, \
      busy_until = ?6, version = version + 1 WHERE id = ?1 AND version = ?2";
 const LEAVE: &str = "INSERT INTO runaways (id, world, owner, number, character, name, team_slot, \
@@ -27,9 +28,10 @@ const GONE: &str = "DELETE FROM companions WHERE id = ?1";
 const TIES: &str = "UPDATE households SET ties = coalesce(?3, ties), talks = coalesce(?4, talks) \
      WHERE world = ?1 AND owner = ?2";
 const HERE: &str = "SELECT 1 FROM households WHERE world = ?1 AND owner = ?2";
-const CONVERSATION: &str = "INSERT INTO conversations (id, world, kind, status, exchanges, carried, \
+const CONVERSATION: &str = "INSERT INTO conversations (seq, id, world, kind, status, exchanges, carried, \
      asides, participants, topic, created_at, ended_at, owner, run, details) \
-     VALUES (?1, ?2, 2, 1, ?3, 0, 0, ?4, ?5, ?6, ?7, ?8, ?9, ?10)";
+     VALUES ((SELECT max(conversation, ifnull((SELECT max(seq) FROM conversations), 0)) + 1 FROM removed_positions), \
+     ?1, ?2, 2, 1, ?3, 0, 0, ?4, ?5, ?6, ?7, ?8, ?9, ?10)";
 const MESSAGE: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord, role, \
      fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text) \
      VALUES (?1, ?2, ?3, ?4, 0, ?5, 0, 0, ?6, ?7, ?8, ?9, ?10, '', ?11)";

@@ -4,7 +4,5 @@
 //! numbered from [`crate::writer::FIRST_BULK`] up, a range that the log of changes ignores.
 
 pub(crate) mod bulk;
-pub(crate) mod people;
-mod pool;
 pub(crate) mod runs;
-pub(crate) mod talks;
+mod seed;

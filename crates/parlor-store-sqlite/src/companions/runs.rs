@@ -1,6 +1,7 @@
 //! Beginning runs, splitting them into batches, claiming batches and finishing runs; also leases.
 
-use super::{bulk, pool};
+use super::bulk;
+use super::seed::seed;
 use crate::codec::{self, first};
 use crate::decode::{decode, decode_at};
 use crate::fault::{Fault, Result};
@@ -11,12 +12,11 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::world::Topic;
 use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanionRun, PoolState,
-    RunTotals,
+    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanion,
+    NewCompanionRun, RunTotals,
 };
 use rusqlite::{Connection, Params, Row};
 use std::sync::Arc;
@@ -48,16 +48,6 @@ pub(crate) const FREE: &str = "SELECT number, first_owner, last_owner FROM gener
      ORDER BY number LIMIT ?3";
 const CLAIM: &str = "UPDATE generation_batches SET claimed_until = ?3, tries = tries + 1 \
      WHERE run = ?1 AND number = ?2";
-/// If ?1 is the first or last owner of a batch, replaces it with the next or previous owner, or with the nil id if
-/// there is no other.
-const FORGET_OWNER: &str = "UPDATE generation_batches AS b SET
-     first_owner = CASE WHEN first_owner <> ?1 THEN first_owner ELSE ifnull(
-         (SELECT min(h.owner) FROM generation_runs AS r JOIN households AS h ON h.world = r.world
-          WHERE r.id = b.run AND h.owner > ?1 AND h.owner <= b.last_owner), zeroblob(16)) END,
-     last_owner = CASE WHEN last_owner <> ?1 THEN last_owner ELSE ifnull(
-         (SELECT max(h.owner) FROM generation_runs AS r JOIN households AS h ON h.world = r.world
-          WHERE r.id = b.run AND h.owner < ?1 AND h.owner >= b.first_owner), zeroblob(16)) END
-     WHERE tally IS NULL AND (first_owner = ?1 OR last_owner = ?1)";
 const RELEASE: &str = "UPDATE generation_batches SET claimed_until = NULL \
      WHERE run = ?1 AND number = ?2 AND tally IS NULL";
 const FINISH: &str = "UPDATE generation_runs SET status = 'done', ended_at = ifnull(ended_at, ?2) \
@@ -85,6 +75,19 @@ type BatchRange = (u32, Uuid, Uuid);
 
 #[async_trait]
 impl Generation for SqliteStore {
+    async fn seed_households(
+        &self,
+        world: &Slug,
+        people: &[(AccountId, Vec<NewCompanion>)],
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
+        let (world, people) = (world.clone(), people.to_vec());
+        self.write("create trial accounts", move |tx| {
+            seed(tx, &world, &people, now)
+        })
+        .await
+    }
+
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun> {
         let run = run.clone();
         self.write("begin a run", move |tx| begin(tx, &run)).await
@@ -172,44 +175,6 @@ impl Generation for SqliteStore {
         .await
     }
 
-    async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>> {
-        self.read_in(world, "read the pool of topics", move |conn, world| {
-            conn.rows(pool::READ, params![world, now, pool::TOPICS_MAX], decode)
-        })
-        .await
-    }
-
-    async fn pool_state(&self, world: &Slug) -> PortResult<PoolState> {
-        self.read_in(world, "read the state of the topic pool", |conn, world| {
-            let state = conn.row(pool::STATE, params![world], decode)?;
-            Ok(state.unwrap_or_default())
-        })
-        .await
-    }
-
-    async fn refresh_pool(
-        &self,
-        world: &Slug,
-        topics: &[Topic],
-        now: DateTime<Utc>,
-        expires_at: DateTime<Utc>,
-    ) -> PortResult<()> {
-        let (world, topics) = (world.clone(), topics.to_vec());
-        self.write("refresh the pool of topics", move |tx| {
-            pool::refresh(tx, &world, &topics, now, expires_at)
-        })
-        .await
-    }
-
-    async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()> {
-        let (world, reason) = (world.clone(), reason.to_owned());
-        self.write("record a failed refresh of topics", move |tx| {
-            let world = tx.world(world.as_str())?;
-            tx.run(pool::FAILED, params![world, now, reason]).map(drop)
-        })
-        .await
-    }
-
     async fn take_lease(
         &self,
         name: &str,
@@ -278,11 +243,6 @@ fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result
         add.execute(params![id, number, first, last])?;
     }
     Ok(planned)
-}
-
-/// Removes a deleted owner from the bounds of unfinished batches. Finished batches name no owners.
-pub(crate) fn forget_owner(conn: &Connection, owner: Uuid) -> Result<()> {
-    conn.run(FORGET_OWNER, params![owner]).map(drop)
 }
 
 pub(super) fn households(

@@ -19,14 +19,14 @@ const IS_THERE: &str = "SELECT 1 FROM whereabouts WHERE world = ?1 AND character
 const ARRIVE: &str = "UPDATE moves SET state = 1, arrived_at = ?2 WHERE id = ?1 RETURNING data";
 const RECEIVE: &str = "UPDATE whereabouts SET state = 1, since = ?4 \
      WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
-const INSERT_MOVE: &str = "INSERT INTO moves (id, world, run, state, made_by, data) \
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
+const INSERT_MOVE: &str = "INSERT INTO moves (seq, id, world, run, state, made_by, data)
+     VALUES ((SELECT max(move, ifnull((SELECT max(seq) FROM moves), 0)) + 1 FROM removed_positions),
+         ?1, ?2, ?3, ?4, ?5, ?6)";
 const LEAVE: &str = "UPDATE whereabouts SET place = ?3, state = 0, move = ?4, moves = moves + 1, \
      tired = ?5, since = ?6 WHERE world = ?1 AND character = ?2 RETURNING moves";
 const INSERT_TRAVELLER: &str =
     "INSERT INTO travellers (run, character, nth, move) VALUES (?1, ?2, ?3, ?4)";
-const LOG: &str =
-    "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)";
+const LOG: &str = "INSERT INTO happenings (seq, kind, world, at, move, is_arrival) VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
 pub(crate) const CROWD: &str =
     "SELECT count(*) FROM whereabouts WHERE world = ?1 AND place = ?2 AND run = ?3";
 
@@ -114,14 +114,12 @@ pub(crate) fn write(
     moves: &[EncodedMove],
 ) -> Result<()> {
     if let Some(id) = arrives {
-        let mut made: Move = tx.one_row(ARRIVE, params![id, at], |row| codec::json(row, 0))?;
+        let made: Move = tx.one_row(ARRIVE, params![id, at], |row| codec::json(row, 0))?;
         let mut receive = tx.conn.prepare_cached(RECEIVE)?;
         for character in &made.characters {
             receive.execute(params![world, character.slug, id, at])?;
         }
-        made.state = MoveState::Arrived;
-        made.arrived_at = DateTime::from_timestamp_micros(codec::micros(at));
-        log(tx, world, at, &to_json(&made))?;
+        log(tx, world, at, *id, MoveState::Arrived)?;
     }
     for moving in moves {
         set_out(tx, world, run, moving)?;
@@ -139,7 +137,7 @@ fn set_out(tx: &mut Tx<'_>, world: i64, run: RunId, moving: &EncodedMove) -> Res
         let nth: i64 = tx.one_row(LEAVE, values, first)?;
         tx.run(INSERT_TRAVELLER, params![run, who, nth, seq])?;
     }
-    log(tx, world, at, &moving.json)
+    log(tx, world, at, made.id, MoveState::Sent)
 }
 
 pub(crate) fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
@@ -148,9 +146,18 @@ pub(crate) fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result
     Ok(tx.conn.last_insert_rowid())
 }
 
-pub(crate) fn log(tx: &mut Tx<'_>, world: i64, at: DateTime<Utc>, json: &str) -> Result<()> {
+pub(crate) fn log(
+    tx: &mut Tx<'_>,
+    world: i64,
+    at: DateTime<Utc>,
+    id: EventId,
+    state: MoveState,
+) -> Result<()> {
     let change = tx.next_change()?;
-    tx.run(LOG, params![change, MOVED, world, at, json])?;
+    tx.run(
+        LOG,
+        params![change, MOVED, world, at, id, state == MoveState::Arrived],
+    )?;
     Ok(())
 }
 

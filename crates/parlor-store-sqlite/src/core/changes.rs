@@ -10,7 +10,7 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{FIRST_BULK, latest_change};
 use async_trait::async_trait;
-use parlor_model::{ConversationStatus, Slug};
+use parlor_model::{ConversationStatus, Move, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Changes, Happening};
@@ -28,13 +28,19 @@ pub(crate) fn messages_query() -> String {
     )
 }
 
-/// Happenings after a position. The world's name is in its column even if there is no conversation.
+/// Happenings after a position, except those of what has been removed. The world's name is in its column even if there
+/// is no conversation.
 pub(crate) fn happenings_query() -> String {
     format!(
-        "SELECT {CONVERSATION}, h.seq, h.kind, h.exchanges, h.pace, h.moved FROM happenings AS h
+        "SELECT {CONVERSATION}, h.seq, h.kind, h.exchanges, h.pace, ifnull(h.moved, v.data),
+            iif(h.is_arrival, h.at, NULL)
+         FROM happenings AS h
          CROSS JOIN worlds AS w ON w.id = h.world
          LEFT JOIN conversations AS c ON c.seq = h.conversation
-         WHERE h.seq > ?1 ORDER BY h.seq LIMIT ?2"
+         LEFT JOIN moves AS v ON v.id = h.move
+         WHERE h.seq > ?1 AND c.seq IS h.conversation
+            AND (h.kind <> {MOVED} OR ifnull(h.moved, v.data) IS NOT NULL)
+         ORDER BY h.seq LIMIT ?2"
     )
 }
 
@@ -97,7 +103,9 @@ fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
     let kind: i64 = row.get(KIND)?;
     let world: Slug = codec::slug(row, 2)?;
     let what = if kind == MOVED {
-        Happening::Moved(Box::new(codec::json(row, CONVERSATION_COLUMNS + 4)?))
+        let made: Move = codec::json(row, CONVERSATION_COLUMNS + 4)?;
+        let arrived_at = decode::decode_at(row, CONVERSATION_COLUMNS + 5)?;
+        Happening::Moved(Box::new(made.with_arrival(arrived_at)))
     } else if matches!(row.get_ref(0)?, ValueRef::Null) {
         match pacing::pace(row, CONVERSATION_COLUMNS + 3)? {
             Some(pace) => Happening::Paced(pace),

@@ -4,7 +4,7 @@ use crate::codec::{self, first};
 use crate::core::arrivals::{self, EncodedMove};
 use crate::core::happenings::{CLOSED, INSERT_HAPPENING, OPENED};
 use crate::core::outbox::{CLEAR, EncodedRow};
-use crate::decode::{decode, decode_fields};
+use crate::decode::decode;
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -14,8 +14,9 @@ use parlor_model::{
     Conversation, ConversationId, ConversationStatus, Effects, EventId, Guard, Message, Name,
     NewMessage,
 };
-use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
 use parlor_ports::store::CommitOutcome;
+use parlor_store_sql::decode_fields;
+use parlor_store_sql::recent_messages::{CommittedMessage, RecentMessages};
 use rusqlite::{CachedStatement, Connection, OptionalExtension};
 use std::sync::Arc;
 
@@ -27,9 +28,10 @@ const COUNT_ASIDE: &str =
     "UPDATE conversations SET asides = asides + 1 WHERE seq = ?1 RETURNING asides";
 pub(crate) const FIND_ASIDE: &str = "SELECT 1 FROM messages WHERE id = ?1 AND kind <> 0";
 const FIND_MESSAGE: &str = "SELECT 1 FROM messages WHERE conversation = ?1 AND id = ?2";
-const INSERT_CONVERSATION: &str = "INSERT INTO conversations (id, world, kind, status, exchanges, \
+const INSERT_CONVERSATION: &str = "INSERT INTO conversations (seq, id, world, kind, status, exchanges, \
      carried, asides, parent, participants, topic, created_at, ended_at) \
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, ?7, ?8, ?9, ?10, ?11) ON CONFLICT (id) DO NOTHING";
+     VALUES ((SELECT max(conversation, ifnull((SELECT max(seq) FROM conversations), 0)) + 1 FROM removed_positions), \
+     ?1, ?2, ?3, ?4, ?5, ?6, 0, ?7, ?8, ?9, ?10, ?11) ON CONFLICT (id) DO NOTHING";
 const INSERT_MESSAGE: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord, role, \
      fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text, legs) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)";

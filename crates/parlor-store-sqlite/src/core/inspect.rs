@@ -1,7 +1,7 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, first};
-use crate::decode::{decode, decode_at, decode_fields};
+use crate::decode::{decode, decode_at};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::query::query;
@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::inspect::{
-    AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
+    COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
 use rusqlite::Connection;
 
@@ -48,10 +48,6 @@ pub(crate) const COUNT_ALL: &str = "WITH
 /// Worlds that have a numeric id are in `worlds`; the other tables refer to a world by name.
 const WORLDS: &str = "SELECT name FROM worlds UNION SELECT world FROM catalogue_versions
      UNION SELECT world FROM directory_versions UNION SELECT world FROM sessions ORDER BY 1";
-
-decode_fields! {
-    AnswerTiming: created_at, latency;
-}
 
 #[async_trait]
 impl Inspection for SqliteStore {

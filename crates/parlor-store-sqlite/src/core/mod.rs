@@ -1,6 +1,5 @@
 //! What every world needs: steps, conversations, the outbox, search and upkeep.
 
-pub(crate) mod archive;
 pub(crate) mod arrivals;
 pub(crate) mod changes;
 pub(crate) mod commit;
@@ -9,10 +8,7 @@ pub(crate) mod inspect;
 pub(crate) mod library;
 pub(crate) mod outbox;
 pub(crate) mod pacing;
-pub(crate) mod presence;
 pub(crate) mod recall;
 pub(crate) mod scenes;
 pub(crate) mod upkeep;
-pub(crate) mod usage;
-mod witnesses;
 pub(crate) mod words;

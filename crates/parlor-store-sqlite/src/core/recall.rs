@@ -18,7 +18,8 @@ use parlor_model::{Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::recall::{
-    BEST_OF, Hits, LATELY, Recall, SearchRequest, SearchResult, Sort, best_page, newest_page,
+    BEST_OF, Hits, RECENT_LINES_SEARCHED, Recall, SearchRequest, SearchResult, Sort, best_page,
+    newest_page,
 };
 use rusqlite::Connection;
 
@@ -26,7 +27,7 @@ use rusqlite::Connection;
 const FEW_LINES: u32 = 48;
 
 /// The latest messages of a world, newest first. CROSS JOIN makes messages the outer table, read in order.
-pub(crate) fn lately_query() -> String {
+pub(crate) fn recent_lines_query() -> String {
     format!(
         "SELECT {MESSAGE}, {CONTEXT} FROM messages AS m
          CROSS JOIN conversations AS c ON c.seq = m.conversation
@@ -190,8 +191,8 @@ fn with_conversations(conn: &Connection, page: Page<Message>) -> Result<Page<Sea
 }
 
 fn witnessed(conn: &Connection, world: &Slug, name: &str, limit: u32) -> Result<Vec<Message>> {
-    let mut lately = conn.prepare_cached(&lately_query())?;
-    let mut rows = lately.query(params![world, LATELY])?;
+    let mut recent = conn.prepare_cached(&recent_lines_query())?;
+    let mut rows = recent.query(params![world, RECENT_LINES_SEARCHED])?;
     let mut witnessed = Vec::new();
     while witnessed.len() < usize::try_from(limit).unwrap_or(usize::MAX) {
         let Some(row) = rows.next()? else { break };

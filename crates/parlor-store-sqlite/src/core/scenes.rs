@@ -14,8 +14,8 @@ use async_trait::async_trait;
 use parlor_model::{Conversation, Effects, Message};
 use parlor_ports::PortResult;
 use parlor_ports::recall::reminder;
-use parlor_ports::recent_messages::{CachedScene, RecentMessages};
 use parlor_ports::store::{CommitOutcome, SceneRecord, SceneRequest, StepStore};
+use parlor_store_sql::recent_messages::{CachedScene, RecentMessages};
 use rusqlite::{CachedStatement, Connection, OptionalExtension};
 use std::sync::Arc;
 
@@ -57,7 +57,7 @@ impl StepStore for SqliteStore {
         }
         if let Some(ephemeral) = &self.ephemeral {
             self.has_room()?;
-            return ephemeral.commit(steps).map_err(|fault| fault.at(DOING));
+            return ephemeral.commit(steps);
         }
         let steps: Vec<_> = steps
             .iter()

@@ -1,8 +1,8 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_SEQ, first};
-use crate::decode::{decode, decode_fields};
-use crate::fault::Result;
+use crate::decode::decode;
+use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
@@ -10,7 +10,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::recall::{QueryWord, Volume};
 use parlor_model::words::{self, marks_of};
 use parlor_model::{Message, Name};
-use rusqlite::{Connection, OptionalExtension, Row};
+use rusqlite::{Connection, OptionalExtension, Row, ffi};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const DONE: &str = "SELECT seq FROM words_done";
@@ -20,10 +20,23 @@ pub(crate) const UNINDEXED: &str = "SELECT m.seq, m.world, w.name, m.speaker, m.
      m.audience, m.text FROM messages AS m CROSS JOIN worlds AS w ON w.id = m.world \
      WHERE m.seq > ?1 AND m.seq < 4611686018427387904 ORDER BY m.seq LIMIT ?2";
 const ADD: &str = "INSERT INTO line_words (rowid, terms) VALUES (?1, ?2)";
+/// A message, if the index has got as far as that.
+const INDEXED: &str = "SELECT m.seq, m.world, w.name, m.speaker, m.addressees, m.audience, m.text
+     FROM messages AS m CROSS JOIN worlds AS w ON w.id = m.world
+     WHERE m.seq = ?1 AND m.seq <= (SELECT seq FROM words_done)";
+/// The index keeps no text, so it has to be told the terms that a line was added with.
+const REMOVE: &str = "INSERT INTO line_words (line_words, rowid, terms) VALUES ('delete', ?1, ?2)";
+const START_OVER: &str = "INSERT INTO line_words (line_words) VALUES ('delete-all');
+     DELETE FROM word_counts; DELETE FROM word_volumes; UPDATE words_done SET seq = 0";
+const FORGET_WORD: &str = "DELETE FROM word_counts WHERE world = ?1 AND word = ?2 AND lines <= 0";
+/// Pages for one step of [`merge`]. To FTS5 a negative number means to merge all of the index.
+pub(crate) const MERGE_BEGIN: i64 = -200;
+pub(crate) const MERGE_CONTINUE: i64 = 200;
 const COUNT_WORD: &str = "INSERT INTO word_counts (world, word, lines) VALUES (?1, ?2, ?3) \
      ON CONFLICT (world, word) DO UPDATE SET lines = lines + excluded.lines";
 const COUNT_LINES: &str = "INSERT INTO word_volumes (world, lines, words) VALUES (?1, ?2, ?3) \
-     ON CONFLICT (world) DO UPDATE SET lines = lines + excluded.lines, words = words + excluded.words";
+     ON CONFLICT (world) DO UPDATE \
+     SET lines = max(lines + excluded.lines, 0), words = max(words + excluded.words, 0)";
 pub(crate) const COUNTED: &str = "SELECT lines FROM word_counts WHERE world = ?1 AND word = ?2";
 pub(crate) const VOLUME: &str = "SELECT lines, words FROM word_volumes WHERE world = ?1";
 
@@ -72,28 +85,79 @@ impl IndexBatch {
         let Some(last) = self.lines.last().filter(|_| done == self.after) else {
             return Ok(0);
         };
-        let mut counts: BTreeMap<(i64, &str), i64> = BTreeMap::new();
-        let mut volumes: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
-        let mut add = tx.conn.prepare_cached(ADD)?;
-        for line in &self.lines {
-            add.execute(params![line.seq, line.terms])?;
-            for word in &line.words {
-                *counts.entry((line.world, word)).or_default() += 1;
-            }
-            let volume = volumes.entry(line.world).or_default();
-            *volume = (volume.0 + 1, volume.1 + line.length);
+        // Lines may have been removed or restored meanwhile.
+        let between = "SELECT count(*) FROM messages WHERE seq > ?1 AND seq <= ?2";
+        if tx.one_row(between, [done, last.seq], first::<u32>)? as usize != self.lines.len() {
+            return Ok(0);
         }
-        let mut count = tx.conn.prepare_cached(COUNT_WORD)?;
-        for ((world, word), lines) in counts {
-            count.execute(params![world, word, lines])?;
-        }
-        let mut count = tx.conn.prepare_cached(COUNT_LINES)?;
-        for (world, (lines, words)) in volumes {
-            count.execute(params![world, lines, words])?;
-        }
+        apply(tx.conn, &self.lines, ADD, 1)?;
         tx.run("UPDATE words_done SET seq = ?1", params![last.seq])?;
         Ok(u32::try_from(self.lines.len()).unwrap_or(u32::MAX))
     }
+}
+
+/// Runs `sql` for each line, and counts its words `times` times.
+fn apply(conn: &Connection, lines: &[UnindexedLine], sql: &str, times: i64) -> Result<()> {
+    let mut counts: BTreeMap<(i64, &str), i64> = BTreeMap::new();
+    let mut volumes: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
+    let mut change = conn.prepare_cached(sql)?;
+    for line in lines {
+        change.execute(params![line.seq, line.terms])?;
+        for word in &line.words {
+            *counts.entry((line.world, word)).or_default() += times;
+        }
+        let volume = volumes.entry(line.world).or_default();
+        *volume = (volume.0 + times, volume.1 + times * line.length);
+    }
+    let mut count = conn.prepare_cached(COUNT_WORD)?;
+    for ((world, word), lines) in counts {
+        count.execute(params![world, word, lines])?;
+        if lines < 0 {
+            conn.run(FORGET_WORD, params![world, word])?;
+        }
+    }
+    for (world, (lines, words)) in volumes {
+        conn.run(COUNT_LINES, params![world, lines, words])?;
+    }
+    Ok(())
+}
+
+fn indexed_lines(conn: &Connection, messages: &[i64]) -> Result<Vec<UnindexedLine>> {
+    messages
+        .iter()
+        .filter_map(|seq| conn.row(INDEXED, [seq], line).transpose())
+        .collect()
+}
+
+/// Takes messages out of the index, before they are deleted.
+pub(crate) fn forget(conn: &Connection, messages: &[i64]) -> Result<()> {
+    match apply(conn, &indexed_lines(conn, messages)?, REMOVE, -1) {
+        // More was to be taken out than is in it: another version has cut these lines into fewer words.
+        Err(Fault::Sqlite(error))
+            if error
+                .sqlite_error()
+                .is_some_and(|error| error.extended_code == ffi::SQLITE_CORRUPT_VTAB) =>
+        {
+            tracing::warn!("the word index does not match the lines, and is built again");
+            Ok(conn.execute_batch(START_OVER)?)
+        }
+        other => other,
+    }
+}
+
+/// Indexes restored messages that the indexer has passed.
+pub(crate) fn restore(conn: &Connection, messages: &[i64]) -> Result<()> {
+    apply(conn, &indexed_lines(conn, messages)?, ADD, 1)
+}
+
+/// One step of rewriting the index without what it has forgotten. False if there was nothing left to do.
+pub(crate) fn merge(conn: &Connection, pages: i64) -> Result<bool> {
+    let before = conn.total_changes();
+    conn.run(
+        "INSERT INTO line_words (line_words, rank) VALUES ('merge', ?1)",
+        [pages],
+    )?;
+    Ok(conn.total_changes() - before > 1)
 }
 
 fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
@@ -133,10 +197,6 @@ pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result
             })
         })
         .collect()
-}
-
-decode_fields! {
-    Volume: lines, words;
 }
 
 /// How much of a world is indexed.

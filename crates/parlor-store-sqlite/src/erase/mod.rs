@@ -31,7 +31,9 @@ pub(crate) const ASK: &str =
 const OLDEST: &str = "SELECT min(id) FROM erasures";
 const LATEST: &str = "SELECT max(id) FROM erasures";
 const DONE: &str = "DELETE FROM erasures WHERE id <= ?1";
-const BYTES: &str = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size";
+/// Free pages take no time to rewrite.
+const BYTES: &str = "SELECT (page_count - freelist_count) * page_size
+     FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
 
 /// When a process first checks for erasures left by others, and how often it checks after that.
 const FIRST_CHECK: Duration = Duration::from_secs(5);

@@ -8,7 +8,7 @@ use crate::core::arrivals::{CROWD, current, insert, is_made, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
-use crate::decode::{decode, decode_fields};
+use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -35,15 +35,13 @@ const ARRIVING: &str = "SELECT character, tired, since FROM whereabouts \
 /// Reads by primary key, so in name order. Numbering people within each place takes ten times as long.
 const CROWDS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts \
      WHERE world = ?1 AND run = ?2 ORDER BY character";
-const COUNTS: &str =
-    "SELECT made_by, count(*) FROM moves WHERE run = ?1 AND made_by > 0 GROUP BY made_by";
+const COUNTS: &str = "SELECT made_by, sum(moves) FROM (
+         SELECT made_by, count(*) AS moves FROM moves WHERE run = ?1 GROUP BY made_by
+         UNION ALL SELECT made_by, moves FROM removed_moves WHERE run = ?1)
+     WHERE made_by > 0 GROUP BY made_by";
 const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
 /// The columns that [`read_move`] reads.
 const MOVE: &str = "SELECT m.id, m.data, m.state, m.arrived_at";
-
-decode_fields! {
-    Whereabouts: character, place, state, since, tired, moves;
-}
 
 #[async_trait]
 impl TravelStore for SqliteStore {
@@ -109,10 +107,10 @@ impl TravelStore for SqliteStore {
         .await
     }
 
-    async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
+    async fn recent_moves(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
         let (world, request) = (&request.world, request.clone());
         self.read_run(world, "list recent moves", move |conn, _, run| {
-            past::lately(conn, run, &request)
+            past::recent_moves(conn, run, &request)
         })
         .await
     }
@@ -244,7 +242,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
     for made in &run.starts {
         let json = to_json(made);
         insert(tx, world, made, &json)?;
-        log(tx, world, at, &json)?;
+        log(tx, world, at, made.id, made.state)?;
     }
     for sending in sends {
         send_one(tx, sending)?;

@@ -46,7 +46,11 @@ pub(super) fn journey(
 }
 
 /// Moves that left the place or involved one of the people, oldest first, without duplicates.
-pub(super) fn lately(conn: &Connection, run: RunId, request: &PastRequest) -> Result<Vec<Move>> {
+pub(super) fn recent_moves(
+    conn: &Connection,
+    run: RunId,
+    request: &PastRequest,
+) -> Result<Vec<Move>> {
     let mut found = BTreeMap::new();
     let mut add = |made: Move| found.insert((made.sent_at, made.id), made);
     let mut latest = conn.prepare_cached(&format!(

@@ -53,7 +53,7 @@ pub(super) fn relieve(
     }
     let json = to_json(start);
     insert(tx, world, start, &json)?;
-    log(tx, world, start.sent_at, &json)?;
+    log(tx, world, start.sent_at, start.id, start.state)?;
     send_one(tx, sending)?;
     Ok(true)
 }

@@ -1,0 +1,227 @@
+//! The latest public posts. Follows are stored in the database.
+
+use super::read::{cursor, position};
+use super::talks::SharedLine;
+use super::{EphemeralState, EphemeralStore, WorldId};
+use chrono::{DateTime, Utc};
+use parlor_model::feed::{NewPost, Post, PostKind};
+use parlor_model::{MessageId, Slug};
+use parlor_ports::feeds::{PostFilter, PostResult, Words};
+use parlor_ports::page::{Cursor, Page};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
+use std::sync::Arc;
+
+/// Maximum number of posts kept; the oldest are dropped.
+const POSTS_MAX: usize = 100_000;
+
+struct EphemeralPost {
+    said: Arc<SharedLine>,
+    world: WorldId,
+    author: Slug,
+    kind: PostKind,
+    about: Option<MessageId>,
+    likes: HashSet<Slug>,
+    replies: u32,
+    reposts: u32,
+}
+
+/// All posts, by their position in the log of changes.
+#[derive(Default)]
+pub(crate) struct EphemeralPosts {
+    posts: BTreeMap<u64, EphemeralPost>,
+    by_id: HashMap<MessageId, u64>,
+    /// In the order in which they were posted.
+    by_author: HashMap<(WorldId, Slug), VecDeque<u64>>,
+}
+
+impl EphemeralPosts {
+    fn get(&self, id: MessageId) -> Option<&EphemeralPost> {
+        self.posts.get(self.by_id.get(&id)?)
+    }
+
+    fn get_mut(&mut self, id: MessageId) -> Option<&mut EphemeralPost> {
+        self.posts.get_mut(self.by_id.get(&id)?)
+    }
+
+    fn add_post(&mut self, new: EphemeralPost) {
+        match (new.kind, new.about.and_then(|about| self.get_mut(about))) {
+            (PostKind::Reply, Some(about)) => about.replies += 1,
+            (PostKind::Repost, Some(about)) => about.reposts += 1,
+            _ => {}
+        }
+        let seq = new.said.seq;
+        self.by_id.insert(new.said.message.id, seq);
+        let own = self.by_author.entry((new.world, new.author.clone()));
+        own.or_default().push_back(seq);
+        self.posts.insert(seq, new);
+        if self.posts.len() > POSTS_MAX {
+            self.forget_first();
+        }
+    }
+
+    fn forget_first(&mut self) {
+        let Some((_, first)) = self.posts.pop_first() else {
+            return;
+        };
+        self.by_id.remove(&first.said.message.id);
+        let author = (first.world, first.author);
+        if let Some(own) = self.by_author.get_mut(&author) {
+            own.pop_front();
+            if own.is_empty() {
+                self.by_author.remove(&author);
+            }
+        }
+    }
+
+    /// Positions of an author's posts before `before`, newest first.
+    fn by(&self, world: WorldId, author: &Slug, before: u64) -> impl Iterator<Item = u64> {
+        let own = self.by_author.get(&(world, author.clone()));
+        let own = own.into_iter().flatten().rev().copied();
+        own.skip_while(move |seq| *seq >= before)
+    }
+}
+
+/// The counterparts of [`parlor_ports::feeds::Feeds`].
+impl EphemeralStore {
+    pub fn put_post(&self, post: NewPost) -> PostResult {
+        let now = self.clock.now();
+        self.change(|state| {
+            if state.feeds.by_id.contains_key(&post.message.id) {
+                return PostResult::Duplicate;
+            }
+            let feed = state.talks.get(post.feed.id).map(|talk| &talk.conversation);
+            if feed.is_some_and(|feed| !feed.is_active()) {
+                return PostResult::Closed;
+            }
+            for step in post.effects(feed.map(|feed| feed.exchanges)) {
+                state.write(&step, now);
+            }
+            state.add_post(post);
+            state.talks.make_room();
+            PostResult::Posted
+        })
+    }
+
+    pub fn find_post(&self, world: &Slug, id: MessageId) -> Option<Post> {
+        let state = self.state.lock();
+        let stored = state.feeds.get(id)?;
+        (state.find_world(world) == Some(stored.world)).then(|| state.post(stored))
+    }
+
+    /// `followed` lists the authors that the timeline's owner follows.
+    pub fn posts(
+        &self,
+        world: &Slug,
+        which: &PostFilter,
+        followed: &[Slug],
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> Page<Post> {
+        let state = self.state.lock();
+        let (before, one_more) = (position(after), (limit as usize).saturating_add(1));
+        let Some(world) = state.find_world(world) else {
+            return Page::empty();
+        };
+        let feeds = &state.feeds;
+        let all = feeds.posts.range(..before).rev();
+        let all = all.filter(|(_, post)| post.world == world);
+        let positions: Vec<u64> = match which {
+            PostFilter::All => all.map(|(seq, _)| *seq).take(one_more).collect(),
+            PostFilter::Of(author) => feeds.by(world, author, before).take(one_more).collect(),
+            PostFilter::RepliesTo(id) => {
+                let replies = all.filter(|(_, post)| {
+                    post.kind == PostKind::Reply && post.about.as_ref() == Some(id)
+                });
+                replies.map(|(seq, _)| *seq).take(one_more).collect()
+            }
+            PostFilter::FollowedBy(_) => {
+                let latest = |author| feeds.by(world, author, before).take(one_more);
+                let mut latest: Vec<_> = followed.iter().flat_map(latest).collect();
+                latest.sort_unstable_by(|a, b| b.cmp(a));
+                latest
+            }
+        };
+        let placed = |seq: &u64| Some((cursor(*seq), state.post(feeds.posts.get(seq)?)));
+        let posts = positions.iter().take(one_more).filter_map(placed);
+        Page::of_items(posts.collect(), limit)
+    }
+
+    pub fn posted_words(
+        &self,
+        world: &Slug,
+        from: DateTime<Utc>,
+        until: DateTime<Utc>,
+        limit: u32,
+    ) -> Vec<Words> {
+        let state = self.state.lock();
+        let world = state.find_world(world);
+        let wanted = |post: &&EphemeralPost| {
+            let at = post.said.message.created_at;
+            Some(post.world) == world && post.kind != PostKind::Repost && from <= at && at < until
+        };
+        let posts = state.feeds.posts.values().rev().filter(wanted);
+        let words = posts.map(|post| (post.author.clone(), post.said.message.text.clone()));
+        words.take(limit as usize).collect()
+    }
+
+    pub fn like_post(&self, world: &Slug, who: &Slug, post: MessageId) -> bool {
+        let mut state = self.state.lock();
+        let world = state.find_world(world);
+        let liked = state.feeds.get_mut(post);
+        let liked = liked.filter(|post| Some(post.world) == world);
+        liked.is_some_and(|post| post.likes.insert(who.clone()))
+    }
+
+    /// The number of posts on an author's feed.
+    pub fn posts_count(&self, world: &Slug, author: &Slug) -> u32 {
+        let state = self.state.lock();
+        let world = state.find_world(world);
+        let own = world.and_then(|world| state.feeds.by_author.get(&(world, author.clone())));
+        own.map_or(0, |own| number(own.len()))
+    }
+}
+
+impl EphemeralState {
+    /// Remembers a post whose message was just written.
+    fn add_post(&mut self, post: NewPost) {
+        let Some(talk) = self.talks.get(post.feed.id) else {
+            return;
+        };
+        let Some(said) = talk.lines.back().cloned() else {
+            return;
+        };
+        let world = talk.world;
+        self.feeds.add_post(EphemeralPost {
+            said,
+            world,
+            author: post.author,
+            kind: post.kind,
+            about: post.about,
+            likes: HashSet::new(),
+            replies: 0,
+            reposts: 0,
+        });
+    }
+
+    /// A repost shows the counts of the original.
+    fn post(&self, stored: &EphemeralPost) -> Post {
+        let original = match (stored.kind, stored.about) {
+            (PostKind::Repost, Some(original)) => self.feeds.get(original),
+            _ => None,
+        };
+        let counted = original.unwrap_or(stored);
+        Post {
+            author: stored.author.clone(),
+            message: stored.said.message.clone(),
+            kind: stored.kind,
+            about: stored.about,
+            likes: number(counted.likes.len()),
+            replies: counted.replies,
+            reposts: counted.reposts,
+        }
+    }
+}
+
+fn number(count: usize) -> u32 {
+    u32::try_from(count).unwrap_or(u32::MAX)
+}

@@ -1,0 +1,260 @@
+//! Ephemeral lines (`?lines=passing`): active conversations, the outbox and the latest changes live in this
+//! process's memory, behind one lock, and are never written to disk. Everything else (the directory, follows,
+//! accounts, keys, the catalogue, ..) is in the SQLite store that holds this one.
+//!
+//! Everything here is bounded: closed conversations are evicted first, then the oldest open ones.
+
+mod feeds;
+mod log;
+mod outbox;
+mod read;
+mod talks;
+
+use self::feeds::EphemeralPosts;
+use self::log::ChangeLog;
+use self::outbox::Outbox;
+use self::talks::{EphemeralConversations, LinePlacement};
+use chrono::{DateTime, Utc};
+use parking_lot::Mutex;
+use parlor_model::world::Pace;
+use parlor_model::{Clock, Conversation, ConversationId, Effects, Guard, Slug};
+use parlor_ports::store::{CommitOutcome, Happening};
+use parlor_ports::{PortError, PortResult};
+use std::collections::HashSet;
+use std::sync::Arc;
+use tokio::sync::watch;
+
+/// An index into [`EphemeralState::worlds`].
+type WorldId = usize;
+
+/// The in-memory store for everything ephemeral.
+pub struct EphemeralStore {
+    state: Mutex<EphemeralState>,
+    clock: Arc<dyn Clock>,
+    commits: watch::Sender<u64>,
+}
+
+/// A world's pause state and pace.
+struct WorldSettings {
+    name: Slug,
+    paused: bool,
+    pace: Option<Pace>,
+}
+
+#[derive(Default)]
+struct EphemeralState {
+    /// There are few worlds, and they are never evicted.
+    worlds: Vec<WorldSettings>,
+    talks: EphemeralConversations,
+    log: ChangeLog,
+    outbox: Outbox,
+    feeds: EphemeralPosts,
+}
+
+impl EphemeralStore {
+    pub fn new(clock: Arc<dyn Clock>) -> Self {
+        Self {
+            state: Mutex::default(),
+            clock,
+            commits: watch::Sender::new(0),
+        }
+    }
+
+    pub fn commits(&self) -> watch::Receiver<u64> {
+        self.commits.subscribe()
+    }
+
+    /// Applies a change, and wakes the log's readers if the log grew.
+    fn change<T>(&self, work: impl FnOnce(&mut EphemeralState) -> T) -> T {
+        let mut state = self.state.lock();
+        let before = state.log.latest();
+        let result = work(&mut state);
+        let grew = state.log.latest() != before;
+        drop(state);
+        if grew {
+            self.commits.send_modify(|count| *count += 1);
+        }
+        result
+    }
+
+    /// See [`parlor_ports::store::StepStore::commit`].
+    ///
+    /// # Errors
+    /// Fails, writing nothing, if a line belongs to no conversation or a step needs data that is not kept.
+    pub fn commit(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
+        let now = self.clock.now();
+        self.change(|state| {
+            state.refuse(steps)?;
+            let mut outcomes = Vec::with_capacity(steps.len());
+            for step in steps {
+                let is_orphan = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+                outcomes.push(if is_orphan {
+                    CommitOutcome::Stale
+                } else {
+                    state.write(step, now)
+                });
+            }
+            state.talks.make_room();
+            Ok(outcomes)
+        })
+    }
+
+    pub fn close_conversation(
+        &self,
+        id: ConversationId,
+        now: DateTime<Utc>,
+    ) -> Option<Conversation> {
+        self.change(|state| {
+            state.close(id, now);
+            Some((*state.talks.get(id)?.conversation).clone())
+        })
+    }
+
+    pub fn set_paused(&self, world: &Slug, paused: bool) {
+        self.change(|state| {
+            let id = state.world(world);
+            if std::mem::replace(&mut state.worlds[id].paused, paused) != paused {
+                state.log.happened(id, Happening::Paused(paused));
+            }
+        });
+    }
+
+    pub fn set_pace(&self, world: &Slug, pace: Pace) {
+        self.change(|state| {
+            let id = state.world(world);
+            if state.worlds[id].pace.replace(pace) != Some(pace) {
+                state.log.happened(id, Happening::Paced(pace));
+            }
+        });
+    }
+}
+
+impl EphemeralState {
+    fn find_world(&self, name: &Slug) -> Option<WorldId> {
+        self.worlds.iter().position(|world| world.name == *name)
+    }
+
+    /// A world's index, adding the world if it is new.
+    fn world(&mut self, name: &Slug) -> WorldId {
+        self.find_world(name).unwrap_or_else(|| {
+            self.worlds.push(WorldSettings {
+                name: name.clone(),
+                paused: false,
+                pace: None,
+            });
+            self.worlds.len() - 1
+        })
+    }
+
+    /// Rejects steps that can never be written, before anything is written.
+    fn refuse(&self, steps: &[Effects]) -> PortResult<()> {
+        let mut opened = HashSet::new();
+        for step in steps {
+            if matches!(step.guard, Guard::Travel { .. }) || !step.moves.is_empty() {
+                let why = "nobody travels where lines are not kept: use another store";
+                return Err(PortError::terminal("can't commit", why));
+            }
+            opened.extend(step.opened.iter().map(|conversation| conversation.id));
+            if matches!(step.guard, Guard::Advance { .. } | Guard::Aside { .. }) {
+                continue;
+            }
+            for new in &step.messages {
+                let id = new.message.conversation_id;
+                if !opened.contains(&id) && self.talks.get(id).is_none() {
+                    return Err(PortError::terminal(
+                        "can't commit",
+                        format!(
+                            "message {} belongs to conversation {id}, which was never opened",
+                            new.message.id
+                        ),
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn write(&mut self, step: &Effects, now: DateTime<Utc>) -> CommitOutcome {
+        for id in &step.clears {
+            self.outbox.clear(id);
+        }
+        if !self.holds(step) {
+            return CommitOutcome::Stale;
+        }
+        let mut ended = Vec::new();
+        for conversation in &step.opened {
+            let end = conversation.ended_at.map(|at| (conversation.id, at));
+            if self.open(conversation.clone()) {
+                ended.extend(end);
+            }
+        }
+        for new in &step.messages {
+            let id = new.message.conversation_id;
+            let placement = match step.guard {
+                Guard::Advance { conversation, .. } if conversation == id => LinePlacement::Next,
+                Guard::Aside { conversation, .. } if conversation == id => LinePlacement::Numbered,
+                _ => LinePlacement::Once,
+            };
+            if let Some((world, said)) = self.talks.say(new, placement, self.log.next()) {
+                self.log.said(world, said);
+            }
+        }
+        if let Guard::Advance {
+            conversation,
+            close_at,
+            ..
+        } = step.guard
+        {
+            if let Some(talk) = self.talks.get_mut(conversation) {
+                Arc::make_mut(&mut talk.conversation).exchanges += 1;
+            }
+            ended.extend(close_at.map(|at| (conversation, at)));
+        }
+        for (id, at) in ended {
+            self.close(id, at);
+        }
+        for row in &step.sends {
+            let world = self.world(&row.envelope.world);
+            self.outbox.put(world, row.clone(), now);
+        }
+        CommitOutcome::Applied
+    }
+
+    fn holds(&self, step: &Effects) -> bool {
+        let active = |id| self.talks.get(id).filter(|t| t.conversation.is_active());
+        match step.guard {
+            Guard::None => true,
+            Guard::Open => step.opened.iter().all(|c| self.talks.get(c.id).is_none()),
+            Guard::Advance {
+                conversation,
+                exchanges,
+                ..
+            } => active(conversation).is_some_and(|talk| talk.conversation.exchanges == exchanges),
+            Guard::Aside { conversation, late } => {
+                let is_again = |id| step.messages.iter().any(|new| new.message.id == id);
+                self.talks.get(conversation).is_some_and(|talk| {
+                    (late || talk.conversation.is_active())
+                        && !talk.lines.iter().any(|line| is_again(line.message.id))
+                })
+            }
+            Guard::Travel { .. } => false,
+        }
+    }
+
+    /// Returns false if the conversation already exists.
+    fn open(&mut self, conversation: Conversation) -> bool {
+        if self.talks.get(conversation.id).is_some() {
+            return false;
+        }
+        let world = self.world(&conversation.world);
+        let seq = self.log.opened(world, &conversation);
+        self.talks.open(world, conversation, seq);
+        true
+    }
+
+    fn close(&mut self, id: ConversationId, at: DateTime<Utc>) {
+        if let Some((world, closed)) = self.talks.close(id, at) {
+            self.log.happened(world, Happening::Closed(closed));
+        }
+    }
+}

@@ -1,0 +1,299 @@
+//! Read queries on the ephemeral store.
+
+use super::log::{LogEntry, LogEvent};
+use super::talks::{EphemeralConversation, SharedLine};
+use super::{EphemeralState, EphemeralStore, WorldId};
+use chrono::{DateTime, Utc};
+use foldhash::{HashMap, HashMapExt};
+use parlor_model::world::Pace;
+use parlor_model::{
+    Conversation, ConversationId, ConversationKind, Message, MessageId, Name, Slug,
+};
+use parlor_ports::inspect::{
+    AnswerTiming, COUNTED_MAX, InspectionResult, NEWEST_SEARCHED, StoreCounts,
+};
+use parlor_ports::page::{Cursor, Page};
+use parlor_ports::recall::RECENT_LINES_SEARCHED;
+use parlor_ports::store::{
+    CONVERSATIONS_SEARCHED, Change, ConversationFilter, Happening, MessageCursor, SceneRecord,
+    SceneRequest,
+};
+use std::sync::Arc;
+
+impl EphemeralStore {
+    pub fn scenes(&self, requests: &[SceneRequest]) -> Vec<Option<SceneRecord>> {
+        let state = self.state.lock();
+        requests.iter().map(|one| state.scene(one)).collect()
+    }
+
+    pub fn conversation(&self, id: ConversationId) -> Option<Conversation> {
+        let state = self.state.lock();
+        state.talks.get(id).map(|talk| (*talk.conversation).clone())
+    }
+
+    pub fn conversations(
+        &self,
+        filter: &ConversationFilter,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> Page<Conversation> {
+        let state = self.state.lock();
+        let limit = limit as usize;
+        let mut page = Page::empty();
+        let mut last = 0;
+        // Only a search by participant has to scan far, so only that is capped.
+        let searched = filter
+            .participant
+            .as_ref()
+            .map(|_| CONVERSATIONS_SEARCHED as usize);
+        for (n, talk) in state.talks.before(position(after)).rev().enumerate() {
+            let full = page.items.len() == limit;
+            if Some(n) == searched || (full && wanted(&talk.conversation, filter)) {
+                page.next = (limit > 0).then_some(cursor(last));
+                break;
+            }
+            last = talk.seq;
+            if !full && wanted(&talk.conversation, filter) {
+                page.items.push((*talk.conversation).clone());
+            }
+        }
+        page
+    }
+
+    pub fn messages(
+        &self,
+        conversation: ConversationId,
+        after: MessageCursor,
+        limit: u32,
+    ) -> Page<Message> {
+        let state = self.state.lock();
+        let Some(talk) = state.talks.get(conversation) else {
+            return Page::empty();
+        };
+        let start = talk.position(after);
+        page(talk.said().filter(|said| said.seq > start), limit)
+    }
+
+    pub fn world_messages(&self, world: &Slug, after: Option<Cursor>, limit: u32) -> Page<Message> {
+        let state = self.state.lock();
+        page(state.recent_lines(world, position(after)), limit)
+    }
+
+    /// See [`parlor_ports::recall::Recall::witnessed`].
+    pub fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> Vec<Message> {
+        let state = self.state.lock();
+        let recent = state
+            .recent_lines(world, u64::MAX)
+            .take(RECENT_LINES_SEARCHED as usize);
+        let heard = recent.filter(|said| said.audience.iter().any(|listener| listener == name));
+        let heard = heard.take(limit as usize);
+        heard.map(|said| (*said.message).clone()).collect()
+    }
+
+    pub fn changes(&self, after: Cursor, limit: u32) -> Vec<Change> {
+        let state = self.state.lock();
+        let entries = state.log.after(u64::try_from(after.major).unwrap_or(0));
+        let entries = entries.take(limit as usize);
+        entries.map(|entry| state.change_of(entry)).collect()
+    }
+
+    pub fn latest_change(&self) -> Cursor {
+        cursor(self.state.lock().log.latest())
+    }
+
+    pub fn is_paused(&self, world: &Slug) -> bool {
+        let state = self.state.lock();
+        state.worlds.iter().any(|w| w.name == *world && w.paused)
+    }
+
+    pub fn pace(&self, world: &Slug) -> Option<Pace> {
+        let state = self.state.lock();
+        state.worlds.iter().find(|w| w.name == *world)?.pace
+    }
+
+    /// See [`parlor_ports::directory::BotActivity::busy`].
+    pub fn busy(&self, world: &Slug) -> HashMap<Name, u32> {
+        let state = self.state.lock();
+        let mut busy = HashMap::new();
+        for talk in state.talking(world) {
+            for name in &talk.conversation.participants {
+                match busy.get_mut(name) {
+                    Some(count) => *count += 1,
+                    None => _ = busy.insert(name.clone(), 1),
+                }
+            }
+        }
+        busy
+    }
+
+    /// See [`parlor_ports::directory::BotActivity::silent`].
+    pub fn silent(&self, world: &Slug, before: DateTime<Utc>, limit: u32) -> Vec<ConversationId> {
+        let state = self.state.lock();
+        let silent = state.talking(world).filter(|talk| {
+            let latest = talk.lines.back();
+            talk.conversation.created_at < before
+                && latest.is_none_or(|said| said.message.created_at < before)
+        });
+        let ids = silent.map(|talk| talk.conversation.id);
+        ids.take(limit as usize).collect()
+    }
+
+    /// See [`parlor_ports::inspect::Inspection::inspect`].
+    pub fn inspect(
+        &self,
+        id: MessageId,
+        within: Option<ConversationId>,
+    ) -> Option<InspectionResult> {
+        let state = self.state.lock();
+        let wanted = |said: &&SharedLine| said.message.id == id;
+        let said = match within {
+            Some(within) => state.talks.get(within)?.said().find(wanted),
+            None => {
+                let newest = state.log.before(u64::MAX).rev().filter_map(LogEntry::said);
+                newest.take(NEWEST_SEARCHED as usize).find(wanted)
+            }
+        }?;
+        let talk = state.talks.get(said.message.conversation_id);
+        let next = talk.and_then(|talk| talk.answer_to(said.seq));
+        Some(InspectionResult {
+            message: (*said.message).clone(),
+            audience: said.audience.to_vec(),
+            latency: said.latency,
+            next: next.map(|answer| AnswerTiming {
+                created_at: answer.message.created_at,
+                latency: answer.latency,
+            }),
+        })
+    }
+
+    /// See [`parlor_ports::inspect::Inspection::tally`].
+    pub fn tally(&self, worlds: &[Slug]) -> StoreCounts {
+        let state = self.state.lock();
+        let mut tally = StoreCounts::default();
+        let own = |talk: &&EphemeralConversation| {
+            let conversation = &talk.conversation;
+            conversation.kind != ConversationKind::Feed && worlds.contains(&conversation.world)
+        };
+        for talk in state.talks.all().filter(own) {
+            tally.active += u32::from(talk.conversation.is_active());
+            tally.conversations += 1;
+            if tally.conversations == COUNTED_MAX {
+                break;
+            }
+        }
+        tally
+    }
+}
+
+impl EphemeralState {
+    fn scene(&self, request: &SceneRequest) -> Option<SceneRecord> {
+        let talk = self.talks.get(request.conversation)?;
+        let settings = &self.worlds[talk.world];
+        let lines = &talk.lines;
+        let about = request
+            .message
+            .and_then(|id| lines.iter().rposition(|l| l.message.id == id));
+        let seen = about.map_or(lines.len(), |position| position + 1);
+        let heard = lines.range(..seen).rev();
+        let heard = heard.filter(|said| said.audience.contains(&request.viewer));
+        let heard = heard.take(request.window as usize);
+        let mut memory: Vec<_> = heard.map(|said| Arc::clone(&said.message)).collect();
+        memory.reverse();
+        Some(SceneRecord {
+            conversation: Arc::clone(&talk.conversation),
+            message: about.map(|position| Arc::clone(&lines[position].message)),
+            memory,
+            recalled: Vec::new(),
+            paused: settings.paused,
+            pace: settings.pace,
+        })
+    }
+
+    /// Active conversations, excluding feeds: a feed keeps nobody busy and never counts as silent.
+    fn talking(&self, world: &Slug) -> impl Iterator<Item = &EphemeralConversation> {
+        let world = self.find_world(world);
+        self.talks.all().filter(move |talk| {
+            let conversation = &talk.conversation;
+            Some(talk.world) == world
+                && conversation.is_active()
+                && conversation.kind != ConversationKind::Feed
+        })
+    }
+
+    /// A world's lines before this position, newest first.
+    fn recent_lines(&self, world: &Slug, before: u64) -> impl Iterator<Item = &SharedLine> {
+        let world: Option<WorldId> = self.find_world(world);
+        let entries = self.log.before(before).rev();
+        entries
+            .filter(move |entry| Some(entry.world) == world)
+            .filter_map(LogEntry::said)
+    }
+
+    fn change_of(&self, entry: &LogEntry) -> Change {
+        Change {
+            cursor: cursor(entry.seq),
+            world: self.worlds[entry.world].name.clone(),
+            what: match &entry.what {
+                LogEvent::Said(said) => Happening::Message((*said.message).clone()),
+                LogEvent::Other(what) => (**what).clone(),
+            },
+        }
+    }
+}
+
+impl EphemeralConversation {
+    /// The position to continue after.
+    fn position(&self, after: MessageCursor) -> u64 {
+        let latest = |wanted: &dyn Fn(&Message) -> bool| {
+            let found = self.lines.iter().rev().find(|said| wanted(&said.message));
+            found.map_or(0, |said| said.seq)
+        };
+        match after {
+            MessageCursor::Start | MessageCursor::Order(0) => 0,
+            MessageCursor::Cursor(cursor) => u64::try_from(cursor.major).unwrap_or(0),
+            MessageCursor::Order(order) => latest(&|message| {
+                message.kind != parlor_model::MessageKind::Aside && message.order <= order
+            }),
+            MessageCursor::Message(id) => latest(&|message| message.id == id),
+        }
+    }
+}
+
+impl LogEntry {
+    fn said(&self) -> Option<&SharedLine> {
+        match &self.what {
+            LogEvent::Said(said) => Some(said),
+            LogEvent::Other(_) => None,
+        }
+    }
+}
+
+fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
+    let (world, among) = (filter.world.as_ref(), filter.among.as_ref());
+    let (status, parent) = (filter.status, filter.parent);
+    let participant = filter.participant.as_ref();
+    world.is_none_or(|world| *world == conversation.world)
+        && status.is_none_or(|status| status == conversation.status)
+        && filter.kind.is_none_or(|kind| kind == conversation.kind)
+        && parent.is_none_or(|parent| Some(parent) == conversation.parent_id)
+        && among.is_none_or(|among| among.contains(&conversation.world))
+        && participant.is_none_or(|name| conversation.has(name))
+}
+
+fn page<'a>(lines: impl Iterator<Item = &'a SharedLine>, limit: u32) -> Page<Message> {
+    let lines = lines.take((limit as usize).saturating_add(1));
+    let placed = lines.map(|said| (cursor(said.seq), (*said.message).clone()));
+    Page::of_items(placed.collect(), limit)
+}
+
+pub(crate) fn cursor(seq: u64) -> Cursor {
+    Cursor {
+        major: i64::try_from(seq).unwrap_or(i64::MAX),
+        minor: 0,
+    }
+}
+
+/// The start position of a newest-first list; without a cursor, the very end.
+pub(crate) fn position(after: Option<Cursor>) -> u64 {
+    after.map_or(u64::MAX, |cursor| u64::try_from(cursor.major).unwrap_or(0))
+}

@@ -1,0 +1,193 @@
+//! Appends lines to chats, each with the event that tells of it.
+
+use crate::connection::TimedConnection;
+use crate::decode::decode;
+use crate::parameter::{Query, array, bind, query};
+use crate::row::{count, envelope_data, ordinal, strange, word};
+use crate::store::PostgresStore;
+use async_trait::async_trait;
+use parlor_model::{LineChanges, OutboxRow, SessionLine};
+use parlor_ports::PortResult;
+use parlor_ports::sessions::{AppendResult, NewLine, SessionAppends};
+use parlor_store_sql::{DatabaseKind, SESSION_LINE};
+use sqlx::Error;
+use sqlx::Row;
+use sqlx::postgres::PgRow;
+use sqlx::types::Json;
+
+const APPEND_FRESH_SQL: &str = "
+SELECT n, line_order
+FROM append_fresh_session_lines($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
+    $17, $18)";
+const APPEND_SQL: &str = "
+SELECT n, line_order, added, role, fallback, created_at, content
+FROM append_session_lines($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17,
+    $18)";
+const MARK_SQL: &str = "UPDATE session_lines SET care = $3 WHERE session_id = $1 AND id = $2";
+const PLOT_SQL: &str = "UPDATE session_lines SET changes = $3 WHERE session_id = $1 AND id = $2";
+
+#[async_trait]
+impl SessionAppends for PostgresStore {
+    async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
+        const WHAT: &str = "can't add lines to sessions";
+        if lines.is_empty() {
+            return Ok(Vec::new());
+        }
+        if lines
+            .iter()
+            .any(|line| line.care.is_some() || !line.plot.is_empty())
+        {
+            return self
+                .with_transaction(WHAT, |mut transaction| async move {
+                    let appended = append_marked(&mut transaction, &lines).await?;
+                    transaction.commit().await?;
+                    Ok(appended)
+                })
+                .await;
+        }
+        let mut connection = self.warm_connection(WHAT).await?;
+        let appended = append(&mut connection, &lines).await;
+        let appended = appended.map_err(|error| self.failed(WHAT, &error))?;
+        self.keep_warm(connection);
+        Ok(appended)
+    }
+}
+
+/// Appends lines, nearly always by the fast path: a line that already exists only arrives after a crash.
+async fn append(
+    connection: &mut TimedConnection,
+    lines: &[NewLine],
+) -> Result<Vec<AppendResult>, Error> {
+    let events: Vec<_> = lines.iter().map(LineAnnouncement::of).collect();
+    let fresh = bind_lines(query!(APPEND_FRESH_SQL), lines, &events);
+    let (rows, all_fresh) = match fresh.fetch_all(&mut *connection).await {
+        Err(Error::Database(error)) if error.is_unique_violation() => {
+            let some_known = bind_lines(query!(APPEND_SQL), lines, &events);
+            (some_known.fetch_all(&mut *connection).await?, false)
+        }
+        rows => (rows?, true),
+    };
+    append_results(connection, lines, &rows, all_fresh).await
+}
+
+/// Appends lines of which some have a mark of care or a plot, inside a transaction, which the fast path is spared.
+async fn append_marked(
+    connection: &mut TimedConnection,
+    lines: &[NewLine],
+) -> Result<Vec<AppendResult>, Error> {
+    let events: Vec<_> = lines.iter().map(LineAnnouncement::of).collect();
+    let append = bind_lines(query!(APPEND_SQL), lines, &events);
+    let rows = append.fetch_all(&mut *connection).await?;
+    let appended = append_results(connection, lines, &rows, false).await?;
+    for (new, appended) in lines.iter().zip(&appended) {
+        if let (Some(changes), AppendResult::Added(..)) = (new.changes(), appended) {
+            connection
+                .run(query!(PLOT_SQL, new.session, new.id, Json(&changes)))
+                .await?;
+        }
+        if let (Some(care), AppendResult::Added(..)) = (&new.care, appended) {
+            connection
+                .run(query!(MARK_SQL, new.session, new.id, Json(care)))
+                .await?;
+        }
+    }
+    Ok(appended)
+}
+
+async fn append_results(
+    connection: &mut TimedConnection,
+    lines: &[NewLine],
+    rows: &[PgRow],
+    all_fresh: bool,
+) -> Result<Vec<AppendResult>, Error> {
+    let mut appended = vec![AppendResult::NoSession; lines.len()];
+    for row in rows {
+        let place = ordinal(row)?;
+        let (Some(new), Some(slot)) = (lines.get(place), appended.get_mut(place)) else {
+            return Err(strange("place of a line", &place.to_string()));
+        };
+        let order = count(row.try_get(1)?)?;
+        *slot = if all_fresh || row.try_get(2)? {
+            AppendResult::Added(new.line(order), new.event_row(order))
+        } else {
+            AppendResult::Duplicate(SessionLine {
+                id: new.id,
+                order,
+                role: word(row.try_get(3)?)?,
+                fallback: row.try_get(4)?,
+                changes: LineChanges::default(),
+                at: row.try_get(5)?,
+                text: row.try_get(6)?,
+                care: None,
+            })
+        };
+    }
+    // A line that already existed may have been edited since.
+    for (new, appended) in lines.iter().zip(&mut appended) {
+        if let AppendResult::Duplicate(known) = appended {
+            let find = query!(
+                SESSION_LINE.sql(DatabaseKind::Postgres),
+                new.session,
+                new.id
+            );
+            if let Some(stored) = connection.row(find, decode).await? {
+                *known = stored;
+            }
+        }
+    }
+    Ok(appended)
+}
+
+/// Binds the arguments of the two SQL functions that append lines.
+fn bind_lines<'q>(
+    query: Query<'q>,
+    lines: &[NewLine],
+    events: &[Option<LineAnnouncement>],
+) -> Query<'q> {
+    let events = || events.iter().map(Option::as_ref);
+    let rows = || events().map(|event| Some(&event?.row));
+    let envelopes = || rows().map(|row| Some(&row?.envelope));
+    bind!(
+        query,
+        array(lines.iter().map(|line| line.session)),
+        array(lines.iter().map(|line| line.id)),
+        array(lines.iter().map(|line| line.role)),
+        array(lines.iter().map(|line| line.fallback)),
+        array(lines.iter().map(|line| line.at)),
+        array(lines.iter().map(|line| &line.text)),
+        array(lines.iter().map(|line| line.title.as_deref())),
+        array(envelopes().map(|e| Some(e?.id))),
+        array(envelopes().map(|e| Some(&e?.world))),
+        array(rows().map(|row| Some(&row?.inbox))),
+        array(rows().map(|row| Some(row?.due_at))),
+        array(rows().map(|row| Some(row?.parked))),
+        array(envelopes().map(|e| Some(e?.kind()))),
+        array(envelopes().map(|e| Some(&e?.recipient))),
+        array(envelopes().map(|e| Some(e?.time))),
+        array(envelopes().map(|e| Some(e?.traceparent.to_string()))),
+        array(events().map(|event| Some(&event?.head))),
+        array(events().map(|event| event?.tail.as_deref())),
+    )
+}
+
+/// The event that announces a line: its outbox row, and its data split around the line's order, which the database
+/// fills in. Data that contains no order has no second half.
+struct LineAnnouncement {
+    row: OutboxRow,
+    head: String,
+    tail: Option<String>,
+}
+
+impl LineAnnouncement {
+    fn of(line: &NewLine) -> Option<Self> {
+        // Quotes inside a JSON string are escaped, so this can't match anywhere else.
+        const ORDER: &str = ",\"order\":4294967295";
+        let row = line.event_row(u32::MAX)?;
+        let data = envelope_data(&row.envelope);
+        let (head, tail) = match data.split_once(ORDER) {
+            Some((head, tail)) => (format!("{head},\"order\":"), Some(tail.to_owned())),
+            None => (data, None),
+        };
+        Some(Self { row, head, tail })
+    }
+}

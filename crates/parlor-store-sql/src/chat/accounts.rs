@@ -1,0 +1,321 @@
+//! Accounts of the people who sign in, the grants that keep them signed in, and public keys.
+
+use super::account_deletion;
+use crate::database::Database;
+use crate::decode_fields;
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::AccountId;
+use parlor_model::account::{Account, AccountRole, Username};
+use parlor_ports::PortResult;
+use parlor_ports::accounts::{
+    AccountStore, CreateResult, ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter,
+    KEY_SILENCE_MAX, NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult,
+    PublicKey, RotateResult,
+};
+use parlor_ports::keys::KeyDigest;
+use uuid::Uuid;
+
+const ACCOUNT: &str =
+    "accounts.id, username, name, admin, coins, accounts.created_at, last_login_at, gossip";
+const GRANT: &str = "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device";
+
+decode_fields! {
+    Account: id, username, name, role, coins, created_at, last_login_at, gossip;
+    Grant: id, account, kind, created_at, expires_at, device;
+    Payment: key, coins, made_at;
+}
+
+statements! {
+    CREATE = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at, last_login_at, gossip)
+        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (folded) DO NOTHING";
+    NAMED = "SELECT", ACCOUNT, ", password FROM accounts WHERE folded = $1";
+    FIND = "SELECT", ACCOUNT, "FROM accounts WHERE id = $1";
+    LIST = "SELECT", ACCOUNT, "FROM accounts WHERE folded > $1 ORDER BY folded LIMIT $2";
+    SET_NAME = "UPDATE accounts SET name = $2, name_is_chosen = true WHERE id = $1";
+    SUGGEST_NAME = "UPDATE accounts SET name = $2 WHERE id = $1 AND NOT name_is_chosen";
+    SET_GOSSIP = "UPDATE accounts SET gossip = $2 WHERE id = $1";
+    SET_ROLE = "UPDATE accounts SET admin = $2 WHERE id = $1";
+    SET_PASSWORD = "UPDATE accounts SET password = $2 WHERE id = $1";
+
+    SIGNED_IN = "UPDATE accounts SET last_login_at = greatest(coalesce(last_login_at, $2), $2) WHERE id = $1";
+    KNOW_NETWORK = "INSERT INTO known_networks AS k (account, network, last_at)
+        SELECT id, $2, $3 FROM accounts WHERE id = $1 FOR KEY SHARE
+        ON CONFLICT (account, network) DO UPDATE SET last_at = greatest(k.last_at, $3)";
+    FORGET_NETWORKS = "DELETE FROM known_networks WHERE account = $1 AND network IN
+        (SELECT network FROM known_networks WHERE account = $1 ORDER BY last_at DESC, network LIMIT ALL OFFSET $2)";
+    NETWORKS = "SELECT n.network FROM known_networks n JOIN accounts a ON a.id = n.account WHERE a.folded = $1";
+
+    /// The lock makes one person's payments take turns.
+    pub(crate) LOCK_COINS = "SELECT coins FROM accounts WHERE id = $1 FOR UPDATE";
+    IS_PAID = "SELECT 1 FROM payments WHERE account = $1 AND key = $2";
+    pub(crate) ADD_PAYMENT = "INSERT INTO payments (account, key, coins, made_at) VALUES ($1, $2, $3, $4)";
+    SET_COINS = "UPDATE accounts SET coins = $2 WHERE id = $1";
+    PAYMENTS = "SELECT key, coins, made_at FROM payments WHERE account = $1 ORDER BY made_at DESC, key LIMIT $2";
+
+    /// The lock keeps the account from being deleted before the grant is inserted.
+    ADD_GRANT = "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
+        SELECT $1, id, $3, $4, $5, $6, $7 FROM accounts WHERE id = $2 FOR KEY SHARE";
+    PRUNE_GRANTS = "DELETE FROM grants WHERE account = $1 AND (expires_at <= $2 OR id IN
+        (SELECT id FROM grants WHERE account = $1 ORDER BY created_at DESC, id LIMIT ALL OFFSET $3))";
+    /// Uses the same clock as the trigger that writes these rows. Skips rows that others are deleting.
+    FORGET_ENDED = "DELETE FROM ended_grants WHERE ctid = ANY (ARRAY(
+        SELECT ctid FROM ended_grants WHERE ended_at < clock_timestamp() - make_interval(secs => $1)
+        FOR UPDATE SKIP LOCKED))"
+        => sqlite: "DELETE FROM ended_grants WHERE ended_at < (unixepoch() - $1) * 1000000";
+    ROTATE = "UPDATE grants SET digest = $3
+        WHERE id = $1 AND digest = $2 AND NOT cookie AND expires_at > $4 RETURNING account";
+    END_STOLEN = "DELETE FROM grants WHERE id = $1 AND NOT cookie AND expires_at > $2 RETURNING account";
+    EXTEND = "UPDATE grants SET expires_at = greatest(expires_at, $2) WHERE id = $1";
+    END = "DELETE FROM grants WHERE id = $1";
+    END_OWN = "DELETE FROM grants WHERE account = $1 AND id = $2";
+    END_OTHERS = "DELETE FROM grants WHERE account = $1 AND id IS DISTINCT FROM $2";
+    /// The last row says where the next call goes on. In PostgreSQL that is the oldest open transaction, which may yet
+    /// end grants. SQLite has one writer, so its rows become visible in order.
+    ENDED = "SELECT next, id FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS next) snapshot
+        LEFT JOIN ended_grants ON xact >= $1::text::xid8"
+        => sqlite: "SELECT seq, id FROM ended_grants WHERE seq > $1 ORDER BY seq";
+    GRANTED = "SELECT", GRANT, ", g.digest,", ACCOUNT,
+        "FROM grants g JOIN accounts ON accounts.id = g.account WHERE g.id = $1 AND g.expires_at > $2";
+    GRANTS = "SELECT", GRANT, "FROM grants g WHERE g.account = $1 ORDER BY g.created_at DESC, g.id LIMIT $2";
+
+    PUBLISH_KEY = "INSERT INTO public_keys AS k (key, published_at) VALUES ($1, $2)
+        ON CONFLICT (key) DO UPDATE SET published_at = greatest(k.published_at, $2)";
+    FORGET_KEYS = "DELETE FROM public_keys WHERE published_at < $1";
+    KEYS = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT $1";
+}
+
+#[async_trait]
+impl AccountStore for dyn Database {
+    async fn create_account(
+        &self,
+        account: &Account,
+        password: &PasswordHash,
+    ) -> PortResult<CreateResult> {
+        let create = query!(
+            CREATE,
+            account.id,
+            account.username,
+            account.username.folded(),
+            account.name,
+            account.role,
+            account.coins,
+            password,
+            account.created_at,
+            account.last_login_at,
+            account.gossip
+        );
+        let is_new = self.changed("create an account", create).await?;
+        Ok(CreateResult::created_if(is_new))
+    }
+
+    async fn account_named(
+        &self,
+        username: &Username,
+    ) -> PortResult<Option<(Account, PasswordHash)>> {
+        let find = query!(NAMED, username.folded());
+        self.row("look for an account", find).await
+    }
+
+    async fn account(&self, id: AccountId) -> PortResult<Option<Account>> {
+        let find = query!(FIND, id);
+        self.row("read an account", find).await
+    }
+
+    async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>> {
+        let after = after.map(Username::folded).unwrap_or_default();
+        let list = query!(LIST, after, limit);
+        self.rows("list accounts", list).await
+    }
+
+    async fn signed_in(
+        &self,
+        id: AccountId,
+        network: Option<&KeyDigest>,
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
+        let mut queries = vec![query!(SIGNED_IN, id, now)];
+        if let Some(network) = network {
+            queries.push(query!(KNOW_NETWORK, id, network, now));
+            queries.push(query!(FORGET_NETWORKS, id, NETWORKS_MAX));
+        }
+        self.execute_each("record a sign-in", queries).await
+    }
+
+    async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>> {
+        let list = query!(NETWORKS, username.folded());
+        self.rows("read known networks", list).await
+    }
+
+    async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
+        let set = query!(SET_NAME, id, name);
+        self.changed("set the name of an account", set).await
+    }
+
+    async fn suggest_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
+        let set = query!(SUGGEST_NAME, id, name);
+        self.changed("set the name of an account", set).await
+    }
+
+    async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool> {
+        let set = query!(SET_GOSSIP, id, gossip);
+        self.changed("allow or refuse gossip", set).await
+    }
+
+    async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
+        let set = query!(SET_ROLE, id, role);
+        self.changed("set the role of an account", set).await
+    }
+
+    async fn set_password(
+        &self,
+        id: AccountId,
+        password: &PasswordHash,
+        keep: Option<Uuid>,
+    ) -> PortResult<bool> {
+        let set = query!(SET_PASSWORD, id, password);
+        self.transaction("set a password", move |tx| async move {
+            let exists = tx.run(set).await > 0;
+            tx.run(query!(END_OTHERS, id, keep)).await;
+            Ok(exists)
+        })
+        .await
+    }
+
+    async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
+        self.transaction("delete an account", move |tx| async move {
+            account_deletion::delete(&tx, id.0).await
+        })
+        .await
+    }
+
+    async fn pay(
+        &self,
+        id: AccountId,
+        coins: i64,
+        key: &str,
+        now: DateTime<Utc>,
+    ) -> PortResult<PaymentResult> {
+        let key = key.to_owned();
+        self.transaction("pay", move |tx| async move {
+            let Some(balance) = tx.row::<u64>(query!(LOCK_COINS, id)).await? else {
+                return Ok(PaymentResult::NoAccount);
+            };
+            if tx.run(query!(IS_PAID, id, key)).await > 0 {
+                return Ok(PaymentResult::Duplicate(balance));
+            }
+            let Ok(left) = u64::try_from(balance.cast_signed().saturating_add(coins)) else {
+                return Ok(PaymentResult::TooFewCoins(balance));
+            };
+            tx.run(query!(ADD_PAYMENT, id, key, coins, now)).await;
+            tx.run(query!(SET_COINS, id, left)).await;
+            Ok(PaymentResult::Paid(left))
+        })
+        .await
+    }
+
+    async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
+        let list = query!(PAYMENTS, id, limit);
+        self.rows("list payments", list).await
+    }
+
+    async fn grant(
+        &self,
+        grant: &Grant,
+        secret: &KeyDigest,
+        now: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        let add = query!(
+            ADD_GRANT,
+            grant.id,
+            grant.account,
+            grant.kind,
+            secret,
+            grant.created_at,
+            grant.expires_at,
+            grant.device
+        );
+        let prune = query!(PRUNE_GRANTS, grant.account, now, GRANTS_MAX);
+        self.transaction("store a grant", move |tx| async move {
+            let is_added = tx.run(add).await > 0;
+            if is_added {
+                tx.run(prune).await;
+                tx.run(query!(FORGET_ENDED, ENDED_FOR.num_seconds())).await;
+            }
+            Ok(is_added)
+        })
+        .await
+    }
+
+    async fn rotate(
+        &self,
+        id: Uuid,
+        old: &KeyDigest,
+        new: &KeyDigest,
+        now: DateTime<Utc>,
+    ) -> PortResult<RotateResult> {
+        const DOING: &str = "change the secret of a grant";
+        // Needs no transaction: a second caller with the same old secret finds that the secret has changed.
+        if let Some(account) = self.row(DOING, query!(ROTATE, id, old, new, now)).await? {
+            let account = self.account(account).await?.map(Box::new);
+            return Ok(account.map_or(RotateResult::Unknown, RotateResult::Rotated));
+        }
+        let stolen = self.row(DOING, query!(END_STOLEN, id, now)).await?;
+        Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
+    }
+
+    async fn granted(
+        &self,
+        id: Uuid,
+        now: DateTime<Utc>,
+    ) -> PortResult<Option<(Grant, KeyDigest, Account)>> {
+        let find = query!(GRANTED, id, now);
+        self.row("read a grant", find).await
+    }
+
+    async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
+        let list = query!(GRANTS, id, GRANTS_MAX);
+        self.rows("list grants", list).await
+    }
+
+    async fn extend_grant(&self, id: Uuid, until: DateTime<Utc>) -> PortResult<bool> {
+        self.changed("extend a grant", query!(EXTEND, id, until))
+            .await
+    }
+
+    async fn revoke_grant(&self, id: Uuid) -> PortResult<()> {
+        let end = query!(END, id);
+        self.execute("end a grant", end).await
+    }
+
+    async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64> {
+        let end = match which {
+            GrantFilter::One(grant) => query!(END_OWN, id, grant),
+            GrantFilter::Others(grant) => query!(END_OTHERS, id, grant),
+        };
+        self.count_changed("end grants", end).await
+    }
+
+    async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
+        let found: Vec<(u64, Option<Uuid>)> =
+            self.rows("read ended grants", query!(ENDED, after)).await?;
+        Ok(EndedGrants {
+            next: found.last().map_or(after, |(next, _)| *next),
+            ids: found.into_iter().filter_map(|(_, id)| id).collect(),
+        })
+    }
+
+    async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()> {
+        let publish = query!(PUBLISH_KEY, key, now);
+        let forget = query!(FORGET_KEYS, now - KEY_SILENCE_MAX);
+        self.execute_each("publish a key", vec![publish, forget])
+            .await
+    }
+
+    async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
+        let list = query!(KEYS, PUBLIC_KEYS_MAX);
+        self.rows("read public keys", list).await
+    }
+}

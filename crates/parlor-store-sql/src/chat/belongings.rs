@@ -1,0 +1,71 @@
+//! The data stored about a person, for their export.
+
+use crate::database::Database;
+use crate::decode_fields;
+use crate::parameter::WorldKey;
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::AccountId;
+use parlor_ports::PortResult;
+use parlor_ports::accounts::Payment;
+use parlor_ports::belongings::{Belongings, Home, KeptAttempt};
+use parlor_ports::page::{Cursor, Page};
+use uuid::Uuid;
+
+decode_fields! {
+    KeptAttempt: key, made, at;
+}
+
+statements! {
+    /// SQLite's index of households starts with the world, so the few worlds come first.
+    HOMES = "SELECT world, made_at FROM households WHERE owner = $1 ORDER BY world"
+        => sqlite: "SELECT w.name, h.made_at FROM worlds w
+        CROSS JOIN households h ON h.world = w.id AND h.owner = $1 ORDER BY w.name";
+    ARRIVALS = "SELECT id, added_at FROM companions WHERE world = $1 AND owner = $2";
+    ATTEMPTS = "SELECT key, made, made_at FROM recovery_attempts
+        WHERE owner = $1 AND made_at <= $2 ORDER BY made_at DESC, key LIMIT $4 OFFSET $3";
+    PAYMENTS = "SELECT key, coins, made_at FROM payments
+        WHERE account = $1 AND made_at <= $2 ORDER BY made_at DESC, key LIMIT $4 OFFSET $3";
+}
+
+#[async_trait]
+impl Belongings for dyn Database {
+    async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
+        const DOING: &str = "list the worlds of somebody's companions";
+        let mut homes = Vec::new();
+        for (world, since) in self.rows(DOING, query!(HOMES, owner)).await? {
+            let list = query!(ARRIVALS, WorldKey(&world), owner);
+            let arrivals: Vec<(Uuid, DateTime<Utc>)> = self.rows(DOING, list).await?;
+            homes.push(Home {
+                world,
+                since,
+                arrivals: arrivals.into_iter().collect(),
+            });
+        }
+        Ok(homes)
+    }
+
+    async fn attempts(
+        &self,
+        owner: AccountId,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<KeptAttempt>> {
+        let time = |attempt: &KeptAttempt| attempt.at;
+        self.newest_first(&ATTEMPTS, owner, after, limit, time)
+            .await
+    }
+
+    async fn all_payments(
+        &self,
+        owner: AccountId,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Payment>> {
+        let time = |payment: &Payment| payment.made_at;
+        self.newest_first(&PAYMENTS, owner, after, limit, time)
+            .await
+    }
+}

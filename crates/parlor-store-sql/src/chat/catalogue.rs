@@ -1,0 +1,245 @@
+//! Characters added to a world while its server runs.
+
+use crate::database::Database;
+use crate::decode_fields;
+use crate::error::SqlResult;
+use crate::query::query;
+use crate::statement::{SKIP, statements};
+use crate::transaction::SqlTransaction;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::Slug;
+use parlor_ports::PortResult;
+use parlor_ports::catalogue::{
+    Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, KeptCard, OwnedCharacter,
+    PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
+};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it gives no world one.
+const IN_WORLD: &str = "world = {$1|(SELECT id FROM worlds WHERE name = $1)}";
+
+decode_fields! {
+    CatalogueSize: characters, card_bytes, picture_bytes;
+    SlugHolder: amount, version, owner, name, address, is_apart;
+    OwnedCharacter: world, slug, name, card, picture, address;
+    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart;
+    KeptCard: version, card, picture, address;
+}
+
+statements! {
+    /// Comes before any other lock, as it does when an account is deleted.
+    LOCK_ACCOUNT = "SELECT 1 FROM accounts WHERE id = $1 FOR KEY SHARE";
+    /// Also serves as the lock for changes to a world's catalogue.
+    NEXT_VERSION = "INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
+        ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
+    /// Other characters with the same name or address that are not kept apart from this owner's character.
+    CLASHES = "SELECT min(slug) FILTER (WHERE folded = $5), min(slug) FILTER (WHERE coalesce(address, slug) = $6)
+        FROM catalogue WHERE world = $1 AND slug <> $2 AND (owner = $3 OR NOT (apart OR $4))
+            AND (folded = $5 OR coalesce(address, slug) = $6)";
+    HOLDER = "SELECT 1, card_bytes, coalesce(picture_bytes, 0), version, owner, name, coalesce(address, slug), apart
+        FROM catalogue WHERE world = $1 AND slug = $2";
+    /// Totals for all other characters, or for those of one owner.
+    OTHERS = "SELECT count(*), coalesce(sum(card_bytes), 0)::bigint, coalesce(sum(picture_bytes), 0)::bigint
+        FROM catalogue WHERE world = $1 AND slug <> $2 AND ($3 IS NULL OR owner = $3)";
+    PUT = "INSERT INTO catalogue
+            (world, slug, name, version, added_at, changed_at, card_bytes, picture_bytes, card, folded, owner, address, apart)
+        VALUES ($1, $2, $3, $4, $5, $5, $6, $7, $8, $9, $10, $11, $12)
+        ON CONFLICT (world, slug) DO UPDATE SET name = $3, version = $4, changed_at = $5,
+            card_bytes = $6, picture_bytes = $7, card = $8, folded = $9, owner = $10, address = $11, apart = $12";
+    PUT_PICTURE = "UPDATE catalogue SET picture = $3 WHERE world = $1 AND slug = $2"
+        => sqlite: "INSERT INTO catalogue_pictures (world, slug, picture) SELECT $1, $2, $3 WHERE $3 IS NOT NULL";
+
+    REMOVE = "DELETE FROM catalogue WHERE world = $1 AND slug = $2 AND ($3 IS NULL OR owner = $3)
+        RETURNING name, owner, apart";
+    REMOVE_PICTURE = SKIP => sqlite: "DELETE FROM catalogue_pictures WHERE world = $1 AND slug = $2";
+    REMOVE_MOVES = "DELETE FROM travellers WHERE character = $2 AND run IN (SELECT id FROM journey_runs WHERE", IN_WORLD, ")";
+    REMOVE_WHEREABOUTS = "DELETE FROM whereabouts WHERE", IN_WORLD, "AND character = $2";
+    IS_PERSONAL = SKIP => sqlite: "SELECT 1 FROM catalogue WHERE world = $1 AND slug = $2 AND owner = coalesce($3, owner)";
+    FORGET_EVENTS = "DELETE FROM outbox WHERE", IN_WORLD, "AND recipient = $2";
+    FORGET_DEAD_LETTERS = "DELETE FROM dead_letters WHERE", IN_WORLD,
+        "AND {sendable #>> '{attributes,recipient}'|recipient} = $2";
+    /// Takes the name of a person's character out of the conversations that somebody sent it into.
+    FORGET_NAME = "WITH talks AS (
+            UPDATE conversations SET participants = array_replace(participants, $2, '…')
+            WHERE world = $1 AND owner IS NULL AND $2 = ANY (participants) RETURNING id, participants)
+        UPDATE happenings h
+        SET conversation = jsonb_set(h.conversation::jsonb, '{participants}', to_jsonb(talks.participants))::json
+        FROM talks WHERE h.conversation_id = talks.id AND h.conversation IS NOT NULL"
+        => sqlite: "UPDATE conversations
+        SET participants = trim(replace('\n' || participants || '\n', '\n' || $2 || '\n', '\n…\n'), '\n')
+        WHERE", IN_WORLD, "AND owner IS NULL AND instr('\n' || participants || '\n', '\n' || $2 || '\n') > 0";
+
+    SLUGS_OF_OWNER = "SELECT world, slug FROM catalogue WHERE owner = $1 ORDER BY world";
+    OWNED = "SELECT world, slug, name, card, picture_bytes IS NOT NULL, coalesce(address, slug) AS found_by
+        FROM catalogue WHERE owner = $1 ORDER BY world, found_by";
+    VERSIONS = "SELECT world, version FROM catalogue_versions";
+    LIST = "SELECT slug, name, version, picture_bytes IS NOT NULL, added_at, changed_at,
+            coalesce(address, slug) AS found_by, owner, apart
+        FROM catalogue WHERE world = $1 ORDER BY found_by, slug";
+    CARD = "SELECT version, card, picture_bytes IS NOT NULL, coalesce(address, slug)
+        FROM catalogue WHERE world = $1 AND slug = $2";
+    PICTURE = "SELECT picture FROM {catalogue|catalogue_pictures} WHERE world = $1 AND slug = $2 AND picture IS NOT NULL";
+}
+
+#[async_trait]
+impl Catalogue for dyn Database {
+    async fn put_character(
+        &self,
+        entry: &CatalogueEntry,
+        over: ReplacePolicy,
+        requester: Requester,
+        now: DateTime<Utc>,
+    ) -> PortResult<PutResult> {
+        let entry = Arc::new(entry.clone());
+        self.transaction("store a character", move |tx| async move {
+            if let Some(owner) = entry.owner
+                && tx.run(query!(LOCK_ACCOUNT, owner)).await == 0
+            {
+                return Ok(PutResult::NoAccount);
+            }
+            tx.savepoint().await;
+            let version = tx.one_row(query!(NEXT_VERSION, entry.world)).await?;
+            let result = put_context(&tx, &entry)
+                .await?
+                .decide(&entry, over, requester);
+            match result {
+                PutResult::Added | PutResult::Replaced => put(&tx, &entry, version, now).await,
+                _ => tx.roll_back_to_savepoint().await,
+            }
+            Ok(result)
+        })
+        .await
+    }
+
+    async fn remove_character(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        owner: Option<Uuid>,
+    ) -> PortResult<bool> {
+        let world = world.clone();
+        let slug = slug.clone();
+        self.transaction("remove a character", move |tx| async move {
+            tx.savepoint().await;
+            let is_removed = remove(&tx, &world, &slug, owner).await?;
+            if !is_removed {
+                tx.roll_back_to_savepoint().await;
+            }
+            Ok(is_removed)
+        })
+        .await
+    }
+
+    async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
+        let list = query!(OWNED, owner);
+        self.rows("list somebody's characters", list).await
+    }
+
+    async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
+        let list = query!(VERSIONS);
+        self.rows("read versions of catalogues", list).await
+    }
+
+    async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
+        let list = query!(LIST, world);
+        self.rows("list a catalogue", list).await
+    }
+
+    async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>> {
+        let find = query!(CARD, world, slug);
+        self.row("read a card", find).await
+    }
+
+    async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
+        let find = query!(PICTURE, world, slug);
+        self.row("read a picture", find).await
+    }
+}
+
+/// Loads the facts that decide whether a character can be put in the catalogue.
+async fn put_context(tx: &SqlTransaction, entry: &CatalogueEntry) -> SqlResult<PutContext> {
+    let clashes = query!(
+        CLASHES,
+        entry.world,
+        entry.slug,
+        entry.owner,
+        entry.is_apart,
+        entry.name.to_lowercase(),
+        entry.address
+    );
+    let (namesake, neighbour) = tx.one_row(clashes).await?;
+    let others = |owner: Option<Uuid>| query!(OTHERS, entry.world, entry.slug, owner);
+    Ok(PutContext {
+        before: tx.row(query!(HOLDER, entry.world, entry.slug)).await?,
+        namesake,
+        neighbour,
+        others: tx.one_row(others(None)).await?,
+        theirs: match entry.owner {
+            Some(_) => tx.one_row(others(entry.owner)).await?,
+            None => CatalogueSize::default(),
+        },
+    })
+}
+
+async fn put(tx: &SqlTransaction, entry: &CatalogueEntry, version: u64, now: DateTime<Utc>) {
+    let CatalogueEntry { world, slug, .. } = entry;
+    let put = query!(
+        PUT,
+        world,
+        slug,
+        entry.name,
+        version,
+        now,
+        entry.card.len(),
+        entry.picture.as_ref().map(Vec::len),
+        entry.card,
+        entry.name.to_lowercase(),
+        entry.owner,
+        entry.address,
+        entry.is_apart
+    );
+    tx.run(put).await;
+    tx.run(query!(REMOVE_PICTURE, world, slug)).await;
+    tx.run(query!(PUT_PICTURE, world, slug, entry.picture))
+        .await;
+}
+
+/// Removes a character and, if it belonged to a person, all traces of it.
+async fn remove(
+    tx: &SqlTransaction,
+    world: &Slug,
+    slug: &Slug,
+    owner: Option<Uuid>,
+) -> SqlResult<bool> {
+    tx.run(query!(NEXT_VERSION, world)).await;
+    tx.run(query!(IS_PERSONAL, world, slug, owner).erasing())
+        .await;
+    let removed: Option<(String, Option<Uuid>, bool)> =
+        tx.row(query!(REMOVE, world, slug, owner)).await?;
+    let Some((name, owner, is_apart)) = removed else {
+        return Ok(false);
+    };
+    for remove in [&REMOVE_PICTURE, &REMOVE_MOVES, &REMOVE_WHEREABOUTS] {
+        tx.run(query!(*remove, world, slug)).await;
+    }
+    if owner.is_some() {
+        tx.run(query!(FORGET_EVENTS, world, slug).slow()).await;
+        tx.run(query!(FORGET_DEAD_LETTERS, world, slug).slow())
+            .await;
+        // If the character was kept apart, that name in the conversations belongs to somebody else.
+        if !is_apart {
+            tx.run(query!(FORGET_NAME, world, name).slow()).await;
+        }
+    }
+    Ok(true)
+}
+
+/// Removes all of a person's characters. Locks the catalogues in the order of their worlds.
+pub(super) async fn remove_all_of(tx: &SqlTransaction, owner: Uuid) -> SqlResult<()> {
+    for (world, slug) in tx.rows(query!(SLUGS_OF_OWNER, owner)).await? {
+        remove(tx, &world, &slug, Some(owner)).await?;
+    }
+    Ok(())
+}

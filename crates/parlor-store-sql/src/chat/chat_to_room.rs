@@ -1,0 +1,49 @@
+//! Moves a chat into the tables of rooms.
+
+use super::room_commit::{RoomRevision, write_lines};
+use super::session_deletion;
+use super::session_edits::LOCK_OWNER;
+use super::session_lines::LINES;
+use crate::error::SqlResult;
+use crate::query::query;
+use crate::statement::statements;
+use crate::transaction::SqlTransaction;
+use parlor_model::room::{Room, RoomLine};
+use parlor_ports::session_edits::SessionState;
+use parlor_ports::sessions::LINES_SINCE_MAX;
+
+statements! {
+    LOCK_UNCHANGED = "SELECT 1 FROM sessions WHERE id = $1 AND owner = $2 AND lines = $3 AND changes = $4 FOR UPDATE";
+}
+
+/// See [`parlor_ports::room_store::RoomStore::chat_to_room`].
+pub(super) async fn convert(
+    tx: &SqlTransaction,
+    room: &Room,
+    seen: SessionState,
+) -> SqlResult<bool> {
+    tx.run(query!(LOCK_OWNER, room.id)).await;
+    let lock = query!(
+        LOCK_UNCHANGED,
+        room.id,
+        room.owner,
+        seen.lines,
+        seen.changes
+    );
+    if tx.run(lock).await == 0 || !RoomRevision::new(room, &room.members, &[]).write(tx).await {
+        return Ok(false);
+    }
+    // The orders of a chat have no gaps.
+    for after in (0..seen.lines).step_by(LINES_SINCE_MAX as usize) {
+        let lines = tx
+            .rows(query!(LINES, room.id, after, LINES_SINCE_MAX))
+            .await?;
+        let lines: Vec<_> = lines
+            .into_iter()
+            .map(|line| RoomLine::of_chat(line, room.owner))
+            .collect();
+        tx.run(write_lines(room.id, &lines)).await;
+    }
+    session_deletion::remove(tx, &[room.id]).await;
+    Ok(true)
+}

@@ -1,0 +1,113 @@
+//! Posted facts, and the lines of a person's case.
+
+use super::fragments::LINE_COLUMNS;
+use crate::database::Database;
+use crate::parameter::AsJson;
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use parlor_model::plot::{CaseLine, PostedFact};
+use parlor_model::room::{PERSON_SEAT, RoomLine, SeatNumber};
+use parlor_model::{ConversationId, FactId, SessionLine, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::facts::{FactChange, FactPosting, FactStore};
+use uuid::Uuid;
+
+statements! {
+    /// The world's row stays locked, so revisions are committed in their order.
+    NEXT_REVISION = "INSERT INTO fact_counts AS c (world, revision, standing) VALUES ($1, 1, 0)
+        ON CONFLICT (world) DO UPDATE SET revision = c.revision + 1 RETURNING revision, standing";
+    COUNT = "UPDATE fact_counts SET standing = $2 WHERE world = $1";
+    KNOWN = "SELECT 1 FROM facts WHERE world = $1 AND id = $2";
+    POST = "INSERT INTO facts (world, id, revision, fact) VALUES ($1, $2, $3, $4)";
+    WITHDRAW = "UPDATE facts SET revision = $3, fact = NULL WHERE world = $1 AND id = $2 AND fact IS NOT NULL";
+    CHANGES = "SELECT revision, id, fact FROM facts WHERE world = $1 AND revision > $2 ORDER BY revision LIMIT $3";
+    /// The last condition of these two is that of an index.
+    CASE_IN_CHATS = "SELECT s.id,", LINE_COLUMNS, r#"FROM sessions s
+        CROSS JOIN session_lines l {|INDEXED BY session_lines_of_cases}
+        WHERE s.owner = $2 AND {|+}s.world = $1 AND {l.session_id = s.id|l.session = s.seq}
+        AND (l.changes ->> 'plot' LIKE '%"telling"%' OR l.changes ->> 'plot' LIKE '%"accusation"%')"#;
+    CASE_IN_ROOMS = r#"SELECT r.id, m.seat::bigint, l.line FROM room_members m CROSS JOIN rooms r
+        CROSS JOIN room_lines l {|INDEXED BY room_lines_of_cases}
+        WHERE m.account = $2 AND r.{id|seq} = m.{room_id|room} AND r.world = $1 AND l.{room_id|room} = r.{id|seq}
+        AND (l.line -> 'changes' ->> 'plot' LIKE '%"telling"%' OR l.line -> 'changes' ->> 'plot' LIKE '%"accusation"%')"#;
+}
+
+#[async_trait]
+impl FactStore for dyn Database {
+    async fn post_fact(
+        &self,
+        world: &Slug,
+        fact: &PostedFact,
+        facts_max: u32,
+    ) -> PortResult<FactPosting> {
+        let world = world.clone();
+        let fact = fact.clone();
+        self.transaction("post a fact", move |tx| async move {
+            let (revision, standing): (u64, u32) = tx.one_row(query!(NEXT_REVISION, world)).await?;
+            if tx.run(query!(KNOWN, world, fact.id.0)).await > 0 {
+                return Ok(FactPosting::Duplicate);
+            }
+            if standing >= facts_max {
+                return Ok(FactPosting::Full);
+            }
+            tx.run(query!(POST, world, fact.id.0, revision, AsJson(&fact)))
+                .await;
+            tx.run(query!(COUNT, world, standing + 1)).await;
+            Ok(FactPosting::Posted)
+        })
+        .await
+    }
+
+    async fn withdraw_fact(&self, world: &Slug, id: FactId) -> PortResult<bool> {
+        let world = world.clone();
+        self.transaction("withdraw a fact", move |tx| async move {
+            let (revision, standing): (u64, u32) = tx.one_row(query!(NEXT_REVISION, world)).await?;
+            if tx
+                .run(query!(WITHDRAW, world, id.0, revision).erasing())
+                .await
+                > 0
+            {
+                tx.run(query!(COUNT, world, standing.saturating_sub(1)))
+                    .await;
+            }
+            Ok(tx.run(query!(KNOWN, world, id.0)).await > 0)
+        })
+        .await
+    }
+
+    async fn fact_changes(
+        &self,
+        world: &Slug,
+        after: u64,
+        limit: u32,
+    ) -> PortResult<Vec<FactChange>> {
+        let rows = self
+            .rows("read facts", query!(CHANGES, world, after, limit))
+            .await?;
+        let change = |(revision, id, fact)| FactChange {
+            revision,
+            id: FactId(id),
+            fact,
+        };
+        Ok(rows.into_iter().map(change).collect())
+    }
+
+    async fn case_lines(&self, world: &Slug, person: Uuid) -> PortResult<Vec<CaseLine>> {
+        const DOING: &str = "read what somebody was told";
+        // Chats first: one that becomes a room meanwhile is found twice, and never missed.
+        let in_chats: Vec<(ConversationId, SessionLine)> = self
+            .rows(DOING, query!(CASE_IN_CHATS, world, person))
+            .await?;
+        let in_rooms: Vec<(ConversationId, SeatNumber, RoomLine)> = self
+            .rows(DOING, query!(CASE_IN_ROOMS, world, person))
+            .await?;
+        let in_chats = in_chats
+            .into_iter()
+            .map(|(talk, line)| (talk, PERSON_SEAT, RoomLine::of_chat(line, person)));
+        Ok(in_chats
+            .chain(in_rooms)
+            .map(|(talk, seat, line)| CaseLine { talk, seat, line })
+            .collect())
+    }
+}

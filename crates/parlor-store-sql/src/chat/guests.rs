@@ -1,0 +1,167 @@
+//! Guests.
+
+use super::fragments::ROOMS_OF_PERSON;
+use super::person_usage::{ADD_TO_PARTS, ADD_TO_TOTALS};
+use super::rooms;
+use crate::database::Database;
+use crate::parameter::AsJson;
+use crate::query::query;
+use crate::statement::{Statement, statements};
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::AccountId;
+use parlor_model::account::Account;
+use parlor_ports::PortResult;
+use parlor_ports::accounts::{CreateResult, PasswordHash};
+use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
+
+statements! {
+    PREDATES_GUESTS = "SELECT predates_guests FROM identity";
+    /// No password has the hash `!`. On PostgreSQL, guests who arrive at once may exceed the limit slightly.
+    ADD_ACCOUNT = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
+        SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests) < $4";
+    ADD = "INSERT INTO guests (account, seen_at) VALUES ($1, $2)";
+    LINES = "SELECT {cardinality|json_array_length}(lines) FROM guests WHERE account = $1";
+    SPEND_LINE = "UPDATE guests SET seen_at = $2, lines = array_append(array_remove(lines, $4::uuid), $4::uuid)
+        WHERE account = $1 AND ($4::uuid = ANY (lines) OR cardinality(lines) < $3)"
+        => sqlite: "UPDATE guests SET seen_at = $2, lines = iif(instr(lines, $4), lines, json_insert(lines, '$[#]', $4))
+        WHERE account = $1 AND (instr(lines, $4) OR json_array_length(lines) < $3)";
+    SPEND_ANSWER = "UPDATE guests SET seen_at = $2, answers = answers + 1 WHERE account = $1 AND answers < $3";
+    SILENT = "SELECT account FROM guests WHERE seen_at < $1 LIMIT $2";
+    LOCK = "SELECT 1 FROM guests WHERE account = $1 FOR UPDATE";
+    REGISTER = "UPDATE accounts SET username = $2, folded = $3, name = $4, password = $5 WHERE id = $1";
+    REMOVE = "DELETE FROM guests WHERE account = $1";
+
+    /// The rooms stay locked, so no line is added to them meanwhile.
+    MOVE_ROOMS = "UPDATE rooms AS r SET revision = revision + 1, owner = CASE WHEN owner = $1 THEN $2 ELSE owner END
+        WHERE", ROOMS_OF_PERSON;
+    MOVE_SESSIONS = "UPDATE sessions SET owner = $2, username = $3 WHERE owner = $1";
+    MOVE_SEATS = "UPDATE room_members SET account = $2,
+        member = {jsonb_set(member, '{account}', $3)|json_set(member, '$.account', json($3))} WHERE account = $1";
+    MOVE_ROOM_LINES = "UPDATE room_lines SET account = $2,
+        line = {jsonb_set(line, '{account}', $3)|json_set(line, '$.account', json($3))} WHERE account = $1";
+    MOVE_MEMORIES = "UPDATE memories AS m SET owner = $2 WHERE owner = $1
+        AND NOT EXISTS (SELECT 1 FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)";
+    MOVE_MARKS = "UPDATE notebook_marks AS m SET owner = $2 WHERE owner = $1 AND NOT EXISTS (
+        SELECT 1 FROM notebook_marks WHERE owner = $2 AND world = m.world AND character = m.character AND key = m.key)";
+    MOVE_RECALLS = "UPDATE answer_recalls SET owner = $2 WHERE owner = $1";
+    MOVE_PAYERS = "UPDATE conversation_payers SET account = $2 WHERE account = $1";
+    COPY_NO_GOSSIP = "UPDATE accounts SET gossip = false WHERE id = $2 AND (SELECT NOT gossip FROM accounts WHERE id = $1)";
+    COPY_CARE = "INSERT INTO care_stretches SELECT $2, ends_at, stretch FROM care_stretches WHERE account = $1
+        ON CONFLICT (account) DO UPDATE SET ends_at = excluded.ends_at, stretch = excluded.stretch";
+    COPY_USAGE = "INSERT INTO person_usage AS u SELECT $2, day, model, calls, tokens_in, tokens_out, cost_micros
+        FROM person_usage WHERE account = $1 FOR UPDATE", ADD_TO_TOTALS;
+    CLEAR_USAGE = "DELETE FROM person_usage WHERE account = $1 AND account <> $2";
+    COPY_TOKEN_PARTS = "INSERT INTO person_token_parts AS p SELECT $2, day, model, cached, cache_written, reasoning
+        FROM person_token_parts WHERE account = $1 FOR UPDATE", ADD_TO_PARTS;
+    CLEAR_TOKEN_PARTS = "DELETE FROM person_token_parts WHERE account = $1 AND account <> $2";
+}
+
+/// What goes from the guest $1 to the account $2 after their talks; $3 is $2 as JSON.
+static HAND_OVER: &[&Statement] = &[
+    &MOVE_SEATS,
+    &MOVE_ROOM_LINES,
+    &MOVE_MEMORIES,
+    &MOVE_MARKS,
+    &MOVE_RECALLS,
+    &MOVE_PAYERS,
+    &COPY_NO_GOSSIP,
+    &COPY_CARE,
+    &COPY_USAGE,
+    &CLEAR_USAGE,
+    &COPY_TOKEN_PARTS,
+    &CLEAR_TOKEN_PARTS,
+];
+
+#[async_trait]
+impl Guests for dyn Database {
+    async fn predates_guests(&self) -> PortResult<bool> {
+        let found = self.row("read how old the store is", query!(PREDATES_GUESTS));
+        Ok(found.await?.unwrap_or(true))
+    }
+
+    async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
+        let add_account = query!(
+            ADD_ACCOUNT,
+            account.id,
+            account.username.folded(),
+            account.created_at,
+            guests_max
+        );
+        let add_guest = query!(ADD, account.id, account.created_at);
+        self.transaction("add a guest", move |tx| async move {
+            Ok(tx.run(add_account).await > 0 && tx.run(add_guest).await > 0)
+        })
+        .await
+    }
+
+    async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
+        let find = query!(LINES, guest);
+        self.row("read a guest", find).await
+    }
+
+    async fn spend_as_guest(
+        &self,
+        guest: AccountId,
+        spending: GuestSpending,
+        now: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        let spend = match spending {
+            GuestSpending::Line(key) => {
+                query!(SPEND_LINE, guest, now, GUEST_LINES_MAX, key.to_string())
+            }
+            GuestSpending::Answer => query!(SPEND_ANSWER, guest, now, GUEST_LINES_MAX),
+        };
+        self.changed("count what a guest says", spend).await
+    }
+
+    async fn register_guest(
+        &self,
+        account: &Account,
+        password: &PasswordHash,
+    ) -> PortResult<CreateResult> {
+        let id = account.id;
+        let register = query!(
+            REGISTER,
+            id,
+            account.username,
+            account.username.folded(),
+            account.name,
+            password
+        );
+        let rename_sessions = query!(MOVE_SESSIONS, id, id, account.username);
+        self.transaction("give a guest an account", move |tx| async move {
+            let is_guest = tx.run(query!(LOCK, id)).await > 0;
+            if !is_guest || tx.run(register.ignoring_duplicate()).await == 0 {
+                return Ok(CreateResult::Taken);
+            }
+            tx.run(query!(REMOVE, id)).await;
+            tx.run(rename_sessions).await;
+            Ok(CreateResult::Created)
+        })
+        .await
+    }
+
+    async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
+        let move_sessions = query!(MOVE_SESSIONS, guest, to.id, to.username);
+        let to = to.id.0;
+        self.transaction("transfer a guest's data", move |tx| async move {
+            if tx.run(query!(LOCK, guest)).await == 0 {
+                return Ok(());
+            }
+            tx.run(query!(MOVE_ROOMS, guest, to)).await;
+            rooms::merge_seats(&tx, guest.0, to).await?;
+            tx.run(move_sessions).await;
+            for &statement in HAND_OVER {
+                tx.run(query!(*statement, guest, to, AsJson(to))).await;
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
+        let list = query!(SILENT, before, limit);
+        self.rows("list silent guests", list).await
+    }
+}

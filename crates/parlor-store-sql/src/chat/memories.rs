@@ -1,0 +1,160 @@
+//! What characters remember of people.
+
+use super::fragments::{IN_ROOM, ROOMS_OF_PERSON, ROOMS_WITH_SEAT};
+use crate::database::Database;
+use crate::decode_fields;
+use crate::parameter::{AsJson, each};
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::room::{RoomCharacter, RoomLine};
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
+use uuid::Uuid;
+
+const COLUMNS: &str =
+    "owner, world, character, notes, since, summary, through, pinned, pinned_for, revision";
+
+decode_fields! {
+    Acquaintance: owner, world, character;
+    RoomCharacter: slug, companion;
+    PersonMemory: notes, since, summary, through, pinned, pinned_for, revision;
+}
+
+statements! {
+    LIST = "SELECT", COLUMNS, "FROM memories
+        WHERE owner = $1 AND ($2 IS NULL OR (world = $2 AND character = $3)) ORDER BY world, character";
+    KEEP = "INSERT INTO memories AS m (", COLUMNS, ")
+        SELECT id, $2, $3, $4, $5, $6, $7, $8, $9, $10 + 1 FROM accounts WHERE id = $1 FOR KEY SHARE
+        ON CONFLICT (owner, world, character) DO UPDATE
+        SET notes = $4, since = $5, summary = $6, through = $7, pinned = $8, pinned_for = $9, revision = $10 + 1
+        WHERE m.revision = $10";
+    SINCE = "SELECT owner, since FROM memories WHERE owner = ANY ($1) AND world = $2 AND character = $3";
+
+    ZONE = "SELECT coalesce((SELECT zone FROM person_zones WHERE account = $1),
+        (SELECT allowed ->> 'zone' FROM check_ins WHERE owner = $1 LIMIT 1))";
+    SET_ZONE = "INSERT INTO person_zones (account, zone) SELECT id, $2 FROM accounts WHERE id = $1 FOR KEY SHARE
+        ON CONFLICT (account) DO UPDATE SET zone = $2";
+    CLEAR_ZONE = "DELETE FROM person_zones WHERE account = $1";
+
+    SHARED_ROOMS = "SELECT r.id, r.revision FROM rooms r WHERE", ROOMS_WITH_SEAT, "AND r.world = $2
+        AND EXISTS (SELECT 1 FROM room_members WHERE {room_id = r.id|room = r.seq} AND member -> 'character' ->> 'slug' = $3)
+        ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $4";
+    ROOM_CHARACTERS = "SELECT DISTINCT r.world, member -> 'character' ->> 'slug',
+            {(member #>> '{character,companion}')::uuid|unhex(member ->> '$.character.companion', '-')}
+        FROM rooms r JOIN room_members ON {room_id = r.id|room = r.seq}
+        WHERE", ROOMS_OF_PERSON, "AND member ->> 'character' IS NOT NULL";
+    /// Newest first. $3 is the character's seat, $4 those of the listeners, $5 the people whom gossip may be about.
+    HEARD = "WITH latest AS (
+            SELECT line_order, line, octet_length(line ->> 'text') AS bytes FROM room_lines
+            WHERE room_id = $1 AND line_order < $2 AND line -> 'audience' @> to_jsonb($3)
+                AND CASE WHEN line ->> 'passes_on' IS NULL THEN line -> 'audience' @> $4 ELSE $5 @> to_jsonb(account) END
+            ORDER BY line_order DESC LIMIT $6
+        ), summed AS (SELECT *, sum(bytes) OVER (ORDER BY line_order DESC) - bytes AS bytes_after FROM latest)
+        SELECT line #- '{changes,versions}' FROM summed WHERE bytes_after < $7 ORDER BY line_order DESC"
+        => sqlite: "SELECT json_remove(line, '$.changes.versions'), coalesce(octet_length(line ->> 'text'), 0)
+        FROM room_lines WHERE", IN_ROOM, "AND ord < $2 AND instr(audience, ' ' || $3 || ' ') > 0
+            AND CASE WHEN is_gossip THEN line ->> 'account' IN (SELECT value FROM json_each($5))
+                ELSE NOT EXISTS (SELECT 1 FROM json_each($4) WHERE instr(audience, ' ' || value || ' ') = 0) END
+        ORDER BY ord DESC LIMIT $6";
+}
+
+#[async_trait]
+impl Memories for dyn Database {
+    async fn memories(
+        &self,
+        owner: Uuid,
+        with: Option<(&Slug, &Slug)>,
+    ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
+        let (world, character) = with.unzip();
+        let list = query!(LIST, owner, world, character);
+        self.rows("read characters' memories of a person", list)
+            .await
+    }
+
+    async fn keep_memory(
+        &self,
+        of: &Acquaintance,
+        memory: &PersonMemory,
+        erase: bool,
+    ) -> PortResult<bool> {
+        let keep = query!(
+            KEEP,
+            of.owner,
+            of.world,
+            of.character,
+            memory.notes,
+            memory.since,
+            memory.summary,
+            memory.through,
+            memory.pinned,
+            memory.pinned_for,
+            memory.revision
+        );
+        self.changed(
+            "store a character's memory of a person",
+            keep.erasing_if(erase),
+        )
+        .await
+    }
+
+    async fn forgotten_until(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        people: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>> {
+        let list = query!(SINCE, each(people), world, character);
+        self.rows("read what a character has forgotten", list).await
+    }
+
+    async fn zone(&self, person: Uuid) -> PortResult<Option<String>> {
+        self.one_row("read somebody's time zone", query!(ZONE, person))
+            .await
+    }
+
+    async fn set_zone(&self, person: Uuid, zone: Option<&str>) -> PortResult<()> {
+        let change = match zone {
+            Some(zone) => query!(SET_ZONE, person, zone),
+            None => query!(CLEAR_ZONE, person),
+        };
+        self.execute("set somebody's time zone", change).await
+    }
+
+    async fn shared_rooms(
+        &self,
+        of: &Acquaintance,
+        limit: u32,
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
+        let list = query!(SHARED_ROOMS, of.owner, of.world, of.character, limit);
+        self.rows("list somebody's rooms with a character", list)
+            .await
+    }
+
+    async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>> {
+        let list = query!(ROOM_CHARACTERS, person);
+        self.rows("list the characters of somebody's rooms", list)
+            .await
+    }
+
+    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<RoomLine>> {
+        let list = query!(
+            HEARD,
+            filter.room,
+            filter.before,
+            filter.character,
+            AsJson(&filter.listeners),
+            AsJson(&filter.gossip_about),
+            filter.lines_max,
+            filter.bytes_max
+        )
+        .up_to_bytes(Some(filter.bytes_max));
+        let mut lines = self
+            .rows("read what a character heard in a room", list)
+            .await?;
+        lines.reverse();
+        Ok(lines)
+    }
+}

@@ -1,0 +1,119 @@
+//! What people have made of what is remembered, and what was recalled for answers.
+
+use super::summaries::VOID_OF_ACQUAINTANCE;
+use crate::database::Database;
+use crate::decode_fields;
+use crate::parameter::each;
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::{ConversationId, LineKey, MessageId, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::{AnswerRecall, NotebookMark, Notebooks, RECALLS_KEPT};
+use uuid::Uuid;
+
+decode_fields! {
+    NotebookMark: key, talk, at, text, hides_line, is_pinned;
+}
+
+statements! {
+    MARKS = "SELECT owner, key, talk, at, text, hides_line, is_pinned FROM notebook_marks
+        WHERE owner = ANY ($1) AND world = $2 AND character = $3 ORDER BY at, key";
+    KEEP_MARKS = "INSERT INTO notebook_marks (owner, world, character, key, talk, at, text, hides_line, is_pinned)
+        SELECT a.id, $2, $3, m.*
+        FROM accounts a, unnest($4, $5, $6, $7, $8, $9) AS m (key, talk, at, text, hides_line, is_pinned)
+        WHERE a.id = $1 FOR KEY SHARE OF a
+        ON CONFLICT (owner, world, character, key) DO UPDATE SET talk = excluded.talk, at = excluded.at,
+            text = excluded.text, hides_line = excluded.hides_line, is_pinned = excluded.is_pinned";
+    REMOVE_MARKS = "DELETE FROM notebook_marks WHERE owner = $1 AND world = $2 AND character = $3 AND key = ANY ($4)";
+
+    KEEP_RECALL = "INSERT INTO answer_recalls (talk, answer, owner, world, character, at, keys)
+        SELECT $1, $2, id, $4, $5, $6, $7 FROM accounts
+        WHERE id = $3 AND (EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1))
+        FOR KEY SHARE ON CONFLICT (talk, answer) DO UPDATE SET owner = $3, at = $6, keys = $7";
+    /// Keeps the answer $2 and the latest $3 others.
+    DROP_OLD_RECALLS = "DELETE FROM answer_recalls WHERE talk = $1 AND answer IN
+        (SELECT answer FROM answer_recalls WHERE talk = $1 AND answer <> $2 ORDER BY at DESC LIMIT ALL OFFSET $3)";
+    RECALL = "SELECT owner, world, character, keys FROM answer_recalls WHERE talk = $1 AND answer = $2";
+}
+
+#[async_trait]
+impl Notebooks for dyn Database {
+    async fn notebook_marks(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        people: &[Uuid],
+    ) -> PortResult<Vec<(Uuid, NotebookMark)>> {
+        let list = query!(MARKS, each(people), world, character);
+        self.rows("read people's notebooks", list).await
+    }
+
+    async fn change_notebook(
+        &self,
+        of: &Acquaintance,
+        keep: &[NotebookMark],
+        remove: &[LineKey],
+    ) -> PortResult<()> {
+        let remove_marks = query!(REMOVE_MARKS, of.owner, of.world, of.character, each(remove));
+        let keep_marks = query!(
+            KEEP_MARKS,
+            of.owner,
+            of.world,
+            of.character,
+            each(keep.iter().map(|mark| mark.key)),
+            each(keep.iter().map(|mark| mark.talk)),
+            each(keep.iter().map(|mark| mark.at)),
+            each(keep.iter().map(|mark| &mark.text)),
+            each(keep.iter().map(|mark| mark.hides_line)),
+            each(keep.iter().map(|mark| mark.is_pinned))
+        );
+        let mut queries = vec![remove_marks.erasing(), keep_marks.erasing()];
+        if keep.iter().any(|mark| mark.hides_line) {
+            queries.push(query!(
+                VOID_OF_ACQUAINTANCE,
+                of.owner,
+                of.world,
+                of.character
+            ));
+        }
+        self.atomically("change a notebook", queries)
+            .await
+            .map(drop)
+    }
+
+    async fn keep_recall(
+        &self,
+        talk: ConversationId,
+        answer: MessageId,
+        at: DateTime<Utc>,
+        recall: &AnswerRecall,
+    ) -> PortResult<()> {
+        let keep = query!(
+            KEEP_RECALL,
+            talk,
+            answer,
+            recall.of.owner,
+            recall.of.world,
+            recall.of.character,
+            at,
+            recall.packed_keys()
+        );
+        let drop_old = query!(DROP_OLD_RECALLS, talk, answer, RECALLS_KEPT - 1);
+        self.execute_each("store what was recalled", vec![keep, drop_old])
+            .await
+    }
+
+    async fn answer_recall(
+        &self,
+        talk: ConversationId,
+        answer: MessageId,
+    ) -> PortResult<Option<AnswerRecall>> {
+        let find = query!(RECALL, talk, answer);
+        let found: Option<(Acquaintance, Vec<u8>)> =
+            self.row("read what was recalled", find).await?;
+        Ok(found.map(|(of, keys)| AnswerRecall::unpack(of, &keys)))
+    }
+}

@@ -1,0 +1,156 @@
+//! Writes the next revision of a room.
+
+use super::deliveries::{self, QUEUE};
+use super::fragments::IN_ROOM;
+use super::summaries::VOID_OF_ROOM_LINE;
+use crate::parameter::{AsJson, each};
+use crate::query::{Query, query};
+use crate::statement::{SKIP, statements};
+use crate::transaction::SqlTransaction;
+use parlor_model::ConversationId;
+use parlor_model::room::{Room, RoomLine, RoomMember};
+
+/// What members and lines hold to name the room $1.
+const ROOM_KEY: &str = "{$1|(SELECT seq FROM rooms WHERE id = $1)}";
+const NEXT_REVISION: &str = "UPDATE rooms SET revision = $2, updated_at = $3, state = $4 WHERE id = $1 AND revision = $2 - 1";
+
+statements! {
+    CREATE = "INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
+        VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO NOTHING";
+    CHANGE = NEXT_REVISION;
+    KNOWN_LINES = "SELECT 1 FROM room_lines WHERE", IN_ROOM, "AND id = ANY ($2)";
+    REPLACES_NOTE = SKIP => sqlite: "SELECT 1 FROM rooms
+        WHERE id = $1 AND revision = $2 - 1 AND state ->> '$.options.note' NOT IN ('', $3)";
+    WRITE_MEMBERS = "INSERT INTO room_members ({room_id|room}, seat, account, member)
+        SELECT", ROOM_KEY, ", m.* FROM unnest($2, $3, $4) AS m (seat, account, member) WHERE true
+        ON CONFLICT ({room_id|room}, seat) DO UPDATE SET member = excluded.member";
+    /// SQLite has the audience and the mark of gossip in columns as well.
+    WRITE_LINES = "INSERT INTO room_lines ({room_id, line_order|room, ord}, id, account, line {|, audience, is_gossip})
+        SELECT", ROOM_KEY, ", l.* {|, $6, $7} FROM unnest($2, $3, $4, $5) AS l (number, id, account, line) WHERE true
+        ON CONFLICT ({room_id|room}, id) DO UPDATE SET line = excluded.line {|, audience = $6}";
+    /// All of the above in one round trip. Gives a row if the room has the next revision, and otherwise writes nothing.
+    APPEND_AT_ONCE = "WITH said AS (
+            SELECT (line ->> 'order')::bigint AS number, (line ->> 'id')::uuid AS id, (line ->> 'account')::uuid, line
+            FROM jsonb_array_elements($6) line
+        ), room AS (", NEXT_REVISION, "
+            AND NOT EXISTS (SELECT FROM room_lines WHERE room_id = $1 AND id = ANY (ARRAY(SELECT id FROM said)))
+            RETURNING id, world
+        ), members AS (
+            INSERT INTO room_members (room_id, seat, account, member)
+            SELECT room.id, (m ->> 'seat')::bigint, (m ->> 'account')::uuid, m FROM room, jsonb_array_elements($5) m
+            ON CONFLICT (room_id, seat) DO UPDATE SET member = excluded.member
+        ), lines AS (
+            INSERT INTO room_lines (room_id, line_order, id, account, line) SELECT room.id, said.* FROM room, said
+        ), e (talk, in_room, world, kind, change, line_id, line_order, at) AS (
+            SELECT room.id, true, world, 'line', NULL, said.id, number, (line ->> 'at')::timestamptz FROM room, said
+        ), queued AS (", QUEUE, ") SELECT id FROM room"
+        => sqlite: SKIP;
+}
+
+/// PostgreSQL's way for nearly every line: a room that exists, and no line that changes.
+pub(super) fn append_at_once(room: &Room, members: &[&RoomMember], lines: &[RoomLine]) -> Query {
+    query!(
+        APPEND_AT_ONCE,
+        room.id,
+        room.revision,
+        room.updated_at,
+        AsJson(&room.state),
+        AsJson(members),
+        AsJson(lines)
+    )
+}
+
+/// The queries that write a revision of a room.
+#[derive(Clone)]
+pub(super) struct RoomRevision {
+    known_lines: Query,
+    replaces_note: Option<Query>,
+    head: Query,
+    contents: [Query; 3],
+}
+
+impl RoomRevision {
+    pub(super) fn new<'a>(
+        room: &Room,
+        members: impl IntoIterator<Item = &'a RoomMember>,
+        lines: &[RoomLine],
+    ) -> Self {
+        let members: Vec<_> = members.into_iter().collect();
+        let new_lines = lines.iter().filter(|line| line.changes.is_none());
+        let changes_lines = lines.iter().any(|line| !line.changes.is_none());
+        let head = if room.revision == 1 { &CREATE } else { &CHANGE };
+        let write_members = query!(
+            WRITE_MEMBERS,
+            room.id,
+            each(members.iter().map(|member| member.seat)),
+            each(members.iter().map(|member| member.account)),
+            each(members.iter().map(AsJson))
+        );
+        Self {
+            known_lines: query!(KNOWN_LINES, room.id, each(new_lines.map(|line| line.id))),
+            replaces_note: lines.is_empty().then(|| {
+                query!(
+                    REPLACES_NOTE,
+                    room.id,
+                    room.revision,
+                    room.state.options.note
+                )
+            }),
+            head: query!(
+                *head,
+                room.id,
+                room.revision,
+                room.updated_at,
+                AsJson(&room.state),
+                room.world,
+                room.owner,
+                room.created_at
+            ),
+            contents: [
+                write_members,
+                write_lines(room.id, lines).erasing_if(changes_lines),
+                deliveries::of_room_lines(room, lines),
+            ],
+        }
+    }
+
+    /// Returns false and writes nothing unless it is the room's next revision, and its new lines are new.
+    pub(super) async fn write(self, tx: &SqlTransaction) -> bool {
+        if let Some(replaces_note) = self.replaces_note {
+            tx.run(replaces_note.erasing()).await;
+        }
+        if tx.run(self.known_lines).await > 0 || tx.run(self.head).await == 0 {
+            return false;
+        }
+        for query in self.contents {
+            tx.run(query).await;
+        }
+        true
+    }
+}
+
+/// Adds or overwrites lines, and does nothing that follows from that.
+pub(super) fn write_lines(room: ConversationId, lines: &[RoomLine]) -> Query {
+    let audience = |line: &RoomLine| {
+        let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
+        format!(" {} ", seats.join(" "))
+    };
+    query!(
+        WRITE_LINES,
+        room,
+        each(lines.iter().map(|line| line.order)),
+        each(lines.iter().map(|line| line.id)),
+        each(lines.iter().map(|line| line.account)),
+        each(lines.iter().map(AsJson)),
+        each(lines.iter().map(audience)),
+        each(lines.iter().map(|line| line.passes_on.is_some()))
+    )
+}
+
+/// Voids the summaries that cover those of the lines that have changed.
+pub(super) fn void_summaries(room: ConversationId, lines: &[RoomLine]) -> Vec<Query> {
+    let changed = lines.iter().filter(|line| !line.changes.is_none());
+    changed
+        .map(|line| query!(VOID_OF_ROOM_LINE, room, line.at, line.account))
+        .collect()
+}

@@ -1,0 +1,196 @@
+//! Chat sessions between people and characters.
+
+use super::session_deletion;
+use super::session_lines::{LINE, LINES, LINES_SINCE};
+use crate::database::Database;
+use crate::decode_fields;
+use crate::parameter::{AsJson, each};
+use crate::query::query;
+use crate::statement::{SKIP, statements};
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::room::TalkChange;
+use parlor_model::session::character_id;
+use parlor_model::{ConversationId, MessageId, Session, SessionLine};
+use parlor_ports::PortResult;
+use parlor_ports::page::{Cursor, Page};
+use parlor_ports::sessions::{LINES_SINCE_MAX, SessionFilter, Sessions, sessions_page};
+use uuid::Uuid;
+
+const COLUMNS: &str =
+    "id, world, character, coalesce(address, character), owner, username, title, status, lines,
+    created_at, updated_at, ended_at, branched_from, options";
+
+decode_fields! {
+    Session: id, world, character, address, owner, username, title, status, lines,
+        created_at, updated_at, ended_at, branched_from, options;
+}
+
+statements! {
+    BEGIN = "INSERT INTO sessions ({character_id,|} lease_until, id, world, character, address, owner, username, title,
+            status, lines, created_at, updated_at, ended_at, branched_from, options)
+        SELECT {$1,|} $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, nullif($15, '[]'), $16
+        FROM accounts WHERE id = $7 FOR KEY SHARE ON CONFLICT (id) DO NOTHING";
+    HAS_ACCOUNT = "SELECT EXISTS (SELECT 1 FROM accounts WHERE id = $1)";
+    RESUME = "UPDATE sessions SET status = 'ACTIVE', ended_at = NULL, updated_at = $3, lease_until = $4
+        WHERE id = $1 AND owner = $2 RETURNING", COLUMNS;
+    /// Locks in id order, like every statement that locks several sessions.
+    RENEW = "{WITH locked AS (SELECT id FROM sessions WHERE id = ANY ($1) ORDER BY id FOR UPDATE)|}
+        UPDATE sessions SET status = 'ACTIVE', ended_at = NULL, lease_until = $2
+        {FROM locked WHERE sessions.id = locked.id|WHERE id = $1} RETURNING sessions.id, lines";
+    CLOSE = "UPDATE sessions SET status = 'CLOSED', ended_at = $2, updated_at = $2 WHERE id = $1 AND status = 'ACTIVE'";
+    CLOSE_ENDED = "WITH ended AS (SELECT id FROM sessions WHERE status = 'ACTIVE' AND lease_until < $1
+            ORDER BY {id|lease_until} LIMIT $2 FOR UPDATE SKIP LOCKED)
+        UPDATE sessions SET status = 'CLOSED', ended_at = $1, updated_at = $1 WHERE id IN (SELECT id FROM ended)";
+    FIND = "SELECT", COLUMNS, "FROM sessions WHERE id = $1";
+    LIST = "SELECT", COLUMNS, ", {place|seq} FROM sessions
+        WHERE owner = $1 AND {place|seq} < $2 AND ($3 IS NULL OR (world = $3 AND character = $4))
+        ORDER BY {place|seq} DESC LIMIT $5";
+    REPLACES_NOTE = SKIP
+        => sqlite: "SELECT 1 FROM sessions WHERE id = $1 AND owner = $2 AND options ->> 'note' NOT IN ('', $3)";
+    CHANGE = "UPDATE sessions SET title = nullif(coalesce($3, title), ''),
+        options = {coalesce(options, '{}') || $4|json_patch(coalesce(options, '{}'), $4)} WHERE id = $1 AND owner = $2";
+}
+
+#[async_trait]
+impl Sessions for dyn Database {
+    async fn begin_session(
+        &self,
+        session: &Session,
+        lease_until: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        const DOING: &str = "begin a session";
+        let begin = query!(
+            BEGIN,
+            character_id(&session.world, &session.character),
+            lease_until,
+            session.id,
+            session.world,
+            session.character,
+            session.address,
+            session.owner,
+            session.username,
+            session.title,
+            session.status,
+            session.lines,
+            session.created_at,
+            session.updated_at,
+            session.ended_at,
+            AsJson(&session.branched_from),
+            (!session.options.is_default()).then_some(AsJson(&session.options))
+        );
+        if self.changed(DOING, begin).await? {
+            return Ok(true);
+        }
+        // Either it was begun before, or its owner is gone.
+        self.one_row(DOING, query!(HAS_ACCOUNT, session.owner))
+            .await
+    }
+
+    async fn resume_session(
+        &self,
+        id: ConversationId,
+        owner: Uuid,
+        now: DateTime<Utc>,
+        lease_until: DateTime<Utc>,
+    ) -> PortResult<Option<Session>> {
+        let resume = query!(RESUME, id, owner, now, lease_until);
+        self.row("resume a session", resume).await
+    }
+
+    async fn renew_sessions(
+        &self,
+        ids: &[ConversationId],
+        lease_until: DateTime<Utc>,
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
+        let renew = query!(RENEW, each(ids), lease_until);
+        self.rows("renew sessions", renew).await
+    }
+
+    async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
+        let close = query!(CLOSE, id, now);
+        self.changed("close a session", close).await
+    }
+
+    async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
+        let close = query!(CLOSE_ENDED, now, limit);
+        let closed = self.count_changed("close sessions", close).await?;
+        Ok(u32::try_from(closed).unwrap_or(u32::MAX))
+    }
+
+    async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {
+        self.row("look for a session", query!(FIND, id)).await
+    }
+
+    async fn sessions(
+        &self,
+        filter: &SessionFilter,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Session>> {
+        let (world, character) = filter.with.clone().unzip();
+        let before = after.map_or(i64::MAX, |cursor| cursor.minor);
+        let list = query!(LIST, filter.owner, before, world, character, limit);
+        let found = self.rows("list sessions", list).await?;
+        Ok(sessions_page(found, limit))
+    }
+
+    async fn session_lines(
+        &self,
+        id: ConversationId,
+        after: u32,
+        limit: u32,
+    ) -> PortResult<Vec<SessionLine>> {
+        let list = query!(LINES, id, after, limit);
+        self.rows("read lines of a session", list).await
+    }
+
+    async fn session_line(
+        &self,
+        id: ConversationId,
+        line: MessageId,
+    ) -> PortResult<Option<SessionLine>> {
+        let find = query!(LINE, id, line);
+        self.row("read a line of a session", find).await
+    }
+
+    async fn lines_since(
+        &self,
+        seen: &[(ConversationId, u32)],
+    ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
+        let list = query!(
+            LINES_SINCE,
+            each(seen.iter().map(|(session, _)| session)),
+            each(seen.iter().map(|(_, order)| order)),
+            LINES_SINCE_MAX
+        );
+        self.rows("read new lines of sessions", list).await
+    }
+
+    async fn change_session(
+        &self,
+        id: ConversationId,
+        owner: Uuid,
+        change: &TalkChange,
+    ) -> PortResult<bool> {
+        let erase_old_note = query!(REPLACES_NOTE, id, owner, change.note).erasing();
+        let change = query!(CHANGE, id, owner, change.title, AsJson(change));
+        self.atomically("change a session", vec![erase_old_note, change])
+            .await
+    }
+
+    async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool> {
+        self.transaction("delete a session", move |tx| async move {
+            let deleted = session_deletion::delete(&tx, owner, Some(id)).await?;
+            Ok(!deleted.is_empty())
+        })
+        .await
+    }
+
+    async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>> {
+        self.transaction("delete sessions", move |tx| async move {
+            session_deletion::delete(&tx, owner, None).await
+        })
+        .await
+    }
+}

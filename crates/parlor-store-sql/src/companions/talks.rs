@@ -1,0 +1,116 @@
+//! Conversations as their owner sees them.
+
+use crate::database::Database;
+use crate::decode::{DecodeRow, RowReader};
+use crate::decode_fields;
+use crate::error::SqlResult;
+use crate::paging::time_of;
+use crate::parameter::{WorldKey, each};
+use crate::query::query;
+use crate::statement::statements;
+use parlor_model::{AccountId, Conversation, ConversationId, Message, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::companions::{TalkParticipant, TalkRecord};
+use parlor_ports::page::{Cursor, Page};
+use std::collections::HashMap;
+
+const DOING: &str = "read somebody's conversations";
+const COLUMNS: &str =
+    "id, {world|(SELECT name FROM worlds WHERE id = world)}, kind, {parent_id|parent}, status,
+    participants, topic, exchanges, carried, created_at, ended_at, details, read_at";
+
+decode_fields! {
+    TalkParticipant: companion, character, name, opinion, before, after;
+}
+
+/// Without its participants and lines, which [`complete`] adds.
+impl DecodeRow for TalkRecord {
+    fn decode(row: &mut dyn RowReader) -> SqlResult<Self> {
+        let (conversation, details, read_at) = DecodeRow::decode(row)?;
+        Ok(Self {
+            conversation,
+            details,
+            read_at,
+            participants: Vec::new(),
+            messages: Vec::new(),
+        })
+    }
+}
+
+statements! {
+    /// $3 and $4 are the last row of the previous page.
+    LIST = "SELECT seq,", COLUMNS, "FROM conversations
+        WHERE owner = $1 AND world = $2 AND created_at <= $3 AND (created_at < $3 OR seq < $4)
+        ORDER BY {owner,|} created_at DESC, seq DESC LIMIT $5";
+    FIND = "SELECT", COLUMNS, "FROM conversations WHERE id = $1 AND owner = $2";
+    PARTICIPANTS = "SELECT {conversation_id, companion_id|$1, companion}, character, name, opinion, mood_before, mood_after
+        FROM conversation_participants
+        WHERE {conversation_id = ANY ($1)|conversation = (SELECT seq FROM conversations WHERE id = $1)} ORDER BY place";
+    /// The times tell PostgreSQL which partitions to read.
+    LINES = "SELECT id, conversation_id, parent_id, conversation_kind, line_order, sender, recipients, body, kind, role,
+            sentiment, heard_from, fallback, created_at
+        FROM messages WHERE conversation_id = ANY ($1) AND created_at BETWEEN $2 AND $3 ORDER BY conversation_id, position"
+        => sqlite: "SELECT m.id, c.id, parent, c.kind, ord, speaker, addressees, text, m.kind, role,
+            sentiment, heard_from, fallback, m.created_at
+        FROM conversations c JOIN messages m ON m.conversation = c.seq WHERE c.id = $1 ORDER BY m.seq";
+}
+
+pub(super) async fn list(
+    database: &dyn Database,
+    world: &Slug,
+    owner: AccountId,
+    after: Option<Cursor>,
+    limit: u32,
+) -> PortResult<Page<TalkRecord>> {
+    let from = after.unwrap_or(Cursor::NEWEST);
+    let list = query!(
+        LIST,
+        owner,
+        WorldKey(world),
+        time_of(from),
+        from.minor,
+        i64::from(limit) + 1
+    );
+    let with_cursor = |(minor, record): (i64, TalkRecord)| {
+        let major = record.conversation.created_at.timestamp_micros();
+        (Cursor { major, minor }, record)
+    };
+    let found = database.rows(DOING, list).await?;
+    let mut page = Page::of_items(found.into_iter().map(with_cursor).collect(), limit);
+    complete(database, &mut page.items).await?;
+    Ok(page)
+}
+
+pub(super) async fn find(
+    database: &dyn Database,
+    owner: AccountId,
+    id: ConversationId,
+) -> PortResult<Option<TalkRecord>> {
+    let mut found = database.row(DOING, query!(FIND, id, owner)).await?;
+    complete(database, found.as_mut_slice()).await?;
+    Ok(found)
+}
+
+/// Adds the participants and the lines.
+async fn complete(database: &dyn Database, records: &mut [TalkRecord]) -> PortResult<()> {
+    let talks: Vec<&Conversation> = records.iter().map(|record| &record.conversation).collect();
+    let from = talks.iter().map(|talk| talk.created_at).min();
+    let to = talks
+        .iter()
+        .map(|talk| talk.ended_at.unwrap_or(talk.created_at))
+        .max();
+    let indexes: HashMap<ConversationId, usize> =
+        talks.iter().map(|talk| talk.id).zip(0..).collect();
+    let participants = query!(PARTICIPANTS, each(indexes.keys()));
+    for (talk, participant) in database
+        .rows::<(ConversationId, _)>(DOING, participants)
+        .await?
+    {
+        records[indexes[&talk]].participants.push(participant);
+    }
+    let lines = query!(LINES, each(indexes.keys()), from, to);
+    for line in database.rows::<Message>(DOING, lines).await? {
+        records[indexes[&line.conversation_id]].messages.push(line);
+    }
+    Ok(())
+}

@@ -1,0 +1,79 @@
+//! Reads rows into Rust types. The columns are taken in order: one for a plain value, and for a tuple or struct those
+//! of its fields. Columns that are left over are not read.
+
+use crate::column::DecodeColumn;
+use crate::column::SqlColumn;
+use crate::error::{SqlError, SqlResult};
+use parlor_model::recall::Volume;
+use parlor_model::travel::Occupant;
+use parlor_model::{Conversation, Message};
+use parlor_ports::bus::DeadLetter;
+use parlor_ports::feeds::FeedCounts;
+use parlor_ports::inspect::{AnswerTiming, StoreCounts};
+use parlor_ports::page::Cursor;
+use parlor_ports::travel::Whereabouts;
+
+/// Hands out the columns of a row, one after the other.
+pub trait RowReader {
+    /// # Errors
+    /// If no column is left, or it has a type that no query reads.
+    fn next_column(&mut self) -> SqlResult<SqlColumn<'_>>;
+}
+
+impl RowReader for std::vec::IntoIter<SqlColumn<'static>> {
+    fn next_column(&mut self) -> SqlResult<SqlColumn<'_>> {
+        self.next()
+            .ok_or_else(|| SqlError::unreadable("the statement selects too few columns"))
+    }
+}
+
+pub trait DecodeRow: Sized {
+    /// # Errors
+    /// If the columns don't fit the type.
+    fn decode(row: &mut dyn RowReader) -> SqlResult<Self>;
+}
+
+impl<T: DecodeColumn> DecodeRow for T {
+    fn decode(row: &mut dyn RowReader) -> SqlResult<Self> {
+        T::from_column(row.next_column()?)
+    }
+}
+
+/// Makes structs readable. Each lists its fields in the order in which the statements select them.
+#[macro_export]
+macro_rules! decode_fields {
+    ($($kind:ty: $($field:ident),+;)+) => {$(
+        impl $crate::DecodeRow for $kind {
+            fn decode(row: &mut dyn $crate::RowReader) -> $crate::SqlResult<Self> {
+                Ok(Self { $($field: $crate::DecodeRow::decode(row)?),+ })
+            }
+        }
+    )+};
+}
+
+// What the stores' own statements read.
+decode_fields! {
+    AnswerTiming: created_at, latency;
+    Conversation: id, world, kind, parent_id, status, participants, topic, exchanges, carried, created_at, ended_at;
+    Cursor: major, minor;
+    DeadLetter: id, world, inbox, reason, at, headers, body;
+    FeedCounts: following, followers, posts;
+    Message: id, conversation_id, parent_id, conversation_kind, order, from, to, text, kind, role, sentiment,
+        heard_from, fallback, created_at;
+    Occupant: slug, tired, since, arriving;
+    StoreCounts: active, conversations;
+    Volume: lines, words;
+    Whereabouts: character, place, state, since, tired, moves;
+}
+
+macro_rules! decode_tuples {
+    ($(($($item:ident),+))+) => {$(
+        impl<$($item: DecodeRow),+> DecodeRow for ($($item,)+) {
+            fn decode(row: &mut dyn RowReader) -> SqlResult<Self> {
+                Ok(($($item::decode(row)?,)+))
+            }
+        }
+    )+};
+}
+
+decode_tuples! { (A, B) (A, B, C) (A, B, C, D) }

@@ -1,0 +1,289 @@
+//! A cache, for stores, of the messages that this process recently wrote. A scene mostly consists of such messages;
+//! they never change, so a store only has to ask how far the conversation has advanced since.
+//!
+//! A cached tail may be used if the database's count of the conversation's messages equals
+//! [`CachedScene::position`]: then nobody else has said anything in between, and the tail is complete.
+
+use foldhash::HashMap;
+use parking_lot::Mutex;
+use parlor_model::{Conversation, ConversationId, Message, Name};
+use parlor_ports::store::SceneRequest;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// Maximum number of active conversations cached; the one that began earliest is evicted first. With eight short
+/// messages each, a full cache takes about 250 MB.
+const CONVERSATIONS_MAX: usize = 65_536;
+/// How many messages are cached per conversation.
+const MESSAGES_MAX: usize = 8;
+
+/// The tails of conversations that this process takes part in.
+#[derive(Debug, Default)]
+pub struct RecentMessages(Mutex<RecentState>);
+
+#[derive(Debug)]
+pub struct CommittedMessage<'a> {
+    /// Its conversation, if known here. If a first message comes without it, the conversation must have been passed
+    /// to [`RecentMessages::begin`] before.
+    pub conversation: Option<&'a Conversation>,
+    pub message: Arc<Message>,
+    /// Who may know of it (display names).
+    pub audience: Arc<[Name]>,
+    /// Its position among the conversation's messages of every kind, from 1.
+    pub position: i64,
+    /// Whether it ended its conversation, in which case nobody will ask for it.
+    pub ends: bool,
+}
+
+/// A scene from the cache, valid if the conversation still has `position` messages.
+#[derive(Debug)]
+pub struct CachedScene {
+    /// The conversation as it began; the fields that change must be read from the store.
+    pub conversation: Conversation,
+    /// How many messages of any kind it had.
+    pub position: i64,
+    /// The message asked about.
+    pub message: Option<Arc<Message>>,
+    /// The memory window, oldest first.
+    pub memory: Vec<Arc<Message>>,
+}
+
+#[derive(Debug, Default)]
+struct RecentState {
+    by_id: HashMap<ConversationId, MessageWindow>,
+    oldest_first: VecDeque<ConversationId>,
+}
+
+/// The newest messages of a conversation, without gap.
+#[derive(Debug)]
+struct MessageWindow {
+    conversation: Conversation,
+    /// Position of the newest.
+    position: i64,
+    /// Newest last.
+    messages: VecDeque<(Arc<Message>, Arc<[Name]>)>,
+}
+
+impl RecentMessages {
+    /// Serves a request from the cache, if its message is the newest that this process wrote in the conversation and
+    /// the cache reaches back far enough.
+    pub fn recall(&self, request: &SceneRequest) -> Option<CachedScene> {
+        let kept = self.0.lock();
+        let tail = kept.by_id.get(&request.conversation)?;
+        let (newest, _) = tail.messages.back()?;
+        if request.message != Some(newest.id) {
+            return None;
+        }
+        let window = request.window as usize;
+        let newest_first = tail.messages.iter().rev();
+        let mut memory: Vec<_> = newest_first
+            .filter(|(_, audience)| audience.contains(&request.viewer))
+            .take(window)
+            .map(|(message, _)| message.clone())
+            .collect();
+        let is_whole = usize::try_from(tail.position) == Ok(tail.messages.len());
+        if memory.len() < window && !is_whole {
+            return None;
+        }
+        memory.reverse();
+        Some(CachedScene {
+            conversation: tail.conversation.clone(),
+            position: tail.position,
+            message: Some(newest.clone()),
+            memory,
+        })
+    }
+
+    /// Records a conversation in which nothing has been said yet.
+    pub fn begin(&self, conversation: &Conversation) {
+        let mut kept = self.0.lock();
+        if !kept.by_id.contains_key(&conversation.id) {
+            kept.begin(conversation.clone());
+        }
+    }
+
+    /// Records committed messages, in commit order.
+    pub fn note<'a>(&self, lines: impl IntoIterator<Item = CommittedMessage<'a>>) {
+        let mut kept = self.0.lock();
+        for line in lines {
+            kept.add(line);
+        }
+    }
+
+    pub fn forget(&self, id: ConversationId) {
+        // Its entry in the eviction queue stays and is skipped later.
+        self.0.lock().by_id.remove(&id);
+    }
+}
+
+impl RecentState {
+    fn add(&mut self, line: CommittedMessage<'_>) {
+        let id = line.message.conversation_id;
+        if line.ends {
+            self.by_id.remove(&id);
+            return;
+        }
+        if line.position == 1
+            && let Some(conversation) = line.conversation
+        {
+            self.begin(conversation.clone());
+        }
+        let Some(tail) = self.by_id.get_mut(&id) else {
+            return;
+        };
+        if tail.position + 1 != line.position {
+            // Somebody else has said something in between.
+            self.by_id.remove(&id);
+            return;
+        }
+        tail.position = line.position;
+        tail.messages.push_back((line.message, line.audience));
+        if tail.messages.len() > MESSAGES_MAX {
+            tail.messages.pop_front();
+        }
+    }
+
+    fn begin(&mut self, conversation: Conversation) {
+        let id = conversation.id;
+        let tail = MessageWindow {
+            conversation,
+            position: 0,
+            messages: VecDeque::new(),
+        };
+        if self.by_id.insert(id, tail).is_none() {
+            self.oldest_first.push_back(id);
+        }
+        while self.oldest_first.len() > CONVERSATIONS_MAX {
+            if let Some(oldest) = self.oldest_first.pop_front() {
+                self.by_id.remove(&oldest);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use chrono::DateTime;
+    use parlor_model::{
+        ConversationKind, ConversationStatus, MessageId, MessageKind, Slug, SpeakerRole,
+    };
+    use uuid::Uuid;
+
+    fn conversation() -> Conversation {
+        Conversation {
+            id: ConversationId(Uuid::from_u128(1)),
+            world: Slug::new("friends").unwrap(),
+            kind: ConversationKind::Duet,
+            parent_id: None,
+            status: ConversationStatus::Active,
+            participants: vec!["Ross".into(), "Joey".into()],
+            topic: None,
+            exchanges: 0,
+            carried: 0,
+            created_at: DateTime::UNIX_EPOCH,
+            ended_at: None,
+        }
+    }
+
+    fn message(n: u32) -> Message {
+        let conversation = conversation();
+        Message {
+            id: MessageId(Uuid::from_u128(u128::from(n))),
+            conversation_id: conversation.id,
+            parent_id: None,
+            conversation_kind: conversation.kind,
+            kind: MessageKind::Line,
+            order: n,
+            from: "Ross".into(),
+            to: vec!["Joey".into()],
+            heard_from: Vec::new(),
+            role: SpeakerRole::Ai,
+            fallback: false,
+            text: format!("line {n}"),
+            sentiment: 0.0,
+            created_at: DateTime::UNIX_EPOCH,
+        }
+    }
+
+    fn line(n: u32, audience: &str) -> CommittedMessage<'static> {
+        CommittedMessage {
+            conversation: None,
+            message: Arc::new(message(n)),
+            audience: audience.split(' ').map(Name::from).collect(),
+            position: i64::from(n),
+            ends: false,
+        }
+    }
+
+    fn request(about: u32, window: u32) -> SceneRequest {
+        SceneRequest {
+            conversation: conversation().id,
+            message: Some(message(about).id),
+            viewer: "Joey".into(),
+            window,
+            recall: 0,
+        }
+    }
+
+    fn texts(remembered: Option<CachedScene>) -> Option<Vec<String>> {
+        let memory = remembered?.memory;
+        Some(
+            memory
+                .into_iter()
+                .map(|message| message.text.clone())
+                .collect(),
+        )
+    }
+
+    #[test]
+    fn what_was_said_here_is_remembered_by_who_heard_it() {
+        let tails = RecentMessages::default();
+        tails.begin(&conversation());
+        tails.note([
+            line(1, "Ross Joey"),
+            line(2, "Ross Chandler"),
+            line(3, "Joey"),
+        ]);
+        let remembered = tails.recall(&request(3, 5));
+        assert_eq!(remembered.as_ref().map(|r| r.position), Some(3));
+        assert_eq!(texts(remembered).unwrap(), ["line 1", "line 3"]);
+        assert_eq!(texts(tails.recall(&request(3, 1))).unwrap(), ["line 3"]);
+        // The event is about something that is not the newest.
+        assert!(tails.recall(&request(1, 5)).is_none());
+    }
+
+    #[test]
+    fn a_tail_with_a_gap_or_too_short_is_not_used() {
+        let tails = RecentMessages::default();
+        tails.note([line(1, "Joey")]);
+        assert!(
+            tails.recall(&request(1, 5)).is_none(),
+            "nobody knows the conversation"
+        );
+        tails.begin(&conversation());
+        tails.note([line(1, "Joey"), line(3, "Joey")]);
+        assert!(tails.recall(&request(3, 5)).is_none(), "line 2 is missing");
+
+        tails.begin(&conversation());
+        tails.note((1..=10).map(|n| line(n, "Joey")));
+        let newest = ["line 8", "line 9", "line 10"];
+        assert_eq!(texts(tails.recall(&request(10, 3))).unwrap(), newest);
+        assert!(tails.recall(&request(10, 9)).is_none(), "eight are kept");
+        tails.forget(conversation().id);
+        assert!(tails.recall(&request(10, 3)).is_none());
+    }
+
+    #[test]
+    fn what_has_ended_takes_no_room() {
+        let tails = RecentMessages::default();
+        tails.begin(&conversation());
+        tails.note([line(1, "Joey")]);
+        assert!(tails.recall(&request(1, 5)).is_some());
+        tails.note([CommittedMessage {
+            ends: true,
+            ..line(2, "Joey")
+        }]);
+        assert!(tails.0.lock().by_id.is_empty());
+    }
+}

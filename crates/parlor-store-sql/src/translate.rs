@@ -1,0 +1,107 @@
+//! Makes each database's SQL from the one text of a [`Statement`](crate::Statement).
+
+use regex::{Captures, Regex};
+use std::sync::LazyLock;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DatabaseKind {
+    Postgres,
+    Sqlite,
+}
+
+/// What SQLite spells differently.
+const SPELLINGS: [(&str, &str); 7] = [
+    ("= ANY (", "= ("),
+    ("'ACTIVE'", "0"),
+    ("'CLOSED'", "1"),
+    ("greatest(", "max("),
+    ("LIMIT ALL", "LIMIT -1"),
+    (" OFFSET 0", ""),
+    (
+        "now()",
+        "(CAST(unixepoch('subsec') * 1000 AS INTEGER) * 1000)",
+    ),
+];
+
+static PLACEHOLDER: LazyLock<Regex> = LazyLock::new(|| pattern(r"\$([0-9]+)"));
+static CAST_OR_LOCK: LazyLock<Regex> = LazyLock::new(|| {
+    pattern("::[a-z]+|FOR (NO KEY |KEY )?(UPDATE|SHARE)( OF [a-z]+)?( SKIP LOCKED)?")
+});
+static UNNEST: LazyLock<Regex> =
+    LazyLock::new(|| pattern(r"unnest\(([$0-9, ]+)\) AS ([a-z]+) \(([a-z_, ]+)\)"));
+
+fn pattern(text: &str) -> Regex {
+    Regex::new(text).expect("the patterns are constants")
+}
+
+pub(crate) fn translate(source: &str, kind: DatabaseKind) -> String {
+    let mut sql = choose_alternatives(source, kind);
+    if kind == DatabaseKind::Postgres {
+        return sql;
+    }
+    for (postgres, sqlite) in SPELLINGS {
+        sql = sql.replace(postgres, sqlite);
+    }
+    let sql = CAST_OR_LOCK.replace_all(&sql, "");
+    let sql = UNNEST.replace_all(&sql, single_row);
+    PLACEHOLDER.replace_all(&sql, "?$1").into_owned()
+}
+
+/// Keeps one side of each `{postgres|sqlite}`. Quoted text and the operator `||` are left alone.
+fn choose_alternatives(source: &str, kind: DatabaseKind) -> String {
+    let mut sql = String::with_capacity(source.len());
+    let mut only_for = None;
+    let mut is_quoted = false;
+    for (at, character) in source.char_indices() {
+        is_quoted ^= character == '\'';
+        let is_operator = source[..at].ends_with('|') || source[at..].starts_with("||");
+        match character {
+            '{' if !is_quoted => only_for = Some(DatabaseKind::Postgres),
+            '|' if !is_quoted && !is_operator && only_for.is_some() => {
+                only_for = Some(DatabaseKind::Sqlite)
+            }
+            '}' if !is_quoted => only_for = None,
+            _ if only_for.is_none_or(|side| side == kind) => sql.push(character),
+            _ => {}
+        }
+    }
+    sql
+}
+
+/// The row that an `unnest` has for one item of its lists.
+fn single_row(unnest: &Captures<'_>) -> String {
+    let (_, [values, table, names]) = unnest.extract();
+    let columns = values.split(", ").zip(names.split(", "));
+    let columns: Vec<_> = columns
+        .map(|(value, name)| format!("{value} AS {name}"))
+        .collect();
+    format!("(SELECT {}) AS {table}", columns.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_database_gets_its_side_of_an_alternative() {
+        let source = "SET a = {a || '{x|y}'|patch(a, '{}')}{, b = 1|}";
+        assert_eq!(
+            translate(source, DatabaseKind::Postgres),
+            "SET a = a || '{x|y}', b = 1"
+        );
+        assert_eq!(
+            translate(source, DatabaseKind::Sqlite),
+            "SET a = patch(a, '{}')"
+        );
+    }
+
+    #[test]
+    fn only_postgres_gets_locks_casts_and_arrays() {
+        let source = "SELECT a::bigint, '$.b' FROM unnest($1, $12) AS u (a, b) WHERE c = ANY ($3) FOR NO KEY UPDATE OF u";
+        assert_eq!(translate(source, DatabaseKind::Postgres), source);
+        assert_eq!(
+            translate(source, DatabaseKind::Sqlite),
+            "SELECT a, '$.b' FROM (SELECT ?1 AS a, ?12 AS b) AS u WHERE c = (?3) "
+        );
+    }
+}
