@@ -1,10 +1,11 @@
 //! Readers of other people's files. Any of them may come from a stranger, so each reader has its limits.
 //!
-//! - [`card`]: character cards and lorebooks;
+//! - [`card`]: character cards and lorebooks, which [`catalogue`] adds to a world;
 //! - [`chat`]: the chats that messengers export;
 //! - [`network`], [`profiles`], [`texts`]: who follows whom in an experiment, who they are, and what they post.
 
 pub mod card;
+pub mod catalogue;
 pub mod chat;
 pub mod markup;
 pub mod network;

@@ -17,6 +17,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_macros::delegable;
 use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use std::fmt;
@@ -110,13 +111,13 @@ pub enum RotateResult {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PaymentResult {
     /// The payment was made; holds the new balance.
-    Now(u64),
+    Paid(u64),
     /// It was already made under the same key; holds the current balance.
-    Before(u64),
+    Duplicate(u64),
     /// The balance is only this many coins. Nothing changed.
-    TooFew(u64),
+    TooFewCoins(u64),
     /// There is no such account.
-    Nobody,
+    NoAccount,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -134,6 +135,7 @@ pub struct PublicKey(pub [u8; 32]);
 
 /// Stores accounts. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait AccountStore: Send + Sync {
     /// Creates an account. Of concurrent calls with the same username, one succeeds.
     async fn create_account(
@@ -168,6 +170,9 @@ pub trait AccountStore: Send + Sync {
 
     /// Sets a person's display name. Returns false if there is no such account.
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
+
+    /// Sets a name that comes from elsewhere, unless [`Self::set_name`] has set one. Returns whether it did.
+    async fn suggest_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
 
     /// Sets whether what a person says may be passed on as gossip. Returns false if there is no such account.
     async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool>;
@@ -212,6 +217,9 @@ pub trait AccountStore: Send + Sync {
         secret: &KeyDigest,
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
+
+    /// Lets a grant last at least until then, even if it has expired. Returns false if there is no such grant.
+    async fn extend_grant(&self, id: Uuid, until: DateTime<Utc>) -> PortResult<bool>;
 
     /// Changes the secret of a refresh grant from `old` to `new`. Of concurrent calls with the same old secret, one
     /// gets `Rotated` and the next `Reused`.

@@ -6,6 +6,7 @@ use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::{AccountId, Slug};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -31,6 +32,7 @@ pub struct KeptAttempt {
 
 /// Reads the other data stored about a person.
 #[async_trait]
+#[delegable]
 pub trait Belongings: Send + Sync {
     /// The worlds in which somebody has companions, by name, including those that no server runs now.
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>>;

@@ -3,6 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::ConversationId;
 use parlor_model::care::CareStretch;
 use uuid::Uuid;
@@ -20,6 +21,7 @@ pub struct CareContext {
 }
 
 #[async_trait]
+#[delegable]
 pub trait CareStretches: Send + Sync {
     /// One query, since every line of a person waits for it. `talk` is a room, or a chat of theirs.
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext>;

@@ -6,15 +6,10 @@
 //! A character has a *slug*, under which all of its data is stored, and an *address*, the slug by which people find
 //! it. In chat worlds the slug is a fresh id; in other worlds the two are the same.
 
-mod import;
-
-pub use import::{
-    CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice, tell_apart,
-};
-
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::card::{Card, Visibility, limits};
 use parlor_model::{Slug, World};
 use uuid::Uuid;
@@ -85,7 +80,7 @@ impl CatalogueEntry {
 }
 
 /// See [`CatalogueEntry::is_apart`].
-fn is_apart(world: &World, owner: Option<Uuid>, visibility: Visibility) -> bool {
+pub fn is_apart(world: &World, owner: Option<Uuid>, visibility: Visibility) -> bool {
     world.has_chat() && owner.is_some() && visibility != Visibility::Public
 }
 
@@ -110,7 +105,7 @@ pub struct CatalogueListing {
 
 impl CatalogueListing {
     /// True if this entry's name and address are unavailable to a character with this `owner` and `is_apart`.
-    fn binds(&self, owner: Option<Uuid>, is_apart: bool) -> bool {
+    pub fn binds(&self, owner: Option<Uuid>, is_apart: bool) -> bool {
         !(self.is_apart || is_apart) || (owner.is_some() && self.owner == owner)
     }
 }
@@ -175,11 +170,12 @@ pub enum PutResult {
     /// There is no room; the sentence says why. Nothing changed.
     Full(String),
     /// The character to be replaced is gone or has changed, or the owner has no account. Nothing changed.
-    Gone,
+    NoAccount,
 }
 
 /// Stores the catalogue's characters. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Catalogue: Send + Sync {
     /// Stores a character, if it may replace any existing one with its slug. Of concurrent calls with the same name
     /// (ignoring case), the first wins, unless the characters are apart.
@@ -270,7 +266,7 @@ impl PutContext {
         let keeps_address = kept.is_some_and(|before| before.address == entry.address);
         match (over, before) {
             (ReplacePolicy::Version(version), _) if before.map(|b| b.version) != Some(version) => {
-                return PutResult::Gone;
+                return PutResult::NoAccount;
             }
             (ReplacePolicy::Version(_), Some(before)) if before.owner != entry.owner => {
                 return PutResult::NotTheirs;

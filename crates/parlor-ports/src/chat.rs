@@ -7,6 +7,7 @@ use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use crate::talk::turn::TurnNews;
 use async_trait::async_trait;
+use parlor_model::room::RoomLine;
 use parlor_model::room::TalkSetup;
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
@@ -128,7 +129,7 @@ pub trait Chat: Send + Sync {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError>;
 
     /// Says a line. When this returns, the line is on disk and will be answered, and everybody in the session is
-    /// notified. Repeating an `id` refers to the same line.
+    /// notified. Repeating an `id` refers to the same line. With `actions`, its answer may take only those.
     ///
     /// # Errors
     /// [`ChatError`]; after a retryable port error the line may have been said, so retry with the same id.
@@ -138,7 +139,11 @@ pub trait Chat: Send + Sync {
         visitor: &Visitor,
         id: MessageId,
         text: String,
+        actions: Option<Vec<String>>,
     ) -> Result<SessionLine, ChatError>;
+
+    /// Adds a [`RoomLine::narration`], unless the session has a line with its id.
+    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), ChatError>;
 
     /// Carries out a command and notifies everybody in the session. Any task for the character is on disk when this
     /// returns. `id` must be new, and becomes the id of whatever the command creates.

@@ -4,6 +4,7 @@ use crate::error::PortResult;
 use crate::memories::Acquaintance;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::Slug;
 use parlor_model::check_in::CheckIn;
 use uuid::Uuid;
@@ -19,6 +20,7 @@ pub struct KeptCheckIn {
 
 /// Stores check-ins. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait CheckIns: Send + Sync {
     /// Stores a check-in. With `due_before`, only replaces one that is due at that time, so that a concurrent end or
     /// change is not undone. Returns false if nothing was stored, including when the account is gone.

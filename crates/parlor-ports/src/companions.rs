@@ -12,11 +12,13 @@ mod runs;
 pub use self::runs::{
     BatchResult, BulkLine, BulkOutcome, BulkTalk, ClaimedBatch, CompanionChange, Generation,
     GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState, RunStatus, RunTotals,
+    TopicStore,
 };
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::{
     AccountId, Companion, Conversation, ConversationId, Difficulty, Household, Message, Mood, Slug,
 };
@@ -130,7 +132,7 @@ pub enum AttemptOutcome {
     /// Another attempt came first; reload and try again.
     Stale,
     /// They have only this many coins, which is less than the price.
-    TooPoor(u64),
+    TooFewCoins(u64),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -157,6 +159,7 @@ pub struct MoodPoint {
 
 /// People's companions, and what their owners can see of them.
 #[async_trait]
+#[delegable]
 pub trait Companions: Send + Sync {
     /// Gives companions to somebody, creating the household if needed. Returns the whole household.
     ///
@@ -180,14 +183,6 @@ pub trait Companions: Send + Sync {
         given: &[NewCompanion],
         now: DateTime<Utc>,
     ) -> PortResult<Option<Household>>;
-
-    /// Creates trial accounts that nobody can sign in to, each with companions. Ids that already exist are skipped.
-    async fn seed_households(
-        &self,
-        world: &Slug,
-        people: &[(AccountId, Vec<NewCompanion>)],
-        now: DateTime<Utc>,
-    ) -> PortResult<()>;
 
     /// Somebody's companions; `None` if they have never had any.
     async fn household(&self, world: &Slug, owner: AccountId) -> PortResult<Option<Household>>;
@@ -292,7 +287,7 @@ impl Attempt {
             return AttemptOutcome::Stale;
         }
         let Some(left) = coins.checked_sub(self.price.into()) else {
-            return AttemptOutcome::TooPoor(coins);
+            return AttemptOutcome::TooFewCoins(coins);
         };
         AttemptOutcome::Made(RecoveryRecord {
             companion: self.companion,

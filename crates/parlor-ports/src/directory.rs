@@ -10,6 +10,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
+use parlor_macros::delegable;
 use parlor_model::{ConversationId, EventId, Name, Slug};
 use uuid::Uuid;
 
@@ -59,6 +60,7 @@ impl BotRecord {
 
 /// Where bots register. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Directory: Send + Sync {
     /// Registers bots under this host and renews its lease. Returns for each, in order, whether it is now
     /// registered: a name held by a living bot is refused, while one whose lease has ended is reassigned.
@@ -98,19 +100,6 @@ pub trait Directory: Send + Sync {
     /// How many living bots a world has.
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64>;
 
-    /// How many active conversations each character of a world is in, by display name; characters in none are
-    /// omitted.
-    async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>>;
-
-    /// Up to `limit` active conversations of a world in which nothing has been said since `before`, oldest first.
-    /// One that was opened after `before` is not silent.
-    async fn silent(
-        &self,
-        world: &Slug,
-        before: DateTime<Utc>,
-        limit: u32,
-    ) -> PortResult<Vec<ConversationId>>;
-
     /// Records that this host, and no longer any other, is processing these messages.
     async fn record_in_flight(
         &self,
@@ -128,4 +117,22 @@ pub trait Directory: Send + Sync {
 
     /// How many messages of these worlds were ever lost.
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64>;
+}
+
+/// What a world's conversations say about its bots.
+#[async_trait]
+#[delegable]
+pub trait BotActivity: Send + Sync {
+    /// How many active conversations each character of a world is in, by display name; characters in none are
+    /// omitted.
+    async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>>;
+
+    /// Up to `limit` active conversations of a world in which nothing has been said since `before`, oldest first.
+    /// One that was opened after `before` is not silent.
+    async fn silent(
+        &self,
+        world: &Slug,
+        before: DateTime<Utc>,
+        limit: u32,
+    ) -> PortResult<Vec<ConversationId>>;
 }

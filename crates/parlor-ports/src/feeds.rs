@@ -9,6 +9,7 @@ use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::feed::{NewPost, Post};
 use parlor_model::{MessageId, Slug};
 
@@ -18,9 +19,9 @@ pub const FOLLOWING_MAX: u32 = 1_000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PostResult {
     /// It is on the feed.
-    Now,
+    Posted,
     /// It was there already.
-    Before,
+    Duplicate,
     /// Somebody closed the feed.
     Closed,
 }
@@ -58,6 +59,7 @@ pub type Words = (Slug, String);
 
 /// Public posts. A change is on disk when its call returns, and repeating it has no effect.
 #[async_trait]
+#[delegable]
 pub trait Feeds: Send + Sync {
     /// Appends a post to its author's feed, and adds it to the counts of the post it refers to. Identified by the
     /// message's id.
@@ -94,6 +96,14 @@ pub trait Feeds: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
 
+    /// Somebody's follow and post counts; all 0 for an unknown name.
+    async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts>;
+}
+
+/// Who follows whom.
+#[async_trait]
+#[delegable]
+pub trait FollowStore: Send + Sync {
     /// Makes `who` follow or unfollow `whom`. Returns false if that changes nothing, or if `who` already follows
     /// [`FOLLOWING_MAX`].
     async fn set_follows(
@@ -107,9 +117,6 @@ pub trait Feeds: Send + Sync {
 
     /// Those of `whom` that `who` follows, in no particular order.
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>>;
-
-    /// Somebody's follow and post counts; all 0 for an unknown name.
-    async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts>;
 
     /// Whom somebody follows, and who follows them: up to `limit` each.
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties>;

@@ -4,6 +4,7 @@ use crate::accounts::{CreateResult, PasswordHash};
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::AccountId;
 use parlor_model::account::Account;
 use uuid::Uuid;
@@ -22,6 +23,7 @@ pub enum GuestSpending {
 
 /// Stores guests. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Guests: Send + Sync {
     /// True if the store was created by a version that did not support guests.
     async fn predates_guests(&self) -> PortResult<bool>;

@@ -3,6 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_macros::delegable;
 use parlor_model::{ConversationId, LatencyBreakdown, Message, MessageId, Name, Slug};
 
 /// A lookup without a conversation searches at least this many of the newest messages of all worlds. Stores keep no
@@ -48,6 +49,7 @@ pub struct StoreCounts {
 
 /// Inspection queries for operators. None waits for a writer, and all are bounded.
 #[async_trait]
+#[delegable]
 pub trait Inspection: Send + Sync {
     /// Finds a message and its timings, in the conversation `within` or else among the newest messages
     /// ([`NEWEST_SEARCHED`]). `None` if it is not found.

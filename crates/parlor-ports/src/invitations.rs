@@ -4,6 +4,7 @@ use crate::error::PortResult;
 use crate::keys::KeyDigest;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use sha2::{Digest, Sha256};
 
 /// The digest that a store keeps of a code, ignoring case and surrounding whitespace.
@@ -13,6 +14,7 @@ pub fn digest(code: &str) -> KeyDigest {
 
 /// Stores invitations. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Invitations: Send + Sync {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()>;
 

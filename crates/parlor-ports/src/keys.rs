@@ -7,6 +7,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_macros::delegable;
 use parlor_model::Slug;
 use sha2::{Digest, Sha256};
 use std::fmt::{self, Write};
@@ -133,6 +134,7 @@ impl KeyRecord {
 }
 
 #[async_trait]
+#[delegable]
 pub trait ApiKeys: Send + Sync {
     /// Stores a key. Returns false and does nothing if one with this prefix exists. The key is on disk when this
     /// returns true.

@@ -1,6 +1,6 @@
 //! What Parlor needs from the outside, as object-safe traits: a [`bus::Bus`] that carries
 //! envelopes, a [`store::Store`] that keeps conversations, a [`cache::Cache`] that may forget, and a
-//! [`dialect::Dialect`] that finds words. Adapters implement them, roles and the gateway use them, only the binary names an adapter.
+//! [`dialect::Dialect`] that finds words. Adapters implement them, roles and the gateway use them, only `parlor-server` names an adapter.
 //!
 //! Every method says what it promises about order, durability and repetition; `parlor-testkit` holds one
 //! conformance suite per trait, and every adapter runs it whole.
@@ -14,7 +14,7 @@
 //!    it cannot do.
 //! 2. A test that calls the suite of `parlor-testkit` with a constructor
 //!    of yours.
-//! 3. One line in the binary's resolver, where URL schemes become adapters.
+//! 3. One line in `parlor-server`'s resolver, where URL schemes become adapters.
 
 pub mod accounts;
 pub mod archive;
@@ -30,20 +30,20 @@ pub mod check_ins;
 pub mod companions;
 pub mod completion;
 pub mod decision;
+mod delegate;
 pub mod dialect;
 pub mod director;
 pub mod directory;
 pub mod error;
-pub mod exemplar;
+pub mod facts;
 pub mod faults;
 pub mod feeds;
 pub mod guests;
+pub mod housekeeping;
 pub mod inspect;
 pub mod invitations;
 pub mod keys;
-pub mod log_quota;
 pub mod memories;
-pub mod metric;
 pub mod model_connector;
 pub mod notebook;
 pub mod pacing;
@@ -51,10 +51,8 @@ pub mod page;
 pub mod past_lines;
 pub mod person_usage;
 pub mod presence;
-pub mod private;
 pub mod quota;
 pub mod recall;
-pub mod recent_messages;
 pub mod room_store;
 pub mod rooms;
 mod scene;
@@ -72,4 +70,5 @@ pub mod webhooks;
 pub mod witnesses;
 pub mod worlds;
 
+pub use delegate::Delegate;
 pub use error::{PortError, PortResult};

@@ -3,6 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::room::{RoomCharacter, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
@@ -82,6 +83,7 @@ pub struct HeardLineFilter {
 
 /// Stores memories. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Memories: Send + Sync {
     /// What all characters, or only the one in `with`, remember of a person.
     async fn memories(

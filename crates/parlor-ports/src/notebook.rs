@@ -4,6 +4,7 @@ use crate::error::PortResult;
 use crate::memories::Acquaintance;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::prompt::MemorySource;
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
 use uuid::Uuid;
@@ -68,6 +69,7 @@ impl AnswerRecall {
 
 /// Part of the store. Everything here is deleted with the account, and is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Notebooks: Send + Sync {
     /// The marks that these people have made in their notebooks with a character, oldest first for each.
     async fn notebook_marks(

@@ -3,12 +3,14 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::Slug;
 use parlor_model::world::Pace;
 
 /// Stores the paces that people set. Scenes carry them ([`crate::store::SceneRecord::pace`]), so that every process
 /// follows them from the next line on.
 #[async_trait]
+#[delegable]
 pub trait Pacing: Send + Sync {
     /// Sets a world's pace and logs it if that is a change. Durable when it returns; the same pace again changes
     /// nothing.

@@ -7,6 +7,7 @@ use crate::error::PortResult;
 use crate::memories::Acquaintance;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, Slug};
 use uuid::Uuid;
@@ -55,6 +56,7 @@ pub struct LineEmbeddings {
 }
 
 #[async_trait]
+#[delegable]
 pub trait PastLines: Send + Sync {
     /// The `limit` chats that began last, the latest first, and with them the chat `also`, if it is theirs.
     async fn chat_progress(

@@ -3,6 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
+use parlor_macros::delegable;
 use parlor_model::{ConversationId, TokenCount};
 use uuid::Uuid;
 
@@ -93,6 +94,7 @@ pub enum ReserveResult {
 
 /// Stores people's usage.
 #[async_trait]
+#[delegable]
 pub trait PersonUsageStore: Send + Sync {
     /// Reserves, unless [`PersonLimits::refusal`] objects to the day's usage and the reservations that hold at `now`.
     /// Atomic across processes. An account that is gone has nothing left. After an error the amount may have been

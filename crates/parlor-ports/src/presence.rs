@@ -4,6 +4,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_macros::delegable;
 use parlor_model::Slug;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -154,6 +155,7 @@ impl RoleRecord {
 
 /// Where roles report their presence.
 #[async_trait]
+#[delegable]
 pub trait Presence: Send + Sync {
     /// Stores a role's report, replacing its previous one. Forgets roles that have been silent and unsupervised for
     /// [`FORGOTTEN_AFTER`].

@@ -11,6 +11,7 @@ use crate::page::{Cursor, Page};
 use crate::scene::{SceneRecord, SceneRequest};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::recall::{QueryWord, Reminder, Scale, Volume};
 use parlor_model::{Conversation, Message, Name, Slug};
 
@@ -90,6 +91,7 @@ pub fn best_page(
 
 /// Finds lines by their words.
 #[async_trait]
+#[delegable]
 pub trait Recall: Send + Sync {
     /// Indexes up to `limit` unindexed messages in commit order, and records its progress in the same transaction.
     /// Returns how many; 0 if there are none or another process is indexing. No message is ever indexed twice or
@@ -114,12 +116,12 @@ pub trait Recall: Send + Sync {
     async fn remind(&self, reminder: &Reminder) -> PortResult<Vec<Message>>;
 
     /// What `name` (display name) recently said, heard or overheard: at most `limit` messages, newest first, among
-    /// the world's latest [`LATELY`]. Does not use the index, so even the newest messages are included.
+    /// the world's latest [`RECENT_LINES_SEARCHED`]. Does not use the index, so even the newest messages are included.
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>>;
 }
 
 /// How many of a world's latest messages count as recent.
-pub const LATELY: u32 = 2_000;
+pub const RECENT_LINES_SEARCHED: u32 = 2_000;
 
 /// The recall query for a scene's viewer, if any. It is based on the message that the event is about or, for an
 /// opening, on the topic.

@@ -7,6 +7,7 @@ use crate::error::PortResult;
 use crate::session_edits::SessionState;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
@@ -87,6 +88,7 @@ impl RoomCommit {
 
 /// Stores rooms. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait RoomStore: Send + Sync {
     /// Writes a room, the given members and the given lines in one transaction, if its revision is one more than the
     /// stored one (1 for a new room). Returns false and writes nothing otherwise, or if the room already has a line

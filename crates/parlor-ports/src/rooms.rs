@@ -8,7 +8,10 @@ use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber, TalkChange, TalkSetup};
+use parlor_model::plot::CastCircle;
+use parlor_model::room::{
+    NamedRoomLine, Room, RoomCharacter, RoomLine, SeatNumber, TalkChange, TalkSetup,
+};
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -67,6 +70,8 @@ pub struct SentRoomLine {
     pub whisper: bool,
     /// True if its sender hears the answers even when they are no longer connected by then.
     pub is_owed: bool,
+    /// The only actions that the answers may take; `None`: all.
+    pub actions: Option<Vec<String>>,
 }
 
 /// The last line that a reconnecting client has.
@@ -190,6 +195,15 @@ pub trait RoomApi: Send + Sync {
         slot: TalkSlot,
         line: SentRoomLine,
     ) -> Result<Option<NamedRoomLine>, RoomError>;
+
+    /// Adds a [`RoomLine::narration`] before the people at the table and the `witnesses` among its characters, unless
+    /// the room has a line with its id.
+    async fn narrate(
+        &self,
+        room: ConversationId,
+        line: RoomLine,
+        witnesses: &CastCircle,
+    ) -> Result<(), RoomError>;
 
     /// Confirms, after `TalkUpdate::Withheld`, that a connection is still open and that all that its client has sent
     /// is handled. Its person joins the audience of the lines that they would have heard, and is sent them.

@@ -4,6 +4,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::branch::TalkLineage;
 use parlor_model::session::title_of;
 use parlor_model::{AnswerTask, ConversationId, LineCare, LineEdit, SessionEvent, SessionLine};
@@ -99,6 +100,7 @@ pub struct SessionBranch {
 
 /// Edits to sessions. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait SessionEdits: Send + Sync {
     /// The state of a session; `None` if it is gone.
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>>;

@@ -9,7 +9,9 @@ use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::care::LineCare;
+use parlor_model::plot::LinePlot;
 use parlor_model::room::TalkChange;
 use parlor_model::{
     ConversationId, EventBody, LineChanges, MessageId, OutboxRow, Session, SessionLine, Slug,
@@ -32,6 +34,7 @@ pub struct NewLine {
     pub fallback: bool,
     pub at: DateTime<Utc>,
     pub care: Option<LineCare>,
+    pub plot: LinePlot,
     /// The title that the session gets with it, if it has none.
     pub title: Option<String>,
     /// If the line is new, this row is written to the outbox in the same transaction, for the caller to send. Its
@@ -44,16 +47,16 @@ pub enum AppendResult {
     /// It is now the session's latest line; the caller must send this row.
     Added(SessionLine, Option<OutboxRow>),
     /// It already existed, as this line. Nothing changed.
-    Known(SessionLine),
+    Duplicate(SessionLine),
     /// There is no such session. Nothing happened.
-    Gone,
+    NoSession,
 }
 
 impl AppendResult {
     pub fn line(&self) -> Option<&SessionLine> {
         match self {
-            Self::Added(line, _) | Self::Known(line) => Some(line),
-            Self::Gone => None,
+            Self::Added(line, _) | Self::Duplicate(line) => Some(line),
+            Self::NoSession => None,
         }
     }
 }
@@ -68,6 +71,7 @@ pub struct SessionFilter {
 
 /// Stores sessions. A change is on disk when its call returns.
 #[async_trait]
+#[delegable]
 pub trait Sessions: Send + Sync {
     /// Begins a session, active until `lease_until` unless renewed. Repeating an id changes nothing. Returns false
     /// if its owner has no account (any more).
@@ -99,13 +103,6 @@ pub trait Sessions: Send + Sync {
 
     /// Closes up to `limit` active sessions whose lease ended before `now`. Returns how many.
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32>;
-
-    /// Appends lines in one transaction: each gets the next order of its session, in the sequence given. Returns the
-    /// result for each.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; either all or none were added.
-    async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>>;
 
     /// One session, whoever owns it.
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>>;
@@ -154,7 +151,24 @@ pub trait Sessions: Send + Sync {
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>>;
 }
 
+/// The hot path of chats.
+#[async_trait]
+#[delegable]
+pub trait SessionAppends: Send + Sync {
+    /// Appends lines in one transaction: each gets the next order of its session, in the sequence given. Returns the
+    /// result for each.
+    ///
+    /// # Errors
+    /// Retryable if the store is unavailable; either all or none were added.
+    async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>>;
+}
+
 impl NewLine {
+    /// What is stored beside the text; `None` for most lines.
+    pub fn changes(&self) -> Option<LineChanges> {
+        (!self.plot.is_empty()).then(|| LineChanges::of_plot(self.plot.clone()))
+    }
+
     /// The session line that this becomes at `order`.
     pub fn line(&self, order: u32) -> SessionLine {
         SessionLine {
@@ -164,7 +178,7 @@ impl NewLine {
             text: self.text.clone(),
             fallback: self.fallback,
             at: self.at,
-            changes: LineChanges::default(),
+            changes: self.changes().unwrap_or_default(),
             care: self.care.clone(),
         }
     }

@@ -19,11 +19,13 @@ use crate::bus::DeadLetter;
 use crate::care::CareStretches;
 use crate::catalogue::Catalogue;
 use crate::check_ins::CheckIns;
-use crate::companions::{Companions, Generation};
-use crate::directory::Directory;
+use crate::companions::{Companions, Generation, TopicStore};
+use crate::directory::{BotActivity, Directory};
 use crate::error::PortResult;
-use crate::feeds::Feeds;
+use crate::facts::FactStore;
+use crate::feeds::{Feeds, FollowStore};
 use crate::guests::Guests;
+use crate::housekeeping::{Housekeeping, StoreSize};
 use crate::inspect::Inspection;
 use crate::invitations::Invitations;
 use crate::keys::ApiKeys;
@@ -35,15 +37,16 @@ use crate::past_lines::PastLines;
 use crate::presence::Presence;
 use crate::recall::Recall;
 use crate::room_store::RoomStore;
-use crate::server::ServerReport;
+use crate::server::{ServerReport, ServerWarning};
 use crate::session_edits::SessionEdits;
-use crate::sessions::Sessions;
+use crate::sessions::{SessionAppends, Sessions};
 use crate::travel::TravelStore;
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
 use crate::witnesses::Witnesses;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_macros::delegable;
 use parlor_model::world::Pace;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, EventId, Message,
@@ -62,6 +65,7 @@ pub enum CommitOutcome {
 
 /// The hot path.
 #[async_trait]
+#[delegable]
 pub trait StepStore: Send + Sync {
     /// Loads scenes, one per request, in order; `None` for an unknown conversation. One query (or a fixed number of
     /// them) for the whole batch. Sees every commit that returned before.
@@ -104,6 +108,7 @@ impl AbandonedFilter {
 
 /// The outbox: what is to be sent. A row is either *claimed* (some process is sending it) or *parked*.
 #[async_trait]
+#[delegable]
 pub trait OutboxStore: Send + Sync {
     /// Claims rows of `worlds`, oldest due first; concurrent callers never get the same row. Takes parked rows that
     /// are due at `now` and whose world is not paused and, if `abandoned` is given, claimed rows that match both of
@@ -174,6 +179,7 @@ pub enum MessageCursor {
 
 /// Queries for readers. None waits for a writer.
 #[async_trait]
+#[delegable]
 pub trait Library: Send + Sync {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>>;
 
@@ -241,6 +247,7 @@ impl Happening {
 
 /// The log of changes.
 #[async_trait]
+#[delegable]
 pub trait Changes: Send + Sync {
     /// Up to `limit` changes after `after`, in commit order and without gaps: a change that appears later never has
     /// a smaller cursor than one already returned, even with several writers.
@@ -254,11 +261,15 @@ pub trait Changes: Send + Sync {
     fn commits(&self) -> tokio::sync::watch::Receiver<u64>;
 }
 
+/// A longer delay of live views is reported.
+pub const LIVE_VIEW_PATIENCE: Duration = Duration::from_secs(10);
+
 /// How long an idempotency key is remembered.
 pub const KEY_LIFE: TimeDelta = TimeDelta::days(1);
 
 /// What an operator and the commands need.
 #[async_trait]
+#[delegable]
 pub trait Upkeep: Send + Sync {
     /// Signals that the process is about to end, so a store that delays writes to batch them stops doing so.
     fn hurry(&self) {}
@@ -297,6 +308,16 @@ pub trait Upkeep: Send + Sync {
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }
+
+    /// How much room it takes and has.
+    async fn size(&self) -> PortResult<StoreSize>;
+
+    /// Makes all processes plan their statements anew for tables that have filled since they were found empty. Cheap
+    /// if there are none.
+    async fn refresh_plans(&self) -> PortResult<()>;
+
+    /// Names what has kept a change from live views for longer than `patience`, if anything has.
+    async fn live_view_delay(&self, patience: Duration) -> PortResult<Option<ServerWarning>>;
 
     /// Closes a conversation, logs the change and returns the updated conversation. `None` if it is unknown; a
     /// closed one is left unchanged.
@@ -337,21 +358,27 @@ pub trait Store:
     + Catalogue
     + Companions
     + Generation
+    + TopicStore
     + AccountStore
     + Sessions
+    + SessionAppends
     + SessionEdits
     + CareStretches
     + Memories
     + PastLines
     + Notebooks
     + CheckIns
+    + FactStore
     + Invitations
     + Guests
     + Webhooks
     + TravelStore
     + Directory
+    + BotActivity
     + Feeds
+    + FollowStore
     + Archive
+    + Housekeeping
     + Belongings
     + RoomStore
     + Witnesses

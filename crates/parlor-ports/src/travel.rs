@@ -8,6 +8,7 @@ use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::travel::PlaceRecord;
 use parlor_model::{EventId, Move, MoveState, MovedBy, NewTravelRun, OutboxRow, RunId, Slug};
 use std::collections::BTreeMap;
@@ -106,6 +107,7 @@ pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<
 
 /// Storage for travel runs and moves.
 #[async_trait]
+#[delegable]
 pub trait TravelStore: Send + Sync {
     /// Returns the current state of each requested place, in order. Sees every commit that has already returned.
     /// Crowds are those of the world's current run.
@@ -139,7 +141,7 @@ pub trait TravelStore: Send + Sync {
 
     /// The latest moves of the current run that left the place or involved one of these characters, oldest first,
     /// without duplicates. For the place, the search goes back only as far as the store can scan without an index.
-    async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>>;
+    async fn recent_moves(&self, request: &PastRequest) -> PortResult<Vec<Move>>;
 
     /// Moves of the current run that are in transit to these places, whose groups are due to continue from there and
     /// have not already continued from elsewhere ([`TravelStore::relieve`]). Oldest first, at most `limit`.

@@ -6,10 +6,10 @@
 //! reservation stays spent for the day: its calls may have been made, and the limit must hold.
 
 use crate::error::PortResult;
-use crate::metric;
 use crate::person_usage::PersonUsageStore;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
+use parlor_macros::delegable;
 use parlor_model::{Slug, TokenCount, World};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -291,6 +291,7 @@ pub const DAYS_MAX: u32 = 366;
 
 /// Budgets and figures.
 #[async_trait]
+#[delegable]
 pub trait UsageStore: PersonUsageStore {
     /// Reserves `want` from a day's budget if everything spent and reserved, including `want`, stays within
     /// `limits`; otherwise does nothing. Atomic across processes, and on disk when it returns true. Not idempotent:
@@ -322,31 +323,6 @@ pub trait UsageStore: PersonUsageStore {
 
     /// Each model's latest failure, if it was at `since` or later. Newest first.
     async fn latest_failures(&self, since: DateTime<Utc>) -> PortResult<Vec<ModelFailure>>;
-}
-
-/// Records that crisis help was shown to a person who mentioned suicide or self-harm: in the metrics and, per day,
-/// in the store. Nothing identifies the person.
-///
-/// # Errors
-/// Fails if the store did not confirm the count.
-pub async fn count_crisis_help(
-    store: &(dyn UsageStore + '_),
-    world: &Slug,
-    day: NaiveDate,
-) -> PortResult<()> {
-    metrics::counter!(metric::CRISIS_HELP, "world" => world.to_string()).increment(1);
-    let entry = UsageEntry {
-        of: BudgetDay {
-            world: world.clone(),
-            day,
-        },
-        model: String::new(),
-        usage: Usage {
-            crisis_help: 1,
-            ..Usage::default()
-        },
-    };
-    store.add_usage(&[entry]).await
 }
 
 /// Reassembles entries from counters ordered by day, world and model.

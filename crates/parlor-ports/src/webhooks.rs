@@ -6,6 +6,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::{ConversationId, MessageId, Slug};
 use uuid::Uuid;
 
@@ -71,6 +72,7 @@ pub struct WebhookDelivery {
 
 /// Storage for webhooks. A change is on disk when the call returns.
 #[async_trait]
+#[delegable]
 pub trait Webhooks: Send + Sync {
     /// Stores a webhook, which is notified of events from then on.
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()>;

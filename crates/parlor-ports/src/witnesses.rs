@@ -3,6 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use std::collections::HashMap;
 
@@ -17,6 +18,7 @@ pub struct PrivateSearch {
 
 /// Message audiences, and people's private conversations.
 #[async_trait]
+#[delegable]
 pub trait Witnesses: Send + Sync {
     /// Who said, heard or overheard each message of a conversation.
     async fn audiences(

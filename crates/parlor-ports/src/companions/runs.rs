@@ -4,9 +4,11 @@ use super::{Notice, TalkDetails, TalkParticipant};
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
+use parlor_macros::delegable;
 use parlor_model::world::{DEFAULT_BATCH, Topic};
 use parlor_model::{
-    AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastTalk, Slug, Tie, World,
+    AccountId, Activity, ConversationId, Difficulty, Household, Mood, NewCompanion, PastTalk, Slug,
+    Tie, World,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -221,7 +223,16 @@ pub enum BulkOutcome {
 }
 
 #[async_trait]
+#[delegable]
 pub trait Generation: Send + Sync {
+    /// Creates trial accounts that nobody can sign in to, each with companions. Ids that already exist are skipped.
+    async fn seed_households(
+        &self,
+        world: &Slug,
+        people: &[(AccountId, Vec<NewCompanion>)],
+        now: DateTime<Utc>,
+    ) -> PortResult<()>;
+
     /// Begins a run and splits the households into batches. If the world already has a run for `due_at`, returns
     /// that one; likewise an unfinished run, if `unless_running` is set.
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun>;
@@ -263,6 +274,20 @@ pub trait Generation: Send + Sync {
     /// Marks a run as done if no batch is left, and returns its current state.
     async fn finish_run(&self, run: Uuid, now: DateTime<Utc>) -> PortResult<Option<GenerationRun>>;
 
+    /// Takes or renews a lease; returns true if `holder` now has it until `until`.
+    async fn take_lease(
+        &self,
+        name: &str,
+        holder: Uuid,
+        now: DateTime<Utc>,
+        until: DateTime<Utc>,
+    ) -> PortResult<bool>;
+}
+
+/// The pool of a world's topics.
+#[async_trait]
+#[delegable]
+pub trait TopicStore: Send + Sync {
     /// The topics of a world's pool that have not expired.
     async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>>;
 
@@ -282,24 +307,13 @@ pub trait Generation: Send + Sync {
     /// their own tools. Does nothing if the store can't (SQLite has no view of them).
     async fn publish_topics(
         &self,
-        _world: &Slug,
-        _topics: &[Topic],
-        _now: DateTime<Utc>,
-    ) -> PortResult<()> {
-        Ok(())
-    }
+        world: &Slug,
+        topics: &[Topic],
+        now: DateTime<Utc>,
+    ) -> PortResult<()>;
 
     /// Records that the pool could not be refreshed; the pool is unchanged.
     async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()>;
-
-    /// Takes or renews a lease; returns true if `holder` now has it until `until`.
-    async fn take_lease(
-        &self,
-        name: &str,
-        holder: Uuid,
-        now: DateTime<Utc>,
-        until: DateTime<Utc>,
-    ) -> PortResult<bool>;
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

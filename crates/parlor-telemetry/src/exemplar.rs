@@ -4,12 +4,12 @@
 //! The code that measures names the trace, and the metrics recorder reads it while it records the value:
 //!
 //! ```
-//! use parlor_ports::{exemplar, metric};
+//! use parlor_telemetry::{exemplar, metric};
 //! # let (conversation, took) = (uuid::Uuid::from_u128(7), std::time::Duration::ZERO);
 //! exemplar::of(conversation, || metrics::histogram!(metric::COMMIT_SECONDS).record(took));
 //! ```
 
-use crate::trace::{self, ActiveSpan};
+use parlor_ports::trace::{self, ActiveSpan};
 use std::cell::Cell;
 use uuid::Uuid;
 
@@ -40,7 +40,7 @@ pub fn trace() -> Option<Uuid> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trace::SpanContext;
+    use parlor_ports::trace::SpanContext;
 
     #[test]
     fn a_value_has_the_trace_that_it_was_measured_in() {

@@ -1,14 +1,14 @@
 //! Imports cards into a catalogue: chooses the slug, the name, and which character to replace.
 
-use super::{
-    Catalogue, CatalogueEntry, CatalogueListing, KeptCard, PutResult, ReplacePolicy, Requester,
-    is_apart,
-};
-use crate::error::PortError;
 use chrono::{DateTime, Utc};
 use parlor_model::card::Card;
 use parlor_model::world::{Objection, TakenNames};
 use parlor_model::{Character, Origin, Slug, World};
+use parlor_ports::PortError;
+use parlor_ports::catalogue::{
+    Catalogue, CatalogueEntry, CatalogueListing, KeptCard, PutResult, ReplacePolicy, Requester,
+    is_apart,
+};
 use uuid::Uuid;
 
 /// Maximum number of attempts when somebody else changes the catalogue concurrently.
@@ -205,10 +205,12 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             PutResult::Replaced => true,
             PutResult::Full(why) => return Err(CardImportError::Full(why)),
             PutResult::NotTheirs => return Err(CardImportError::NotTheirs(entry.address)),
-            PutResult::Gone if over == ReplacePolicy::Nobody => {
+            PutResult::NoAccount if over == ReplacePolicy::Nobody => {
                 return Err(CardImportError::NoAccount);
             }
-            PutResult::Gone | PutResult::NameTaken(_) | PutResult::SlugTaken => return Ok(None),
+            PutResult::NoAccount | PutResult::NameTaken(_) | PutResult::SlugTaken => {
+                return Ok(None);
+            }
         };
         if is_nobodys {
             taken.add(self.world, &character);

@@ -1,7 +1,7 @@
-//! Bytes as text, for secrets and entity tags.
+//! Bytes as text, for digests, secrets and entity tags.
 
 /// Two lower-case hexadecimal digits for each byte.
-pub(crate) fn hex(bytes: &[u8]) -> String {
+pub fn hex(bytes: &[u8]) -> String {
     let nibbles = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
     let digits = nibbles.filter_map(|nibble| char::from_digit(nibble.into(), 16));
     digits.collect()

@@ -103,6 +103,8 @@ declare_metrics! {
     LOAD_SECONDS = "parlor_store_load_seconds", describe_histogram, Seconds;
     /// Lines that a dialect was asked for (`dialect`, `outcome`: spoken, fallback, later, failed).
     DIALECT_LINES = "parlor_dialect_lines_total", describe_counter;
+    /// Calls of actions that a model got wrong, and did not put right when it was told (`world`).
+    ACTIONS_DROPPED = "parlor_actions_dropped_total", describe_counter;
     /// Seconds until a dialect returned a line or failed (`dialect`).
     DIALECT_SECONDS = "parlor_dialect_seconds", describe_histogram, Seconds;
     /// Messages said in a world (`world`).
@@ -115,6 +117,14 @@ declare_metrics! {
     INBOX_CONSUMERS = "parlor_inbox_consumers", describe_gauge;
     /// Envelopes in the outbox, on their way or put back (`world`).
     OUTBOX_ROWS = "parlor_outbox_rows", describe_gauge;
+    /// Size of the store's tables and indexes.
+    STORE_BYTES = "parlor_store_bytes", describe_gauge;
+    /// Growth of the store, at the rate of the last day.
+    STORE_GROWTH = "parlor_store_growth_bytes_per_day", describe_gauge;
+    /// Days until the store has no room, at most 36,500; absent where its room is unknown.
+    STORE_DAYS_LEFT = "parlor_store_days_until_full", describe_gauge;
+    /// What retention has deleted (`kind`: conversations, posts, moves, happenings, talks).
+    EXPIRED = "parlor_expired_total", describe_counter;
     /// Live-event readers connected.
     LIVE_READERS = "parlor_live_readers", describe_gauge;
     /// HTTP requests (`route`, `status`).

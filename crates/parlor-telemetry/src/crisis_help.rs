@@ -1,0 +1,32 @@
+//! Counts how often crisis help is shown.
+
+use crate::metric;
+use chrono::NaiveDate;
+use parlor_model::Slug;
+use parlor_ports::PortResult;
+use parlor_ports::usage::{BudgetDay, Usage, UsageEntry, UsageStore};
+
+/// Records that crisis help was shown to a person who mentioned suicide or self-harm: in the metrics and, per day,
+/// in the store. Nothing identifies the person.
+///
+/// # Errors
+/// Fails if the store did not confirm the count.
+pub async fn count_crisis_help(
+    store: &(dyn UsageStore + '_),
+    world: &Slug,
+    day: NaiveDate,
+) -> PortResult<()> {
+    metrics::counter!(metric::CRISIS_HELP, "world" => world.to_string()).increment(1);
+    let entry = UsageEntry {
+        of: BudgetDay {
+            world: world.clone(),
+            day,
+        },
+        model: String::new(),
+        usage: Usage {
+            crisis_help: 1,
+            ..Usage::default()
+        },
+    };
+    store.add_usage(&[entry]).await
+}
