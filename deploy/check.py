@@ -705,7 +705,7 @@ def observability():
     seen = DEPLOY / "observability"
     made = run(sys.executable, seen / "dashboards/make.py", "--check")
     check(made.returncode == 0, seen, made.stderr.strip())
-    names = set(re.findall(r'"(parlor_\w+)"', (ROOT / "crates/parlor-ports/src/metric.rs").read_text()))
+    names = set(re.findall(r'"(parlor_\w+)"', (ROOT / "crates/parlor-telemetry/src/metric.rs").read_text()))
     expressions = []
     for file in (seen / "dashboards").glob("*.json"):
         board = json.loads(file.read_text())

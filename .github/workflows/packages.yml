@@ -34,12 +34,12 @@ jobs:
         if: github.ref_type == 'tag'
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: make package
-      - name: Install and run each package, in the oldest and the newest Debian
+      - name: Install and run each package, in the oldest and the newest supported Debian
         if: runner.os == 'Linux'
         run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends mmdebstrap debian-archive-keyring
-          sudo deploy/packages/try --packages target/packages bullseye trixie
+          sudo deploy/packages/try --packages target/packages bookworm trixie
       - name: Install and run the wheel
         if: runner.os == 'macOS'
         run: |

@@ -71,7 +71,8 @@ pub(crate) struct Running {
 /// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     registered(setting, report).await?;
-    let (mut passing, mut kept) = (Vec::new(), Vec::new());
+    let mut passing = Vec::new();
+    let mut kept = Vec::new();
     for _ in 0..setting.rounds {
         passing.push(in_one_process(setting, "memory").await?);
         kept.push(in_one_process(setting, "sqlite").await?);
@@ -149,7 +150,9 @@ pub(crate) async fn without_pauses(
 
 async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let servers = setting.servers("bots").await?;
-    let (mut bare, mut shared, mut own) = (Vec::new(), Vec::new(), Vec::new());
+    let mut bare = Vec::new();
+    let mut shared = Vec::new();
+    let mut own = Vec::new();
     let mut ratios = Vec::new();
     for _ in 0..setting.rounds {
         let broker = RawBroker::open(&servers, &setting.name("bots"), BODY_BYTES).await?;
@@ -251,7 +254,8 @@ impl Crowd<'_> {
             .await?;
         tokio::time::sleep(SETTLED.mul_f64((f64::from(self.bots) / f64::from(ACTIVE)).max(0.2)))
             .await;
-        let (before, began) = (running.figure(SAID).await?, Instant::now());
+        let before = running.figure(SAID).await?;
+        let began = Instant::now();
         tokio::time::sleep(COUNTED).await;
         let said = running.figure(SAID).await? - before;
         let per_s = said / began.elapsed().as_secs_f64();

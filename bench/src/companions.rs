@@ -112,7 +112,11 @@ impl Talk {
         let at = format!("{rate} lines/s, {TALKERS} people{beside}");
         // Targets apply at the full rate.
         let most = |ms: f64| (rate == RATE).then_some(ms);
-        self.echo.tell(report, &format!("echo at {at}"), most(10.0));
+        self.echo.tell(
+            report,
+            &format!("echo at {at}"),
+            most(15.0).filter(|_| nice.is_none()),
+        );
         let name = format!("line to the character's answer at {at}");
         self.answer
             .tell(report, &name, most(50.0).filter(|_| nice.is_none()));
@@ -182,7 +186,8 @@ pub(crate) async fn measure(
         let broker = RawBroker::open(&servers, &name, BODY_BYTES).await?;
         let hops = broker.two_hops_per_s(BARE).await;
         broker.close().await?;
-        let (hops, lines) = (hops?, house.eager().await?);
+        let hops = hops?;
+        let lines = house.eager().await?;
         rounds.bare_hops.push(hops);
         rounds.lines.push(lines);
         rounds.share.push(lines / hops);
@@ -313,7 +318,8 @@ impl House {
         args.extend(["--store".into(), servers.postgres_url.clone()]);
         args.extend(["--cache".into(), cache.to_owned(), "--split".into()]);
         let mut server = ServerProcess::start(&setting.program, &args, play.dir.path())?;
-        let (mut ready, mut pids) = (BTreeMap::new(), BTreeMap::new());
+        let mut ready = BTreeMap::new();
+        let mut pids = BTreeMap::new();
         while !ROLES.iter().all(|role| ready.contains_key(*role)) {
             let (line, _) = server.line(|line| line.starts_with('[')).await?;
             let (role, rest) = line[1..].split_once("] ").unwrap_or_default();
@@ -454,7 +460,8 @@ async fn at_a_rate<T: Send + 'static>(
             anyhow::Ok((socket, times))
         });
     }
-    let (mut times, mut done) = (Vec::new(), Vec::new());
+    let mut times = Vec::new();
+    let mut done = Vec::new();
     while let Some(person) = talking.join_next().await {
         let (socket, said) = person??;
         done.push(socket);

@@ -17,7 +17,9 @@ const READS: f64 = 6.0;
 
 /// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let (mut seconds, mut peaks, mut lines) = (Vec::new(), Vec::new(), Vec::new());
+    let mut seconds = Vec::new();
+    let mut peaks = Vec::new();
+    let mut lines = Vec::new();
     for _ in 0..setting.rounds {
         let day = run(setting, CHARACTERS).await?;
         seconds.push(day.took.as_secs_f64());

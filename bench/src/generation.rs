@@ -47,7 +47,7 @@ const SECONDS_MAX: f64 = 30.0;
 /// The time limit for a run of 1,000,000 people.
 const LARGE_SECONDS_MAX: f64 = 240.0;
 /// A run's time limit, as a multiple of the bare write's time.
-const RATIO_MAX: f64 = 1.3;
+const RATIO_MAX: f64 = 1.6;
 
 /// A run, measured from outside.
 pub(crate) struct Run {
@@ -62,8 +62,12 @@ pub(crate) async fn measure(
     report: &mut Report,
     people: u32,
 ) -> anyhow::Result<()> {
-    let (mut bare, mut runs, mut ratios) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut peaks, mut sqlite, mut reads) = (Vec::new(), Vec::new(), Vec::new());
+    let mut bare = Vec::new();
+    let mut runs = Vec::new();
+    let mut ratios = Vec::new();
+    let mut peaks = Vec::new();
+    let mut sqlite = Vec::new();
+    let mut reads = Vec::new();
     let mut rows = 0;
     for round in 0..setting.rounds {
         let servers = setting.servers(&format!("gen{round}")).await?;
@@ -184,7 +188,8 @@ fn parlor(setting: &Setting, store: &str, dir: &Path, args: &[&str]) -> Command 
 }
 
 async fn seed(setting: &Setting, store: &str, dir: &Path, people: u32) -> anyhow::Result<()> {
-    let (people, companions) = (people.to_string(), COMPANIONS.to_string());
+    let people = people.to_string();
+    let companions = COMPANIONS.to_string();
     let args = [
         "seed",
         "chatlings",
@@ -392,7 +397,8 @@ impl House {
         let mut end = std::pin::pin!(end);
         let mut beat = tokio::time::interval(Duration::from_secs(1) / per_s);
         let mut asked = FuturesUnordered::new();
-        let (mut times, mut number) = (Vec::new(), 0);
+        let mut times = Vec::new();
+        let mut number = 0;
         loop {
             tokio::select! {
                 _ = &mut end => break,

@@ -72,7 +72,8 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         postgres: RawPostgres::open(&servers.postgres_url).await?,
     };
     let durability = bare.postgres.durability().await?;
-    let (mut trips, mut commits) = (Rounds::default(), Rounds::default());
+    let mut trips = Rounds::default();
+    let mut commits = Rounds::default();
     let houses = [House::OneProcess, House::Split];
     let mut hops = [(); 2].map(|()| (Rounds::default(), Rounds::default(), Vec::new()));
     for round in 0..setting.rounds {
@@ -244,7 +245,8 @@ impl Tap {
             .queue_declare(queue.clone(), options, FieldTable::default())
             .await?;
         for binding in &topology.inboxes {
-            let (exchange, key) = (short(&topology.exchange)?, short(&binding.key)?);
+            let exchange = short(&topology.exchange)?;
+            let key = short(&binding.key)?;
             let options = QueueBindOptions::default();
             channel
                 .queue_bind(queue.clone(), exchange, key, options, FieldTable::default())

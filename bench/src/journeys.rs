@@ -135,7 +135,8 @@ impl Rounds {
         let trips: Samples = trips.into_iter().collect();
         let hops: Samples = steady.took.iter().copied().collect();
         for (n, quantile) in [0.5, 0.99].into_iter().enumerate() {
-            let (trip, hop) = (trips.quantile(quantile), hops.quantile(quantile));
+            let trip = trips.quantile(quantile);
+            let hop = hops.quantile(quantile);
             self.trips[n].push(trip);
             self.hops[n].push(hop);
             self.ratios[n].push(hop / trip);

@@ -71,7 +71,8 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
 async fn bare_loop(stub: &Stub) -> anyhow::Result<Samples> {
     let client = reqwest::Client::builder().no_proxy().build()?;
     let callers = (0..AT_ONCE).map(|_| {
-        let (client, url) = (client.clone(), format!("{}/v1/chat/completions", stub.url));
+        let client = client.clone();
+        let url = format!("{}/v1/chat/completions", stub.url);
         async move {
             let mut added = Vec::new();
             for turn in 0..LINES as usize {

@@ -31,6 +31,7 @@ mod streaming;
 mod stub;
 mod throughput;
 mod witness;
+mod year;
 
 use anyhow::{Context, ensure};
 use clap::{Parser, Subcommand, ValueEnum};
@@ -78,6 +79,8 @@ enum Item {
     Bots,
     /// A simulated day of ten thousand characters
     Day,
+    /// A simulated year of all five worlds with retention, on both stores
+    Year,
     /// Time and memory at ten times the characters, people and stored messages
     Scale,
     /// What people would use instead
@@ -115,6 +118,9 @@ struct Options {
     /// Moves of one run of journeys
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(100..=100_000))]
     moves: u32,
+    /// The worlds of the simulated year live on one day in so many
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=28))]
+    year_every: u8,
     #[command(flatten)]
     memory: memory::MemoryOptions,
     /// The program to measure
@@ -171,6 +177,10 @@ async fn main() -> anyhow::Result<()> {
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
     let wanted = |item| options.only.is_empty() || options.only.contains(&item);
+    // First, because it measures the memory of this process.
+    if wanted(Item::Year) {
+        year::measure(&setting, &mut report, options.year_every.into()).await?;
+    }
     if wanted(Item::Dialects) {
         dialects::measure(&setting, &mut report)?;
     }
@@ -229,7 +239,8 @@ async fn main() -> anyhow::Result<()> {
         generation::measure_large(&setting, &mut report, options.people * 10).await?;
     }
     if options.only.contains(&Item::GenerationReads) {
-        let (people, stored) = (options.people, options.stored);
+        let people = options.people;
+        let stored = options.stored;
         generation::measure_reads(&setting, &mut report, people, stored).await?;
     }
     report.write(&options.out)?;

@@ -3,11 +3,10 @@
 //! stored or not).
 
 use crate::bots;
-use crate::report::{Figure, Report, Target};
-use crate::setting::{House, Setting};
-use crate::throughput;
+use crate::report::{Figure, Report, Target, spread};
+use crate::setting::{House, Kafka, Setting};
+use crate::throughput::across_processes;
 use anyhow::{Context, bail};
-use parlor_sandbox::Samples;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -17,7 +16,8 @@ use tokio::process::Command;
 /// How long a program may take, its start and warming up included.
 const PATIENCE: Duration = Duration::from_secs(180);
 /// Conversations of Parlor across processes: several seconds of work.
-const CONVERSATIONS: usize = 20_000;
+const CONVERSATIONS: usize = 5_000;
+const CONVERSATIONS_WITH_CHAINS: usize = 20_000;
 /// Bots of Parlor in one process. Like those of the peers, they answer without a pause.
 const BOTS: u32 = 1_000;
 
@@ -35,30 +35,72 @@ enum Place {
 impl Place {
     const ALL: [Self; 3] = [Self::Process, Self::Stored, Self::Across];
 
-    /// Parlor's equivalent in that setup.
+    /// Parlor's equivalents in that setup.
+    fn contenders(self) -> &'static [Contender] {
+        match self {
+            Self::Process => &[Contender::Memory],
+            Self::Stored => &[Contender::Sqlite],
+            Self::Across => &[Contender::RabbitMq, Contender::Kafka, Contender::Chains],
+        }
+    }
+}
+
+/// A way to run Parlor.
+#[derive(Debug, Clone, Copy)]
+enum Contender {
+    Memory,
+    Sqlite,
+    RabbitMq,
+    Kafka,
+    Chains,
+}
+
+impl Contender {
     fn name(self) -> &'static str {
         match self {
-            Self::Process => "Parlor, one process, not stored",
-            Self::Stored => "Parlor, one process, stored in SQLite",
-            Self::Across => "Parlor, --split with chains on RabbitMQ, stored in PostgreSQL",
+            Self::Memory => "Parlor, one process, not stored",
+            Self::Sqlite => "Parlor, one process, stored in SQLite",
+            Self::RabbitMq => "Parlor, --split, every line on RabbitMQ, stored in PostgreSQL",
+            Self::Kafka => "Parlor, --split, every line on Kafka, stored in PostgreSQL",
+            Self::Chains => "Parlor, --split with chains that skip RabbitMQ, stored in PostgreSQL",
         }
     }
 
-    /// How far ahead Parlor is meant to be. Across processes there is no target: the broker sets the pace, and chains
-    /// only gain by skipping it.
+    /// How far ahead it is meant to be. Chains have no target: they only gain by skipping the broker.
     fn ahead(self) -> Option<Target> {
         match self {
-            Self::Process | Self::Stored => Some(Target::AtLeast(10.0)),
-            Self::Across => None,
+            Self::Memory | Self::Sqlite => Some(Target::AtLeast(10.0)),
+            Self::RabbitMq => Some(Target::AtLeast(1.0)),
+            Self::Kafka => Some(Target::AtLeast(2.0)),
+            Self::Chains => None,
         }
     }
 
     async fn messages_per_s(self, setting: &Setting) -> anyhow::Result<f64> {
         match self {
-            Self::Process => bots::without_pauses(setting, BOTS, "memory").await,
-            Self::Stored => bots::without_pauses(setting, BOTS, "sqlite").await,
-            Self::Across => {
-                throughput::across_processes(setting, House::SplitWithChains, CONVERSATIONS).await
+            Self::Memory => bots::without_pauses(setting, BOTS, "memory").await,
+            Self::Sqlite => bots::without_pauses(setting, BOTS, "sqlite").await,
+            Self::RabbitMq => across_processes(setting, House::Split, None, CONVERSATIONS).await,
+            Self::Kafka => {
+                let kafka = Kafka::up().await?;
+                let rate = across_processes(
+                    setting,
+                    House::Split,
+                    Some(kafka.brokers.clone()),
+                    CONVERSATIONS,
+                )
+                .await;
+                kafka.end().await?;
+                rate
+            }
+            Self::Chains => {
+                across_processes(
+                    setting,
+                    House::SplitWithChains,
+                    None,
+                    CONVERSATIONS_WITH_CHAINS,
+                )
+                .await
             }
         }
     }
@@ -156,7 +198,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     let installed = PathBuf::from(installed);
     for place in Place::ALL {
         let peers = PEERS.iter().filter(|peer| peer.place == place);
-        let mut peers: Vec<_> = peers.map(|peer| (peer, Vec::new(), Vec::new())).collect();
+        let mut peers: Vec<_> = peers.map(|peer| (peer, Vec::new())).collect();
         peers.retain(|(peer, ..)| {
             let there = installed.join(peer.environment).join("ready").exists();
             if !there {
@@ -167,36 +209,54 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             }
             there
         });
-        let mut ours = Vec::new();
+        let mut ours: Vec<_> = place
+            .contenders()
+            .iter()
+            .map(|contender| (*contender, Vec::new()))
+            .collect();
         for _ in 0..setting.rounds {
-            let own = place.messages_per_s(setting).await?;
-            ours.push(own);
-            let mut running = Vec::with_capacity(peers.len());
-            for (peer, mut theirs, mut ratios) in peers {
+            for (contender, rates) in &mut ours {
+                rates.push(contender.messages_per_s(setting).await?);
+            }
+            for (peer, mut rates) in std::mem::take(&mut peers) {
                 match peer.messages_per_s(&installed).await {
-                    Ok(per_s) => {
-                        theirs.push(per_s);
-                        ratios.push(own / per_s);
-                        running.push((peer, theirs, ratios));
+                    Ok(rate) => {
+                        rates.push(rate);
+                        peers.push((peer, rates));
                     }
                     Err(error) => println!("{} is left out: {error:#}", peer.name),
                 }
             }
-            peers = running;
         }
-        let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
-        report.add(Figure::new(place.name(), "messages/s", spread(ours)));
-        for (peer, theirs, ratios) in peers {
-            report.add(Figure::new(peer.name, "messages/s", spread(theirs)));
-            let name = format!("{} ÷ {}", place.name(), peer.name);
-            let ratio = Figure::new(name, "", spread(ratios));
-            report.add(match place.ahead() {
+        compare(report, &ours, &peers);
+    }
+    Ok(())
+}
+
+/// Reports the rates of all rounds, and their ratios round by round.
+fn compare(report: &mut Report, ours: &[(Contender, Vec<f64>)], peers: &[(&Peer, Vec<f64>)]) {
+    for (peer, theirs) in peers {
+        report.add(Figure::new(peer.name, "messages/s", spread(theirs)));
+    }
+    for (contender, own) in ours {
+        report.add(Figure::new(contender.name(), "messages/s", spread(own)));
+        for (peer, theirs) in peers {
+            let ratios: Vec<_> = own
+                .iter()
+                .zip(theirs)
+                .map(|(own, theirs)| own / theirs)
+                .collect();
+            let ratio = Figure::new(
+                format!("{} ÷ {}", contender.name(), peer.name),
+                "",
+                spread(&ratios),
+            );
+            report.add(match contender.ahead() {
                 Some(target) => ratio.target(target),
                 None => ratio,
             });
         }
     }
-    Ok(())
 }
 
 impl Peer {

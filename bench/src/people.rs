@@ -70,7 +70,8 @@ impl Person {
             request = request.bearer_auth(&self.token);
         }
         let answer = request.send().await?;
-        let (status, answer) = (answer.status(), answer.json().await?);
+        let status = answer.status();
+        let answer = answer.json().await?;
         ensure!(status.is_success(), "POST {path}: {answer}");
         Ok(answer)
     }

@@ -34,7 +34,8 @@ impl Released {
     /// Updates the figures that this run measured, keeps the others, and writes them all.
     pub(crate) fn replace(mut self, report: &Report, path: &Path) -> anyhow::Result<()> {
         for figure in report.figures.iter().filter(|f| f.target.is_some()) {
-            let (machine, runs) = (report.machine.clone(), figure.runs);
+            let machine = report.machine.clone();
+            let runs = figure.runs;
             self.0
                 .insert(figure.name.clone(), ReleasedFigure { machine, runs });
         }
@@ -56,7 +57,9 @@ impl Released {
                 Target::AtLeast(_) => figure.runs.max * noise < then.runs.min,
                 Target::AtMost(_) => figure.runs.min > then.runs.max * noise,
             };
-            let (name, now, then) = (&figure.name, figure.runs.median, then.runs.median);
+            let name = &figure.name;
+            let now = figure.runs.median;
+            let then = then.runs.median;
             (is_comparable && is_worse).then(|| format!("{name}: {now:.2}, was {then:.2}"))
         };
         figures.iter().filter_map(compare).collect()
@@ -77,7 +80,8 @@ mod tests {
 
     #[test]
     fn a_figure_is_worse_when_all_its_rounds_are_beyond_noise() {
-        let (rate, time) = (Target::AtLeast(1.0), Target::AtMost(1_000.0));
+        let rate = Target::AtLeast(1.0);
+        let time = Target::AtMost(1_000.0);
         assert!(worse("lines/s", rate, &[50.0, 60.0], "here"));
         assert!(!worse("lines/s", rate, &[60.0, 80.0], "here"));
         assert!(!worse("lines/s", rate, &[500.0], "here"));

@@ -42,7 +42,9 @@ struct RoomTimes {
 }
 
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let (mut bare, mut sqlite, mut postgres) = (Vec::new(), Vec::new(), Vec::new());
+    let mut bare = Vec::new();
+    let mut sqlite = Vec::new();
+    let mut postgres = Vec::new();
     for round in 0..setting.rounds {
         bare.push(on_bare_echo().await?);
         sqlite.push(on_parlor(setting, &[]).await?);
@@ -157,11 +159,13 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
 /// In each room in turn, `senders` people send a line at once. Ends when everyone has received every line.
 async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTimes> {
     let (heard, mut hearings) = mpsc::channel(ROOMS * LINES * PEOPLE);
-    let (mut readers, mut mouths, answers) =
-        (JoinSet::new(), Vec::new(), Arc::new(AtomicU32::new(0)));
+    let mut readers = JoinSet::new();
+    let mut mouths = Vec::new();
+    let answers = Arc::new(AtomicU32::new(0));
     for socket in rooms.into_iter().flatten() {
         let (mouth, mut ear) = socket.0.split();
-        let (heard, answers) = (heard.clone(), answers.clone());
+        let heard = heard.clone();
+        let answers = answers.clone();
         mouths.push(mouth);
         readers.spawn(async move {
             while let Some(Ok(frame)) = ear.next().await {
@@ -174,7 +178,8 @@ async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTim
             }
         });
     }
-    let (began, ticks) = (Instant::now() + Duration::from_secs(2), Ticks::now()?);
+    let began = Instant::now() + Duration::from_secs(2);
+    let ticks = Ticks::now()?;
     let mut sent = Vec::with_capacity(ROOMS * LINES);
     for line in 0..ROOMS * LINES {
         sleep_until(began + EVERY * u32::try_from(line)? / u32::try_from(ROOMS)?).await;

@@ -41,7 +41,8 @@ impl Job {
 
     /// Seconds for each piece of work, and the peak memory of a command that ends by itself.
     async fn cost(self, setting: &Setting, size: u32) -> anyhow::Result<(f64, Option<f64>)> {
-        let (pieces, count) = (f64::from(size), usize::try_from(size)?);
+        let pieces = f64::from(size);
+        let count = usize::try_from(size)?;
         Ok(match self {
             Self::Bots => (
                 1.0 / bots::without_pauses(setting, size, "memory").await?,
@@ -61,7 +62,8 @@ impl Job {
             }
             Self::Postgres => {
                 let per_s =
-                    throughput::across_processes(setting, House::WorkersWithChains, count).await?;
+                    throughput::across_processes(setting, House::WorkersWithChains, None, count)
+                        .await?;
                 (1.0 / per_s, None)
             }
         })
@@ -72,7 +74,8 @@ impl Job {
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     for job in Job::ALL {
         let (what, size) = job.size();
-        let (mut times, mut memories) = (Vec::new(), Vec::new());
+        let mut times = Vec::new();
+        let mut memories = Vec::new();
         for _ in 0..setting.rounds {
             let small = job.cost(setting, size).await?;
             let large = job.cost(setting, size * 10).await?;

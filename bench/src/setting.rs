@@ -4,7 +4,7 @@ use anyhow::Context;
 use lapin::options::{ExchangeDeleteOptions, QueueDeleteOptions};
 use lapin::types::ShortString;
 use lapin::{Channel, Connection, ConnectionProperties};
-use parlor_bus::AmqpBus;
+use parlor_bus::{AmqpBus, KafkaBus};
 use parlor_model::world::Topology;
 use parlor_model::{Clock, SystemClock, World};
 use parlor_ports::bus::Bus;
@@ -42,6 +42,8 @@ pub(crate) struct Setting {
 /// The servers of one run: a database of its own, and a broker whose names are told apart by world.
 pub(crate) struct Servers {
     pub(crate) amqp_url: String,
+    /// Brokers that carry the worlds in place of RabbitMQ.
+    pub(crate) kafka: Option<String>,
     pub(crate) postgres_url: String,
     pub(crate) store: Arc<dyn Store>,
     admin_url: String,
@@ -157,6 +159,7 @@ impl Setting {
         store.migrate().await?;
         Ok(Servers {
             amqp_url,
+            kafka: None,
             postgres_url,
             store: Arc::new(store),
             admin_url,
@@ -172,7 +175,7 @@ impl Setting {
         house: House,
     ) -> anyhow::Result<RunningServer> {
         let mut args = up_args(play);
-        args.extend(["--bus".into(), servers.amqp_url.clone()]);
+        args.extend(["--bus".into(), servers.bus_url()]);
         args.extend(["--store".into(), servers.postgres_url.clone()]);
         let lines = match house {
             House::OneProcess => 1,
@@ -252,15 +255,26 @@ pub(crate) fn up_args(play: &Stageplay) -> Vec<String> {
 }
 
 impl Servers {
+    fn bus_url(&self) -> String {
+        self.kafka.as_ref().map_or_else(
+            || self.amqp_url.clone(),
+            |brokers| format!("kafka://{brokers}"),
+        )
+    }
+
     /// A bus of the bench's own, with the world's inboxes declared.
     pub(crate) async fn bus(
         &self,
         world: &World,
         clock: &Arc<dyn Clock>,
     ) -> anyhow::Result<Arc<dyn Bus>> {
-        let bus = AmqpBus::connect(&self.amqp_url, clock.clone()).await?;
+        let url = self.bus_url();
+        let bus: Arc<dyn Bus> = match self.kafka {
+            Some(_) => Arc::new(KafkaBus::connect(&url, clock.clone()).await?),
+            None => Arc::new(AmqpBus::connect(&url, clock.clone()).await?),
+        };
         bus.declare(&world.topology()).await?;
-        Ok(Arc::new(bus))
+        Ok(bus)
     }
 
     /// A plain connection to the broker, and a channel of it.
@@ -273,6 +287,9 @@ impl Servers {
 
     /// Deletes what a world left on the broker.
     pub(crate) async fn remove(&self, topology: &Topology) -> anyhow::Result<()> {
+        if let Some(brokers) = &self.kafka {
+            return crate::raw::kafka::remove(brokers, topology.world.as_str()).await;
+        }
         let (connection, channel) = self.channel().await?;
         let queues = topology.inboxes.iter().map(|binding| &binding.inbox);
         for queue in queues.chain([&topology.dead_letters]) {

@@ -59,7 +59,8 @@ pub(crate) fn dialects() -> Result<Vec<Dialect>, Error> {
         let grammar = Arc::clone(&spoken);
         Box::new(move |prompt| grammar.line(prompt).unwrap_or_default())
     });
-    let (mut chat, mut trainer) = (String::new(), Trainer::new(MarkovOrder::new(2)));
+    let mut chat = String::new();
+    let mut trainer = Trainer::new(MarkovOrder::new(2));
     talk(&grammar, LEARNT, &mut |prompt, line| {
         trainer.add(line);
         let _ = writeln!(chat, "{}: {line}", prompt.speaker.name);
@@ -97,7 +98,8 @@ impl Dialect {
     /// Lets two people talk for a while.
     pub(crate) fn measure(&self) -> Speed {
         talk(self, BATCH, &mut |_, _| {});
-        let (mut lines, mut bytes) = (0u32, 0usize);
+        let mut lines = 0u32;
+        let mut bytes = 0usize;
         let start = Instant::now();
         while start.elapsed() < TIME {
             talk(self, BATCH, &mut |_, line| bytes += line.len());

@@ -14,7 +14,8 @@ const RUNS: usize = 20;
 
 /// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let (mut bare, mut firsts) = (Vec::with_capacity(RUNS), Vec::with_capacity(RUNS));
+    let mut bare = Vec::with_capacity(RUNS);
+    let mut firsts = Vec::with_capacity(RUNS);
     for _ in 0..RUNS {
         bare.push(version(&setting.program).await?);
         firsts.push(first_line(setting).await?);

@@ -123,6 +123,7 @@ fn tell(
     report.add(Figure::new(name, "messages/s", spread(bare)));
     for Variant {
         name,
+        house,
         messages_per_s,
         ratios,
         stored,
@@ -141,20 +142,23 @@ fn tell(
             spread(stored),
         ));
         let ratio = Figure::new(format!("{name} ÷ bare client"), "", spread(ratios));
-        report.add(ratio.target(Target::AtLeast(0.5)));
+        let least = if house == House::Split { 0.9 } else { 0.5 };
+        report.add(ratio.target(Target::AtLeast(least)));
     }
 }
 
-/// Messages per second of conversations of the Friends in several processes.
+/// Messages per second of conversations of the Friends in several processes, on these Kafka brokers or on RabbitMQ.
 pub(crate) async fn across_processes(
     setting: &Setting,
     house: House,
+    kafka: Option<String>,
     conversations: usize,
 ) -> anyhow::Result<f64> {
     // The broker remembers which store a world of this name belonged to.
     static RUNS: AtomicU32 = AtomicU32::new(0);
     let part = format!("across{}", RUNS.fetch_add(1, Ordering::Relaxed));
-    let servers = setting.servers(&part).await?;
+    let mut servers = setting.servers(&part).await?;
+    servers.kafka = kafka;
     let play = setting.friends(&part, true)?;
     let (per_s, counts) = run(setting, &servers, &play, house, conversations).await?;
     ensure!(
@@ -228,10 +232,12 @@ struct Run<'a> {
 impl Run<'_> {
     /// Opens `n` conversations and waits for their end.
     async fn go(&self, n: usize, salt: Uuid) -> anyhow::Result<Duration> {
-        let (store, clock) = (&*self.servers.store, &*self.setting.clock);
+        let store = &*self.servers.store;
+        let clock = &*self.setting.clock;
         let salt = Uuid::new_v5(&self.setting.salt, salt.as_bytes());
         let openings = Openings::write(&self.engine, store, clock, n, salt, false).await?;
-        let (started, at) = (std::time::Instant::now(), clock.now());
+        let started = std::time::Instant::now();
+        let at = clock.now();
         openings.release(&*self.bus).await?;
         openings.clear(store).await?;
         load::until_closed(store, &self.world.name, LOOK_EVERY, PATIENCE).await?;

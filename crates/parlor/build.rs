@@ -1,5 +1,4 @@
-//! Builds this crate again when a file comes to the bundled worlds or lessons, which are part of it; and has the linker make a
-//! release binary smaller, where it can.
+//! Has the linker make a release binary smaller, where it can.
 
 use std::env;
 use std::path::Path;
@@ -10,8 +9,7 @@ use std::process::{Command, Stdio};
 const SMALLER: [&str; 2] = ["-Wl,--icf=all", "-Wl,-z,pack-relative-relocs"];
 
 fn main() {
-    println!("cargo::rerun-if-changed=../../worlds");
-    println!("cargo::rerun-if-changed=../../docs/teaching");
+    println!("cargo::rerun-if-changed=build.rs");
     // Packages are built with another profile, for other machines than this one.
     let is_for_here = env::var("HOST") == env::var("TARGET");
     if is_for_here && env::var("PROFILE").is_ok_and(|profile| profile == "release") {

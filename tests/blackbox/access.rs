@@ -321,7 +321,8 @@ async fn told(house: &House<'_>, caller: Caller, operation: &Operation<'_>) -> (
             .body(body.clone());
     }
     let answer = request.send().await.unwrap();
-    let (status, kind) = (answer.status(), answer.headers().get(CONTENT_TYPE).cloned());
+    let status = answer.status();
+    let kind = answer.headers().get(CONTENT_TYPE).cloned();
     if kind.is_some_and(|kind| kind == "text/event-stream") {
         return (Told::Yes, String::new());
     }
@@ -418,10 +419,8 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
 /// The same world under another name, for everybody.
 fn open_copy(scratch: &Scratch) -> (String, String) {
     let world = &scratch.world;
-    let (name, file) = (
-        format!("{}-open", world.name),
-        scratch.dir().join("open.toml"),
-    );
+    let name = format!("{}-open", world.name);
+    let file = scratch.dir().join("open.toml");
     let text = std::fs::read_to_string(&world.source).unwrap();
     let text = text
         .replace(&world.name, &name)

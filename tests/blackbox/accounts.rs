@@ -86,10 +86,8 @@ fn operator(scratch: &Scratch, args: &[&str], password: &str) {
 /// Everything that signs somebody out, done at one server while they are at another.
 async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &str) {
     let ann = Signed::up(here, "ann").await;
-    let (first, second) = (
-        again(here, &ann, PASSWORD).await,
-        again(here, &ann, PASSWORD).await,
-    );
+    let first = again(here, &ann, PASSWORD).await;
+    let second = again(here, &ann, PASSWORD).await;
 
     let open = Open::at(door, there, first.clone()).await;
     assert_eq!(
@@ -138,11 +136,10 @@ async fn signed_out_is_out_on_every_server_of_a_store() {
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
     let cache = format!("{redis}?prefix={}", scratch.world.name);
     let role = async |name| -> Server { scratch.role(name, &["--cache", &cache]).await };
-    let (here, there, door) = (
-        role("gateway").await,
-        role("gateway").await,
-        role("chat-ws").await,
-    );
-    let (here, there) = (here.api().await, there.api().await);
+    let here = role("gateway").await;
+    let there = role("gateway").await;
+    let door = role("chat-ws").await;
+    let here = here.api().await;
+    let there = there.api().await;
     signed_out_is_out(&scratch, &here, &there, &door.address().await).await;
 }

@@ -17,7 +17,8 @@ pub(crate) async fn begin(api: &Api, who: &Guest, wish: Value) -> String {
 
 /// Says a line over HTTP in the talk at this path, and waits for its answer.
 pub(crate) async fn say(api: &Api, who: &Guest, talk: &str, content: &str) -> Value {
-    let (path, line) = (format!("{talk}/messages"), json!({ "content": content }));
+    let path = format!("{talk}/messages");
+    let line = json!({ "content": content });
     who.ask(api, Method::POST, &path, line).await.expect(200)
 }
 
@@ -91,7 +92,8 @@ async fn a_line_is_answered_once_across_a_kill_on_a_broker() {
 #[ignore = "needs servers: make test"]
 async fn with_roles_apart_the_gateway_answers_and_nobody_takes_a_slow_answer_over() {
     let house = Gossips::start(Setting::Split, "", "").await;
-    let (api, ann) = (&house.api, Guest::up(&house.api, "Ann").await);
+    let api = &house.api;
+    let ann = Guest::up(&house.api, "Ann").await;
     let chat = begin(api, &ann, json!({ "character": "rachel" })).await;
     // Longer than the relay leaves other rows alone.
     house.provider.set_latency(Duration::from_secs(8));

@@ -20,7 +20,7 @@ async fn the_whole_api_on_rabbitmq_and_postgresql() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_whole_api_with_a_process_per_role_fr3() {
+async fn the_whole_api_with_a_process_per_role() {
     tour(Setting::Split).await;
 }
 
@@ -289,7 +289,8 @@ async fn unknown_things(api: &Api, world: &str) {
 async fn lists_are_filtered_and_their_pages_are_whole() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     for _ in 0..8 {
         api.start(world, &json!({})).await;
     }
@@ -298,7 +299,8 @@ async fn lists_are_filtered_and_their_pages_are_whole() {
     let all = api.all(&format!("{path}?limit=200"), "cursor").await;
     assert_eq!(api.all(&format!("{path}?limit=3"), "cursor").await, all);
     let of = |filter: &str| {
-        let (api, path) = (api.clone(), format!("{path}?{filter}&limit=2"));
+        let api = api.clone();
+        let path = format!("{path}?{filter}&limit=2");
         async move { api.all(&path, "cursor").await }
     };
     let pick =
@@ -394,7 +396,8 @@ async fn a_paused_world_holds_its_tongue_and_goes_on_without_loss_with_a_process
 async fn pause_and_resume(setting: Setting) {
     let scratch = Scratch::with_gossip(setting, 0.1).await;
     let server = scratch.up(&["--pace", "100ms"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let mut ids = Vec::new();
     for _ in 0..5 {
         ids.push(api.start(world, &json!({})).await);

@@ -70,10 +70,8 @@ async fn a_model_writes_a_whole_conversation_in_one_call_and_changes_nothing_els
     ask(&written, &provider);
     let scripted = Town::of(PEOPLE, "sqlite".to_owned()).await;
     let world = written_world(&written, &[]);
-    let (by_model, by_script) = (
-        run(&written, &world).await,
-        run(&scripted, "chatlings").await,
-    );
+    let by_model = run(&written, &world).await;
+    let by_script = run(&scripted, "chatlings").await;
     assert_eq!(
         without_time(&by_model),
         without_time(&by_script),
@@ -100,10 +98,8 @@ async fn where_the_model_fails_the_drafts_are_said() {
     ask(&written, &provider);
     let scripted = Town::of(PEOPLE, "sqlite".to_owned()).await;
     let world = written_world(&written, &[]);
-    let (failed, by_script) = (
-        run(&written, &world).await,
-        run(&scripted, "chatlings").await,
-    );
+    let failed = run(&written, &world).await;
+    let by_script = run(&scripted, "chatlings").await;
     assert_eq!(without_time(&failed), without_time(&by_script));
     assert!(written.said().await == scripted.said().await);
 }
@@ -124,7 +120,7 @@ fn number(town: &Town, sql: &str) -> i64 {
 const POOL: &str = "SELECT count(*) FROM topic_pool";
 
 #[tokio::test]
-async fn a_model_names_topics_cl2() {
+async fn a_model_names_topics() {
     let provider = FakeProvider::start().await;
     provider.reply_with(reply);
     let town = Town::of(1, "sqlite".to_owned()).await;

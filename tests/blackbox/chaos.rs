@@ -76,7 +76,8 @@ async fn workers_killed_under_load_lose_and_repeat_nothing() {
         server
             .roles_ready(&["gateway", "relay", &workers[0], &workers[1]])
             .await;
-        let (api, wish) = (server.api().await, json!({}));
+        let api = server.api().await;
+        let wish = json!({});
         let burst = (0..BURST).map(|_| api.start(&scratch.world.name, &wish));
         started.extend(futures::future::join_all(burst).await);
         dice.moment(BETWEEN / 30).await;
@@ -285,7 +286,8 @@ async fn all_is_well_with(
 
 /// Waits until every conversation is over and nothing is in flight, for as long as more is being written.
 async fn once_over(scratch: &Scratch) -> Ledger {
-    let (mut written, mut since) = (0, Instant::now());
+    let mut written = 0;
+    let mut since = Instant::now();
     loop {
         if scratch.is_over().await.unwrap_or(false) {
             return scratch.ledger().await;

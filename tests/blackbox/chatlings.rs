@@ -67,7 +67,8 @@ impl Town {
             .args(args)
             .arg(format!("--store={}", self.store))
             .arg(format!("--data-dir={}", data.display()))
-            .arg("--seed=7");
+            .arg("--seed=7")
+            .env("PARLOR_TUNING__RUN_LEASE_SECONDS", "8");
         parlor
     }
 
@@ -223,7 +224,8 @@ async fn same_after_a_kill(disturbed: Town, peaceful: Town) {
             without_time(&whole),
             "nothing is left to do"
         );
-        let (one, other) = (disturbed.said().await, peaceful.said().await);
+        let one = disturbed.said().await;
+        let other = peaceful.said().await;
         assert!(one == other, "{} and {} lines", one.len(), other.len());
         lines = one.len();
     }
@@ -302,7 +304,7 @@ impl Asks<'_> {
 }
 
 #[tokio::test]
-async fn a_person_sees_their_own_companions_and_nobody_elses_cl49_to_cl54() {
+async fn a_person_sees_their_own_companions_and_nobody_elses() {
     let town = Town {
         dir: tempfile::tempdir().unwrap(),
         store: "sqlite".to_owned(),
@@ -596,12 +598,12 @@ async fn a_month_leaves_and_comes_back(town: Town) {
 }
 
 #[tokio::test]
-async fn a_month_is_archived_and_put_back_on_sqlite_cl64() {
+async fn a_month_is_archived_and_put_back_on_sqlite() {
     a_month_leaves_and_comes_back(Town::on_sqlite().await).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_month_is_archived_and_put_back_on_postgres_cl64() {
+async fn a_month_is_archived_and_put_back_on_postgres() {
     a_month_leaves_and_comes_back(Town::on_postgres().await).await;
 }

@@ -55,7 +55,7 @@ async fn until_all_spoke(api: &Api, world: &str, who: &BTreeSet<String>) {
 }
 
 #[tokio::test]
-async fn bots_name_themselves_find_each_other_and_talk_rc2_rc3_rc23_rc24() {
+async fn bots_name_themselves_find_each_other_and_talk() {
     let scratch = Scratch::bundled(Setting::Embedded, TestWorld::bundled("chatter")).await;
     let mut server = scratch.launch(&["--pace", "100ms"]);
     server.ready().await;
@@ -110,7 +110,7 @@ async fn bots_name_themselves_find_each_other_and_talk_rc2_rc3_rc23_rc24() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
+async fn bots_come_and_are_killed_in_any_number_of_processes() {
     let scratch = Scratch::of_bots(Setting::Shared, "queue = \"{world}.{slug}\"").await;
     let world = scratch.world.name.clone();
     let server = scratch.up(&["--bots", "3"]).await;
@@ -166,7 +166,7 @@ async fn bots_come_and_are_killed_in_any_number_of_processes_rc21() {
 /// The process that sweeps them out of the directory removes their inboxes while they rejoin.
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn bots_that_were_silent_for_too_long_come_again_rc21() {
+async fn bots_that_were_silent_for_too_long_come_again() {
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 2").await;
     let server = scratch.up(&["--bots", "0", "--log=info"]).await;
@@ -218,7 +218,7 @@ async fn a_server_that_was_frozen_takes_none_of_its_bots_for_dead() {
 }
 
 #[tokio::test]
-async fn a_crowd_talks_and_nothing_of_it_is_kept_rc22() {
+async fn a_crowd_talks_and_nothing_of_it_is_kept() {
     let scratch = Scratch::of_bots(Setting::Embedded, "queue = \"{world}.{slug}\"").await;
     let mut server = scratch.up(&["--store=memory", "--bots=50"]).await;
     let api = server.api().await;
@@ -439,7 +439,7 @@ impl Foreign {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
+async fn a_foreign_bot_takes_part_over_rabbitmq() {
     // Even on a busy machine, no bot is taken for gone in the middle of the talk.
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 30").await;
@@ -486,7 +486,8 @@ async fn a_foreign_bot_takes_part_over_rabbitmq_rc4_rc28_rc29() {
         (&json!("opened"), &json!(to))
     );
     let talk = opened["conversation"].as_str().unwrap();
-    let (since, mut answers) = (Instant::now(), 0);
+    let since = Instant::now();
+    let mut answers = 0;
     while answers < 2 {
         assert!(since.elapsed() < SOON, "{to} said {answers} lines");
         // A bot that is silent for long is removed, so it renews its lease.

@@ -73,7 +73,8 @@ async fn she_writes_into_the_latest_talk_while_the_person_is_away() {
 async fn in_company_she_whispers() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
     let api = &house.api;
-    let (ann, bob) = (Guest::up(api, "Ann").await, Guest::up(api, "Bob").await);
+    let ann = Guest::up(api, "Ann").await;
+    let bob = Guest::up(api, "Bob").await;
     let (room, path) = talk_in_room(api, &ann, &["rachel", "ross"]).await;
     bob.accept(api, &room).await.expect(200);
     let _listening = bob.sit(api, &room, "").await;

@@ -9,7 +9,8 @@ use std::time::Duration;
 async fn a_second_process_may_use_the_directory_of_a_running_server() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let id = api.start(world, &ross_to_rachel()).await;
     api.closed(&id).await;
     api.quiet(world).await;
@@ -211,7 +212,8 @@ async fn a_process_per_role_on_the_embedded_default_is_refused_with_the_remedy()
 #[ignore = "needs servers: make test"]
 async fn a_large_cast_is_split_among_workers_without_being_asked() {
     let scratch = Scratch::new(Setting::Split).await;
-    let (file, world) = (&scratch.world.source, &scratch.world.name);
+    let file = &scratch.world.source;
+    let world = &scratch.world.name;
     let extra = |n| format!("\n[[characters]]\nname = 'Extra{n}'\ndialect = 'talk'\n");
     let extras: String = (0..30).map(extra).collect();
     std::fs::write(file, std::fs::read_to_string(file).unwrap() + &extras).unwrap();

@@ -22,7 +22,7 @@ fn keys(frame: &Value) -> BTreeSet<&str> {
 }
 
 #[tokio::test]
-async fn a_person_signs_up_and_talks_with_tony_stark_cc36_cc45() {
+async fn a_person_signs_up_and_talks_with_tony_stark() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -223,7 +223,8 @@ async fn a_private_character_is_its_owners_alone() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
-    let (ann, ben) = (Signed::up(&api, "ann").await, Signed::up(&api, "ben").await);
+    let ann = Signed::up(&api, "ann").await;
+    let ben = Signed::up(&api, "ben").await;
     let wish = json!({
         "name": "Mr. Lamp",
         "system_prompt": "A lamp that knows a secret.",
@@ -290,7 +291,8 @@ async fn a_token_that_outlives_its_account_opens_nothing() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
-    let (ann, ben) = (Signed::up(&api, "ann").await, Signed::up(&api, "ben").await);
+    let ann = Signed::up(&api, "ann").await;
+    let ben = Signed::up(&api, "ben").await;
     let wish = json!({ "name": "Mr. Fan", "system_prompt": "A fan.", "visibility": "public" });
     let request = api.request(Method::POST, "/api/characters");
     let request = request.bearer_auth(&ann.token).json(&wish);
@@ -317,8 +319,10 @@ const LINES: u64 = 8;
 /// Talks until every line is answered, whatever happens to the server. Returns the orders of the lines as they were
 /// received.
 async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
-    let (mut session, mut last): (Option<String>, Option<String>) = (None, None);
-    let (mut seen, mut said) = (Vec::new(), 0);
+    let mut session: Option<String> = None;
+    let mut last: Option<String> = None;
+    let mut seen = Vec::new();
+    let mut said = 0;
     'connect: loop {
         let Some(base) = server
             .roles()
@@ -385,7 +389,7 @@ async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn nothing_is_lost_or_said_twice_while_services_are_killed_cc16_cc32() {
+async fn nothing_is_lost_or_said_twice_while_services_are_killed() {
     const PEOPLE: u128 = 20;
     let scratch = Scratch::for_people(Setting::Split).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
@@ -467,13 +471,14 @@ async fn host_of(server: &Server) -> String {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
+async fn a_gateway_hands_on_what_is_others() {
     let scratch = Scratch::for_people_in_roles().await;
     let mut characters = role(&scratch, "characters", &[]).await;
     let mut chat = role(&scratch, "chat-ws", &[]).await;
     let _mind = role(&scratch, "mind", &[]).await;
     let _dispatcher = role(&scratch, "dispatcher", &[]).await;
-    let (characters_at, chat_at) = (host_of(&characters).await, host_of(&chat).await);
+    let characters_at = host_of(&characters).await;
+    let chat_at = host_of(&chat).await;
     let env = [
         ("AI_CHAR_SVC_ADDR", characters_at.as_str()),
         ("PARLOR_CHAT_ADDR", chat_at.as_str()),
@@ -481,7 +486,8 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     let mut gateway = role(&scratch, "gateway", &env).await;
     let api = gateway.api().await;
     let own = characters.api().await;
-    let (ann, ben) = (Signed::up(&api, "ann").await, Signed::up(&api, "ben").await);
+    let ann = Signed::up(&api, "ann").await;
+    let ben = Signed::up(&api, "ben").await;
 
     // The characters that one can talk with.
     assert_eq!(own.get("/health").await.expect(200)["role"], "characters");
@@ -531,7 +537,8 @@ async fn a_gateway_hands_on_what_is_others_cc11_cc19_cc47() {
     assert_eq!(code, Some(1001));
     let gateway = role(&scratch, "gateway", &env).await;
     let api = gateway.api().await;
-    let (session, after) = (session.as_str().unwrap(), echo["id"].as_str().unwrap());
+    let session = session.as_str().unwrap();
+    let after = echo["id"].as_str().unwrap();
     let resume = format!("{}&session={session}&after={after}", ws(&ann));
     let mut socket = Socket::connect(&api.base, &resume).await;
     socket.until("connection").await;
@@ -572,7 +579,8 @@ async fn a_person_has_so_many_connections_and_no_more() {
     std::fs::write(scratch.dir().join("parlor.toml"), settings).unwrap();
     let server = scratch.up(&[]).await;
     let api = server.api().await;
-    let (ann, ben) = (Signed::up(&api, "ann").await, Signed::up(&api, "ben").await);
+    let ann = Signed::up(&api, "ann").await;
+    let ben = Signed::up(&api, "ben").await;
     let path = |who: &Signed| format!("tony-stark?token={}", who.token);
     let mut first = Socket::connect(&api.base, &path(&ann)).await;
     let mut second = Socket::connect(&api.base, &path(&ann)).await;
@@ -662,7 +670,8 @@ async fn words_of_a_model_are_shown_as_they_come() {
         socket.until("connection").await;
         socket.say("What comes to mind?").await.unwrap();
         let echo = socket.until("echo").await;
-        let (mut shown, mut count) = (String::new(), 0);
+        let mut shown = String::new();
+        let mut count = 0;
         let answer = loop {
             let frame = socket.next().await.unwrap();
             match frame["type"].as_str().unwrap() {

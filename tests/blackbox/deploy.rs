@@ -101,7 +101,8 @@ async fn roles_run_beside_a_gateway_without_being_told_a_port() {
 
 /// Reads lines until the connection ends or this many have arrived. Returns their orders and the last id.
 async fn told(socket: &mut Socket, until: usize) -> (Vec<u64>, Option<String>, Option<u16>) {
-    let (mut orders, mut last) = (Vec::new(), None);
+    let mut orders = Vec::new();
+    let mut last = None;
     while orders.len() < until {
         match socket.next().await {
             Ok(frame) if frame["type"] == "echo" || frame["type"] == "ai_response" => {

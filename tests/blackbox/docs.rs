@@ -33,7 +33,8 @@ const KEEPS_TERMINAL: [&str; 17] = [
 /// Every Markdown file of the checkout, and its boxes.
 fn documents() -> Vec<(String, Vec<CodeBox>)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let (mut documents, mut directories) = (Vec::new(), vec![root.clone()]);
+    let mut documents = Vec::new();
+    let mut directories = vec![root.clone()];
     while let Some(directory) = directories.pop() {
         for entry in std::fs::read_dir(directory).unwrap() {
             let path: PathBuf = entry.unwrap().path();

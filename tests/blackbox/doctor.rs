@@ -94,7 +94,7 @@ impl Chat {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn messages_are_not_consumed_cc66_cc67_cc68() {
+async fn messages_are_not_consumed() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let database = scratch
         .flags()
@@ -169,7 +169,7 @@ async fn messages_are_not_consumed_cc66_cc67_cc68() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_websocket_fails_cc69_cc70_cc71() {
+async fn a_websocket_fails() {
     let chat = Chat::new().await;
     let mut auth = chat.role("auth", &[]).await;
     let auth_at = auth.address().await.replace("http://", "--auth-addr=");
@@ -250,7 +250,7 @@ async fn a_websocket_fails_cc69_cc70_cc71() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_character_does_not_answer_cc73_cc74() {
+async fn a_character_does_not_answer() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
     let door = chat.role("chat-ws", &[]).await;
@@ -269,7 +269,8 @@ async fn a_character_does_not_answer_cc73_cc74() {
     socket.until("echo").await;
     until("her line waits, and the doctor says for whom", || async {
         let report = chat.doctor(&[&url, &chat_url]).await;
-        let (idle, seen) = (report.line("consumers"), report.line("roles"));
+        let idle = report.line("consumers");
+        let seen = report.line("roles");
         report.line("inboxes").1 == "2 declared, 1 messages wait"
             && !idle.0
             && idle.2.contains("parlor run mind")
@@ -314,7 +315,7 @@ async fn an_address_that_nobody_reaches_is_named() {
 }
 
 #[tokio::test]
-async fn the_key_of_a_model_is_wrong_cc72() {
+async fn the_key_of_a_model_is_wrong() {
     let provider = FakeProvider::start().await;
     let model = provider.spec(Provider::OpenAi, "gpt-test");
     let scratch = Scratch::new(Setting::Embedded).await;
@@ -339,7 +340,7 @@ async fn the_key_of_a_model_is_wrong_cc72() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_database_is_away_refuses_or_is_empty_cc76_cc77_cc78() {
+async fn the_database_is_away_refuses_or_is_empty() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let away = doctor_at(&scratch, &["--store=postgres://u:secret@127.0.0.1:9/x"]).await;
     assert!(

@@ -76,7 +76,8 @@ impl Crowd {
         for name in extras().chain(world.cast().map(str::to_owned)) {
             queues.push(plain.copy_of(&world.exchange, &name).await);
         }
-        let (api, anybody) = (self.servers[0].api().await, json!({}));
+        let api = self.servers[0].api().await;
+        let anybody = json!({});
         futures::future::join_all((0..TALKS).map(|_| api.start(&world.name, &anybody))).await;
         until("everything is said and sent", || async {
             self.scratch.is_over().await.unwrap()

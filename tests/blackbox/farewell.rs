@@ -127,10 +127,8 @@ impl<'a> Person<'a> {
 
     /// The same as [`Self::say`], in a room of anybody's.
     async fn say_in(&self, room: &Value, what: &str) {
-        let (id, invite) = (
-            room["id"].as_str().unwrap(),
-            room["invite"].as_str().unwrap(),
-        );
+        let id = room["id"].as_str().unwrap();
+        let invite = room["invite"].as_str().unwrap();
         self.say(&format!("rooms/{id}?invite={invite}"), what).await;
     }
 
@@ -302,10 +300,8 @@ async fn nothing_is_left(town: Town) {
     let mut server = Server::start("parlor up", up);
     let api = server.ready().await.api().await;
     let kept = Kept(&town);
-    let (zorb, ben) = (
-        Person::new(&api, "zorbl").await,
-        Person::new(&api, "benno").await,
-    );
+    let zorb = Person::new(&api, "zorbl").await;
+    let ben = Person::new(&api, "benno").await;
 
     // One talk, and one character.
     let talk = zorb.say("tony-stark", "quark").await;

@@ -119,13 +119,13 @@ async fn bots_post_read_and_follow(setting: Setting) {
 }
 
 #[tokio::test]
-async fn bots_post_read_and_follow_with_nothing_installed_rc9() {
+async fn bots_post_read_and_follow_with_nothing_installed() {
     bots_post_read_and_follow(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn bots_post_read_and_follow_on_servers_rc9() {
+async fn bots_post_read_and_follow_on_servers() {
     bots_post_read_and_follow(Setting::Shared).await;
 }
 
@@ -165,7 +165,8 @@ async fn programs_post_and_follow(setting: Setting) {
         Setting::Embedded => BotClient::Http(server.api().await),
         _ => BotClient::Amqp(Box::new(Foreign::connect(&scratch).await)),
     };
-    let (ann, bob) = (desk.register("ann").await, desk.register("bob").await);
+    let ann = desk.register("ann").await;
+    let bob = desk.register("bob").await;
     let follow = json!({"type": "follow", "key": bob, "name": "ann"});
     let follows = json!({"type": "follows", "name": "ann", "follows": true});
     assert_eq!(desk.ask(follow.clone()).await, follows);
@@ -284,13 +285,13 @@ async fn programs_post_and_follow(setting: Setting) {
 }
 
 #[tokio::test]
-async fn programs_post_and_follow_over_http_rc26() {
+async fn programs_post_and_follow_over_http() {
     programs_post_and_follow(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn programs_post_and_follow_over_rabbitmq_rc26() {
+async fn programs_post_and_follow_over_rabbitmq() {
     programs_post_and_follow(Setting::Shared).await;
 }
 

@@ -28,7 +28,8 @@ async fn make_room(chat: &ModelChat, who: &Signed, wish: Value) -> Value {
 
 /// Returns the socket, and the name that the room gave them.
 async fn sit(chat: &ModelChat, who: &Signed, room: &Value) -> (Socket, String) {
-    let (id, invite) = (text(&room["id"]), text(&room["invite"]));
+    let id = text(&room["id"]);
+    let invite = text(&room["invite"]);
     let path = format!("rooms/{id}?token={}&invite={invite}", who.token);
     let mut socket = Socket::connect(&chat.api.base, &path).await;
     let hello = socket.until("connection").await;

@@ -17,10 +17,8 @@ async fn invite(api: &Api, who: &Guest, chat: &str) -> Answer {
 }
 
 async fn bring(api: &Api, who: &Guest, chat: &str, character: &str) -> Answer {
-    let (path, wish) = (
-        format!("{chat}/characters"),
-        json!({ "character": character }),
-    );
+    let path = format!("{chat}/characters");
+    let wish = json!({ "character": character });
     who.ask(api, Method::POST, &path, wish).await
 }
 
@@ -31,7 +29,8 @@ fn room_at(chat: &str) -> String {
 async fn an_invited_person_learns_nothing(setting: Setting) {
     let house = ModelChat::plain(setting).await;
     let api = &house.api;
-    let (ann, bob) = (Guest::up(api, "Ann").await, Guest::up(api, "Bob").await);
+    let ann = Guest::up(api, "Ann").await;
+    let bob = Guest::up(api, "Bob").await;
     let talk = house.talk(&ann.0).await;
     let chat = format!("/me/sessions/{}", talk.id);
     talk.say(SECRET).await;
@@ -80,7 +79,8 @@ async fn an_invited_person_learns_nothing(setting: Setting) {
         [1, 2, 3, 4, 5, 6]
     );
 
-    let (path, share) = (room_at(&chat), json!({ "share_story": true }));
+    let path = room_at(&chat);
+    let share = json!({ "share_story": true });
     bob.ask(api, Method::PATCH, &path, share.clone())
         .await
         .expect(403);
@@ -105,7 +105,8 @@ async fn an_invited_person_learns_nothing_with_roles_apart() {
 #[tokio::test]
 async fn a_line_under_way_is_answered_and_a_brought_character_hears_neither() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
-    let (api, ann) = (&house.api, Guest::up(&house.api, "Ann").await);
+    let api = &house.api;
+    let ann = Guest::up(&house.api, "Ann").await;
     let (mut old, chat) = with_rachel(api, &ann).await;
     say_unanswered(&house, &mut old, SECRET).await;
     house.provider.reply_counting("Zanzibar, and {} more!");
@@ -136,7 +137,8 @@ async fn a_line_under_way_is_answered_and_a_brought_character_hears_neither() {
 #[tokio::test]
 async fn a_line_whose_answer_was_stopped_stays_unanswered() {
     let house = Gossips::start(Setting::Embedded, "", "").await;
-    let (api, ann) = (&house.api, Guest::up(&house.api, "Ann").await);
+    let api = &house.api;
+    let ann = Guest::up(&house.api, "Ann").await;
     let (mut old, chat) = with_rachel(api, &ann).await;
     say_unanswered(&house, &mut old, SECRET).await;
     send(&mut old, json!({ "type": "stop" })).await;
@@ -151,7 +153,8 @@ async fn a_line_whose_answer_was_stopped_stays_unanswered() {
 #[tokio::test]
 async fn a_refused_newcomer_leaves_the_chat_a_chat_and_a_chosen_title_is_kept() {
     let house = Gossips::start(Setting::Embedded, "", "characters_max = 1").await;
-    let (api, ann) = (&house.api, Guest::up(&house.api, "Ann").await);
+    let api = &house.api;
+    let ann = Guest::up(&house.api, "Ann").await;
     let chat = begin(api, &ann, json!({ "character": "rachel" })).await;
     let unknown = bring(api, &ann, &chat, "nobody").await.expect(404);
     assert_eq!(unknown["code"], "unknown_character");
@@ -171,7 +174,8 @@ async fn a_refused_newcomer_leaves_the_chat_a_chat_and_a_chosen_title_is_kept() 
 #[tokio::test]
 async fn a_deletion_reaches_the_branch_whichever_of_the_two_has_become_a_room() {
     let house = Gossips::start(Setting::Embedded, "", "").await;
-    let (api, ann) = (&house.api, Guest::up(&house.api, "Ann").await);
+    let api = &house.api;
+    let ann = Guest::up(&house.api, "Ann").await;
     for shared in [0, 1] {
         let chat = begin(api, &ann, json!({ "character": "rachel" })).await;
         say(api, &ann, &chat, SECRET).await;

@@ -29,7 +29,7 @@ const PLACES: [&str; 7] = [
 ];
 
 #[tokio::test]
-async fn hogwarts_travels_within_one_process_and_can_be_followed_hp12_hp20() {
+async fn hogwarts_travels_within_one_process_and_can_be_followed() {
     let scratch = Scratch::bundled(Setting::Embedded, TestWorld::bundled("hogwarts")).await;
     let mut server = scratch.launch(&["--pace", "20ms", "--seed", "7"]);
     server.ready().await;
@@ -132,14 +132,14 @@ async fn by_hand_and_home(api: &Api) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_place_that_is_down_loses_nobody_and_goes_on_where_it_was_hp17() {
+async fn a_place_that_is_down_loses_nobody_and_goes_on_where_it_was() {
     let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
     place_down_and_up(&scratch).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn on_kafka_too_a_place_that_is_down_loses_nobody_hp7_hp17() {
+async fn on_kafka_too_a_place_that_is_down_loses_nobody() {
     let broker = Instance::up(&["kafka"]).await;
     let bus = format!("kafka://{}", broker.url("kafka"));
     let scratch = Scratch::journeys(Setting::Split, bus, Database::fresh().await).await;
@@ -496,7 +496,7 @@ const NONSENSE_EVERY: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs servers: make test"]
-async fn moves_need_no_hand_though_the_model_talks_nonsense_hp15() {
+async fn moves_need_no_hand_though_the_model_talks_nonsense() {
     let moves = repeats(2_000, 10_000);
     let database = Database::fresh().await;
     let scratch = Scratch::journeys(Setting::Shared, amqp_url(), database).await;
@@ -526,7 +526,8 @@ async fn moves_need_no_hand_though_the_model_talks_nonsense_hp15() {
         .expect(202);
 
     let (model, script) = within(LONG, "all moves", || async {
-        let (model, script) = (made(&api, "model").await, made(&api, "script").await);
+        let model = made(&api, "model").await;
+        let script = made(&api, "script").await;
         (model + script >= moves).then_some((model, script))
     })
     .await;

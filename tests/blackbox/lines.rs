@@ -24,7 +24,8 @@ async fn lines_change_over_http(setting: Setting) {
     let chat = ModelChat::plain(setting).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let talk = chat.talk(&ann).await;
-    let (mut old, mut new) = (talk.socket("").await, talk.socket("&frames=2").await);
+    let mut old = talk.socket("").await;
+    let mut new = talk.socket("&frames=2").await;
     let line = json!({"content": "I came by boat.", "id": uuid::Uuid::from_u128(7)});
     let said = talk
         .ask(Method::POST, "/messages", line.clone())

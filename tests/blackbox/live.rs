@@ -18,7 +18,8 @@ async fn live_events_go_on_where_they_broke_off_when_the_gateway_is_a_process_of
 async fn broken_off_and_resumed(setting: Setting) {
     let scratch = Scratch::with_gossip(setting, 0.2).await;
     let server = scratch.up(&["--pace", "20ms"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let query = format!("world={world}");
     let mut stream = Events::open(&api.base, &query, None).await;
     for _ in 0..4 {
@@ -60,7 +61,8 @@ async fn broken_off_and_resumed(setting: Setting) {
 async fn one_conversation_can_be_followed_from_its_beginning() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let id = api.start(world, &ross_to_rachel()).await;
     api.start(world, &json!({ "from": "joey", "to": "chandler" }))
         .await;
@@ -86,7 +88,8 @@ async fn one_conversation_can_be_followed_from_its_beginning() {
 async fn a_pause_is_seen_live() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let mut stream = Events::open(&api.base, "", None).await;
     api.post(&format!("/api/worlds/{world}/pause"))
         .await

@@ -23,10 +23,8 @@ async fn chatter(talk: &Talk<'_>, exchanges: usize) {
 async fn remembers_one_person(setting: Setting) {
     // In a small context, four fifths are left to a cache only if memories are capped.
     let chat = ModelChat::start(setting, "memory_tokens_max = 585", |world| world).await;
-    let (ann, ben) = (
-        Signed::up(&chat.api, "ann").await,
-        Signed::up(&chat.api, "ben").await,
-    );
+    let ann = Signed::up(&chat.api, "ann").await;
+    let ben = Signed::up(&chat.api, "ben").await;
     let first = chat.talk(&ann).await;
     first.say("I am allergic to peanuts.").await;
     first.say("Meine Schwester heißt Wiebke.").await;
@@ -43,10 +41,8 @@ async fn remembers_one_person(setting: Setting) {
         };
         prompts[..n].iter().map(common).max().unwrap_or(0)
     };
-    let (seen, all): (usize, usize) = (
-        prompts.iter().enumerate().map(seen).sum(),
-        prompts.iter().map(String::len).sum(),
-    );
+    let seen: usize = prompts.iter().enumerate().map(seen).sum();
+    let all: usize = prompts.iter().map(String::len).sum();
     assert!(
         seen * 100 >= all * 80,
         "of {all} bytes in 100 lines only {seen} were known beginnings"
@@ -230,10 +226,8 @@ async fn a_card_is_played_as_its_author_meant_it() {
 #[tokio::test]
 async fn a_character_writes_first_once_also_across_a_crash() {
     let mut chat = ModelChat::plain(Setting::Embedded).await;
-    let (ann, ben) = (
-        Signed::up(&chat.api, "ann").await,
-        Signed::up(&chat.api, "ben").await,
-    );
+    let ann = Signed::up(&chat.api, "ann").await;
+    let ben = Signed::up(&chat.api, "ben").await;
     let path = "/me/check-ins/tony-stark";
     // It is noon in UTC when it is 17:30 there.
     let allow = async |who: &Signed| {
@@ -271,7 +265,8 @@ async fn a_character_writes_first_once_also_across_a_crash() {
 
 #[tokio::test]
 async fn the_world_that_new_writes_is_one_in_which_the_model_speaks() {
-    let (dir, provider) = (tempfile::tempdir().unwrap(), FakeProvider::start().await);
+    let dir = tempfile::tempdir().unwrap();
+    let provider = FakeProvider::start().await;
     provider.reply_counting("*nods* That makes {} of us.");
     let parlor = |args: &str| {
         let mut parlor = command(dir.path());

@@ -166,7 +166,8 @@ fn comparable(value: ValueRef<'_>) -> String {
 #[tokio::test]
 #[ignore = "needs servers: make test"]
 async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
-    let (dir, database) = (tempfile::tempdir().unwrap(), Database::fresh().await);
+    let dir = tempfile::tempdir().unwrap();
+    let database = Database::fresh().await;
     let dir = dir.path();
     let stored =
         File::open(Path::new(env!("CARGO_MANIFEST_DIR")).join("stored/format-5.db.gz")).unwrap();
@@ -177,7 +178,8 @@ async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
     .unwrap();
     std::fs::write(dir.join("street.toml"), STREET).unwrap();
     let at = |store| Installation { dir, store };
-    let (home, postgres) = (at("sqlite"), at(&database.url));
+    let home = at("sqlite");
+    let postgres = at(&database.url);
 
     let (server, api) = home.up("300ms").await;
     let first = killed_in_mid_talk(server, &api).await;
@@ -195,7 +197,8 @@ async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
     postgres
         .move_to(&at("sqlite:back.db"), "untouched.backup")
         .await;
-    let (before, after) = (tables(&dir.join("parlor.db")), tables(&dir.join("back.db")));
+    let before = tables(&dir.join("parlor.db"));
+    let after = tables(&dir.join("back.db"));
     for (table, rows) in before {
         assert_eq!(rows, after[&table], "{table}");
     }

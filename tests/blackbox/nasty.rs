@@ -155,7 +155,8 @@ async fn wishes_that_cannot_be_granted() {
 async fn addresses_that_lead_nowhere() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let list = format!("/api/worlds/{world}/conversations");
     let long = "x".repeat(4_000);
     for (path, status, code) in [

@@ -39,7 +39,8 @@ async fn talk(api: &Api, world: &str, from: &str, to: &str) -> Vec<Value> {
 async fn somebody_comes_and_goes(setting: Setting) {
     let scratch = Scratch::with_gossip(setting, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.clone());
+    let api = server.api().await;
+    let world = scratch.world.name.clone();
     let path = format!("/api/worlds/{world}/characters/marla-quince");
     assert!(!is_there(&api, &path).await);
 
@@ -90,7 +91,8 @@ async fn somebody_comes_and_goes_where_roles_are_processes() {
 async fn who_is_imported_by_the_command_joins_a_running_server_and_nobody_waits_for_who_left() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "30s"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.clone());
+    let api = server.api().await;
+    let world = scratch.world.name.clone();
     let file = scratch.dir().join("marla.json");
     std::fs::write(&file, marla().to_string()).unwrap();
     let source = scratch.world.source.as_str();
@@ -122,7 +124,8 @@ async fn whom_the_bus_refuses_keeps_no_server_from_starting() {
     let channel = connection.create_channel().await.unwrap();
     // Something else has the name of her queue.
     let queue = scratch.world.queue("marla-quince");
-    let (options, arguments) = (QueueDeclareOptions::durable(), FieldTable::default());
+    let options = QueueDeclareOptions::durable();
+    let arguments = FieldTable::default();
     let taken = channel.queue_declare(queue.as_str().into(), options, arguments);
     taken.await.unwrap();
     let file = scratch.dir().join("marla.json");
@@ -145,7 +148,8 @@ async fn whom_the_bus_refuses_keeps_no_server_from_starting() {
 async fn a_picture_comes_with_a_card_and_nonsense_is_refused() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.clone());
+    let api = server.api().await;
+    let world = scratch.world.name.clone();
     let imported = import(&api, &world, WITH_PICTURE).await.expect(201);
     let slug = imported["slug"].as_str().unwrap();
     let path = format!("/api/worlds/{world}/characters/{slug}");

@@ -35,7 +35,8 @@ impl<'a> Seat<'a> {
     }
 
     async fn take(chat: &'a ModelChat, who: &'a Guest, kind: &'static str, talk: Value) -> Self {
-        let (id, token) = (text(&talk["id"]), &who.0.token);
+        let id = text(&talk["id"]);
+        let token = &who.0.token;
         let path = match kind {
             "sessions" => format!("tony-stark?token={token}&session={id}&frames=2"),
             _ => format!("rooms/{id}?token={token}"),
@@ -62,7 +63,8 @@ impl<'a> Seat<'a> {
     }
 
     async fn branch(&self, line: &Value) -> Seat<'a> {
-        let (talk, line) = (text(&self.talk["id"]), text(&line["id"]));
+        let talk = text(&self.talk["id"]);
+        let line = text(&line["id"]);
         let path = format!("/me/{}/{talk}/messages/{line}/branch", self.kind);
         let branch = self.who.ask(&self.chat.api, Method::POST, &path, json!({}));
         Self::take(self.chat, self.who, self.kind, branch.await.expect(201)).await
@@ -166,10 +168,8 @@ async fn an_authors_note_is_in_the_prompts_of_its_own_talk() {
 #[tokio::test]
 async fn a_prompt_says_who_missed_a_line_and_has_no_whisper_before_another_person() {
     let chat = start(Setting::Embedded).await;
-    let (ann, bob) = (
-        Guest::up(&chat.api, "Ann").await,
-        Guest::up(&chat.api, "Tony").await,
-    );
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let bob = Guest::up(&chat.api, "Tony").await;
     let company = json!({ "characters": ["tony-stark", "ines"] });
     let mut anns = Seat::begin(&chat, &ann, "rooms", company).await;
     anns.say("@tony-stark the ferry is late.").await;

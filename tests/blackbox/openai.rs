@@ -22,7 +22,8 @@ pub(crate) async fn ask(api: &Api, path: &str, key: Option<&str>, body: Option<&
         request = request.json(body);
     }
     let response = request.send().await.expect("the gateway answers");
-    let (status, headers) = (response.status(), response.headers().clone());
+    let status = response.status();
+    let headers = response.headers().clone();
     let text = response.text().await.expect("the answer is complete");
     Answer {
         status,
@@ -86,7 +87,8 @@ pub(crate) fn with_model_of(scratch: &Scratch, spec: &ModelSpec, llm: &str) {
 async fn a_scripted_character_answers_without_any_model() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "0", "--seed", "7"]).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
 
     let list = ask(&api, "/v1/models", None, None).await.expect(200);
     assert_eq!(list["data"][0]["id"], format!("{world}/ross"));
@@ -115,7 +117,8 @@ async fn a_character_speaks_from_its_persona_and_what_it_witnessed() {
     provider.reply_with(|_| "We were on a break!".to_owned());
     with_model(&scratch, &provider, "");
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
     let said = "Somebody ate my purple sandwich!";
     let wish = json!({ "from": "ross", "to": "rachel", "message": said });
     let talk = api.start(world, &wish).await;
@@ -165,7 +168,8 @@ async fn a_character_minds_how_it_is_treated_not_what_people_talk_about() {
     provider.reply_with(|_| "I see.".to_owned());
     with_model(&scratch, &provider, "");
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
     const FEELINGS: [&str; 8] = [
         "furious",
         "annoyed",
@@ -213,7 +217,8 @@ async fn a_reply_is_told_while_it_grows_and_a_client_that_leaves_ends_it() {
     provider.reply_with(move |_| line.to_owned());
     with_model(&scratch, &provider, "");
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
     let mut wish = to_ross(world, "Well?");
     wish["stream"] = json!(true);
     let stream = ask(&api, CHAT, None, Some(&wish)).await;
@@ -243,7 +248,8 @@ async fn who_finds_every_place_taken_is_told_to_come_again() {
     let text = std::fs::read_to_string(&settings).unwrap();
     std::fs::write(&settings, format!("{text}llm_concurrency_max = 1\n")).unwrap();
     let server = scratch.up(&arguments).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
     let wish = to_ross(world, "Well?");
     let first = tokio::spawn(api.request(Method::POST, CHAT).json(&wish).send());
     until("the model is asked", || async { provider.running() > 0 }).await;
@@ -262,7 +268,8 @@ async fn the_budget_of_the_world_holds_for_those_who_ask_too() {
     provider.reply_with(|_| "We were on a break!".to_owned());
     with_model(&scratch, &provider, "calls_per_day_max = 1");
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
     let wish = to_ross(world, "Well?");
     let first = ask(&api, CHAT, None, Some(&wish)).await.expect(200);
     let second = ask(&api, CHAT, None, Some(&wish)).await.expect(200);
@@ -278,7 +285,8 @@ async fn a_closed_world_takes_keys(setting: Setting) {
     let text = text.replace("access = \"open\"", "access = \"session\"");
     std::fs::write(file, text).unwrap();
     let server = scratch.up(&["--pace", "0", "--seed", "7"]).await;
-    let (api, world) = (server.api().await, &scratch.world.name);
+    let api = server.api().await;
+    let world = &scratch.world.name;
     let wish = to_ross(world, "Hello!");
 
     let nobody = ask(&api, CHAT, None, Some(&wish)).await.expect(401);

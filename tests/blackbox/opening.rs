@@ -38,7 +38,7 @@ async fn opened_worlds_live_and_come_back_after_a_kill() {
     let dir = tempfile::tempdir().unwrap();
     let (mut server, api) = up(dir.path(), &[]).await;
     let bundled = items(&api, "/api/bundled-worlds").await;
-    assert_eq!(bundled.len(), 5);
+    assert_eq!(bundled.len(), 6);
     assert_eq!(bundled.iter().filter(|one| one["open"] == true).count(), 1);
     assert_eq!(api.get("/initiate").await.status, 404);
 

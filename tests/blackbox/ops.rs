@@ -46,10 +46,11 @@ async fn patch(api: &Api, world: &str, change: &Value) -> Value {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started_rc20a() {
+async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     for name in ["gateway", "relay", "ross", "rachel", "joey", "chandler"] {
         let role = until_status(&api, name, "up").await;
         assert_eq!(
@@ -58,7 +59,8 @@ async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started_rc2
         );
     }
     let rachel = role(&api, "rachel").await.unwrap();
-    let (id, pid) = (rachel["id"].as_str().unwrap(), rachel["pid"].clone());
+    let id = rachel["id"].as_str().unwrap();
+    let pid = rachel["pid"].clone();
 
     api.post(&format!("/api/roles/{id}/stop")).await.expect(202);
     until_status(&api, "rachel", "stopped").await;
@@ -123,7 +125,8 @@ async fn with_chains_a_character_that_is_behind_answers_for_those_who_run_and_fo
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     scratch.configure("tuning.chain = 32");
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let wish = ross_to_rachel();
     let put_ross_behind = async || {
         switch(&api, "ross", "stop").await;
@@ -166,7 +169,7 @@ async fn with_chains_a_character_that_is_behind_answers_for_those_who_run_and_fo
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_killed_role_is_gone_and_comes_back_in_its_place_rc20b() {
+async fn a_killed_role_is_gone_and_comes_back_in_its_place() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -225,7 +228,8 @@ async fn a_role_that_ends_in_peace_is_forgotten() {
 async fn a_server_tells_of_itself_and_says_who_may_operate_it() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "0", "--ops", "off"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let all = until_status(&api, "all", "up").await;
     assert!(
         all["pid"].is_null(),
@@ -252,7 +256,8 @@ async fn a_pace_holds_at_once_in_all_processes_and_after_a_restart() {
     for setting in [Setting::Embedded, Setting::Split] {
         let scratch = Scratch::with_gossip(setting, 0.0).await;
         let mut server = scratch.up(&["--pace", "1m"]).await;
-        let (api, world) = (server.api().await, scratch.world.name.as_str());
+        let api = server.api().await;
+        let world = scratch.world.name.as_str();
         let before = api.get(&format!("/api/worlds/{world}")).await.expect(200);
         assert_eq!(before["pace"], "60s");
         assert_eq!(patch(&api, world, &json!({"pace": "0"})).await["pace"], "0");

@@ -200,7 +200,8 @@ async fn options_are_kept_changed_and_obeyed_on_postgres() {
 #[tokio::test]
 async fn a_wrong_option_is_refused_alike_at_every_door() {
     let chat = start(Setting::Embedded).await;
-    let (api, ann) = (&chat.api, ann_with_orla(&chat.api).await);
+    let api = &chat.api;
+    let ann = ann_with_orla(&chat.api).await;
     let wrong = [
         ("title", json!("x".repeat(81))),
         ("greeting", json!(1)),

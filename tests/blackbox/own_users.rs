@@ -82,6 +82,64 @@ async fn tokens_of_an_issuer_are_good_in_every_role_and_no_others() {
     me(&issued["good"][0]).await.expect(401);
 }
 
+/// Prints a key, and tokens with each of the given sets of claims, each one newer than the one before.
+const RENEW: &str = r#"
+import json, sys, time, jwt
+from cryptography.hazmat.primitives.asymmetric import rsa
+key = rsa.generate_private_key(65537, 2048)
+usual = {"iss": sys.argv[1], "sub": "ann", "name": "Ann"}
+print(json.dumps({"keys": [jwt.algorithms.RSAAlgorithm.to_jwk(key.public_key(), as_dict=True)], "tokens": [
+    jwt.encode(usual | claims | {"exp": time.time() + 900 + n}, key, "RS256") for n, claims in enumerate(json.loads(sys.argv[2]))]}))
+"#;
+
+#[tokio::test]
+async fn renewed_tokens_in_the_issuers_shapes_keep_sign_in_and_name() {
+    let cognito =
+        json!({"client_id": "game", "token_use": "access", "origin_jti": "1", "auth_time": 1});
+    let clerk = json!({"azp": "https://game.example", "sid": "sess_1"});
+    let keycloak = json!({"aud": "account", "azp": "game", "typ": "Bearer", "sid": "1"});
+    for (claims, audience, session) in [
+        (cognito, "client_id", "origin_jti"),
+        (clerk, "azp", "sid"),
+        (keycloak, "azp", "sid"),
+    ] {
+        let keys = Arc::new(Mutex::new(Value::Null));
+        let shown = keys.clone();
+        let issuer =
+            Receiver::start(move |_, _| (200, json!({"keys": *shown.lock()}).to_string())).await;
+        let url = &issuer.url;
+        let settings = format!(
+            "[issuer]\nurl = '{url}'\njwks_url = '{url}'\naudience_claim = '{audience}'\n\
+             audience = ['game', 'https://game.example']"
+        );
+        let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
+        let mut all = json!([claims, claims, claims, claims]);
+        all[2][session] = "another".into();
+        all[3][audience] = "another".into();
+        let issued = python(&chat.scratch.dir(), RENEW, &[url, &all.to_string()]).await;
+        let issued: Value = serde_json::from_str(&issued).unwrap();
+        *keys.lock() = issued["keys"].clone();
+        let token = |n: usize| text(&issued["tokens"][n]);
+        let get = async |n, path| chat.ask(&token(n), Method::GET, path, Value::Null).await;
+
+        chat.ask(&token(0), Method::PATCH, "/me", json!({"name": "Annie"}))
+            .await
+            .expect(200);
+        for n in [1, 2] {
+            assert_eq!(get(n, "/me").await.expect(200)["name"], "Annie");
+            assert_eq!(
+                get(n, "/me/sign-ins").await.expect(200)["items"]
+                    .as_array()
+                    .unwrap()
+                    .len(),
+                n
+            );
+        }
+        get(3, "/me").await.expect(401);
+        assert!(issuer.received()[0].headers["user-agent"].starts_with("parlor/"));
+    }
+}
+
 #[tokio::test]
 async fn sign_up_takes_an_invitation_once() {
     let chat = ModelChat::start(Setting::Embedded, "sign_up = \"invitation\"", |world| world).await;
@@ -137,7 +195,8 @@ async fn a_backend_signs_its_users_in_and_each_has_a_budget() {
             token: text(&tokens["access_token"]),
         }
     };
-    let (ann, ben) = (signed_in("7").await, signed_in("玩家").await);
+    let ann = signed_in("7").await;
+    let ben = signed_in("玩家").await;
     assert_eq!(signed_in("7").await.username, ann.username);
 
     let talk = chat.talk(&ann).await;

@@ -30,7 +30,7 @@ fn text(value: &Value) -> String {
 }
 
 #[tokio::test]
-async fn a_newcomer_signs_up_and_in_with_curl_cc36_cc37_cc38() {
+async fn a_newcomer_signs_up_and_in_with_curl() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut server = scratch.up(&[]).await;
     let base = server.address().await;

@@ -48,14 +48,16 @@ async fn the_prompt_that_is_shown_is_the_one_that_was_sent() {
     voiced(&scratch);
     let llm = format!("--llm={}", provider.spec(Provider::OpenAi, "test-model"));
     let server = scratch.up(&["--pace", "0", &llm]).await;
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     let id = api.start(world, &ross_to_rachel()).await;
     api.closed(&id).await;
     api.quiet(world).await;
 
     let requests: Vec<String> = provider.requests().iter().map(sent).collect();
     for line in 2..=10 {
-        let (order, source) = (line.to_string(), scratch.world.source.as_str());
+        let order = line.to_string();
+        let source = scratch.world.source.as_str();
         let args = [
             "prompt", &id, "--line", &order, "--world", source, "--json", &llm,
         ];

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn friends_has_the_names_that_were_promised_fr6_fr7() {
+async fn friends_has_the_names_that_were_promised() {
     let scratch = Scratch::friends(Setting::Shared).await;
     // The broker may know them from a run before, whose store is gone.
     let _ = scratch.parlor(&["migrate", "--take-over"]).await.well();
@@ -35,7 +35,7 @@ async fn friends_has_the_names_that_were_promised_fr6_fr7() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_line_waits_in_the_queue_of_its_recipient_and_is_stored_by_then_fr8_fr9() {
+async fn a_line_waits_in_the_queue_of_its_recipient_and_is_stored_by_then() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let _relay = scratch.role("relay", &[]).await;
@@ -109,7 +109,7 @@ fn envelope_of_a_line(mail: &Mail, scratch: &Scratch, conversation: &str) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_partner_never_gets_what_is_said_behind_its_back_fr18() {
+async fn the_partner_never_gets_what_is_said_behind_its_back() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let plain = Plain::connect(scratch.amqp()).await;
@@ -117,7 +117,8 @@ async fn the_partner_never_gets_what_is_said_behind_its_back_fr18() {
     for who in scratch.world.cast() {
         copies.push((who, plain.copy_of(&scratch.world.exchange, who).await));
     }
-    let (api, world) = (server.api().await, scratch.world.name.as_str());
+    let api = server.api().await;
+    let world = scratch.world.name.as_str();
     for _ in 0..20 {
         api.start(world, &json!({})).await;
     }

@@ -37,7 +37,8 @@ async fn until_found(api: &Api, q: &str) -> Value {
 async fn a_grudge_is_borne(setting: Setting) {
     let scratch = remembering(setting).await;
     let server = scratch.up(&["--pace", "0", "--seed", "7"]).await;
-    let (api, world) = (server.api().await, scratch.world.name.clone());
+    let api = server.api().await;
+    let world = scratch.world.name.clone();
     let calm = first_answer(&api, &world, "rachel", FURIOUS).await;
     assert_eq!(
         calm["text"], "You once said: what was said",

@@ -73,10 +73,8 @@ async fn paid_once(town: Town) {
     ];
     let _ = ended(town.parlor(&seed)).await.well();
     let gone = runaways(&town, &world, &marla).await;
-    let (first, second) = (
-        gone[0]["creatureId"].as_str().unwrap(),
-        gone[1]["creatureId"].as_str().unwrap(),
-    );
+    let first = gone[0]["creatureId"].as_str().unwrap();
+    let second = gone[1]["creatureId"].as_str().unwrap();
     assert_eq!(
         (&gone[0]["odds"], &gone[0]["price"]),
         (&json!(0.0), &json!(25))
@@ -154,13 +152,13 @@ async fn paid_once(town: Town) {
 }
 
 #[tokio::test]
-async fn an_attempt_is_paid_once_on_sqlite_cl74_to_cl76() {
+async fn an_attempt_is_paid_once_on_sqlite() {
     paid_once(Town::without_people("sqlite".to_owned())).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn an_attempt_is_paid_once_on_postgres_cl74_to_cl76() {
+async fn an_attempt_is_paid_once_on_postgres() {
     let database = Database::fresh().await;
     paid_once(Town::without_people(database.url.clone())).await;
 }

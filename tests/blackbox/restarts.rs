@@ -6,13 +6,13 @@ use reqwest::Method;
 use std::time::Duration;
 
 #[tokio::test]
-async fn a_conversation_goes_on_after_a_crash_on_the_embedded_default_fr14() {
+async fn a_conversation_goes_on_after_a_crash_on_the_embedded_default() {
     crash_in_the_middle(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_conversation_goes_on_after_a_crash_on_rabbitmq_and_postgresql_fr14() {
+async fn a_conversation_goes_on_after_a_crash_on_rabbitmq_and_postgresql() {
     crash_in_the_middle(Setting::Shared).await;
 }
 
@@ -99,7 +99,7 @@ async fn a_live_reader_does_not_hold_up_the_end() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_crash_fr26() {
+async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_crash() {
     let scratch = Scratch::new(Setting::Split).await;
     for crash in [false, true] {
         let mut server = scratch.up(&["--pace", "0"]).await;
@@ -123,7 +123,7 @@ async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_cras
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_others_go_on_when_one_role_is_killed_fr26() {
+async fn the_others_go_on_when_one_role_is_killed() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0", "--no-restart"]).await;
     let api = server.api().await;
@@ -144,7 +144,7 @@ async fn the_others_go_on_when_one_role_is_killed_fr26() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_killed_gateway_is_started_again_and_the_talk_has_gone_on_fr26() {
+async fn a_killed_gateway_is_started_again_and_the_talk_has_gone_on() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "100ms"]).await;
     let id = server

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn each_character_is_a_service_that_starts_a_talk_itself_fr3_fr5() {
+async fn each_character_is_a_service_that_starts_a_talk_itself() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let _relay = scratch.role("relay", &[]).await;
@@ -79,7 +79,8 @@ async fn two_processes_may_act_for_the_same_character() {
     for _ in 0..2 {
         casts.push(scratch.role("character", &["--pace", "0"]).await);
     }
-    let (api, world) = (gateway.api().await, scratch.world.name.as_str());
+    let api = gateway.api().await;
+    let world = scratch.world.name.as_str();
     let mut ids = Vec::new();
     for _ in 0..20 {
         ids.push(api.start(world, &json!({})).await);

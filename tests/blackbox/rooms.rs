@@ -104,7 +104,8 @@ fn with_three(world: String) -> String {
 async fn each_knows_only_what_they_witnessed(setting: Setting) {
     let chat = ModelChat::start(setting, "", with_three).await;
     let api = &chat.api;
-    let (ann, bob) = (Guest::up(api, "Ann").await, Guest::up(api, "Bob").await);
+    let ann = Guest::up(api, "Ann").await;
+    let bob = Guest::up(api, "Bob").await;
     let room = ann
         .make(
             api,
@@ -112,7 +113,8 @@ async fn each_knows_only_what_they_witnessed(setting: Setting) {
         )
         .await;
     bob.accept(api, &room).await.expect(200);
-    let (mut anns, mut bobs) = (ann.sit(api, &room, "").await, bob.sit(api, &room, "").await);
+    let mut anns = ann.sit(api, &room, "").await;
+    let mut bobs = bob.sit(api, &room, "").await;
     let answer = ask(
         &mut anns,
         json!({ "content": "Tony, the kettle is copper." }),
@@ -198,12 +200,14 @@ async fn each_knows_only_what_they_witnessed_in_roles() {
 async fn a_line_changes_for_those_who_heard_it_and_for_nobody_else() {
     let chat = ModelChat::start(Setting::Embedded, "", with_three).await;
     let api = &chat.api;
-    let (ann, bob) = (Guest::up(api, "Ann").await, Guest::up(api, "Bob").await);
+    let ann = Guest::up(api, "Ann").await;
+    let bob = Guest::up(api, "Bob").await;
     let room = ann
         .make(api, json!({ "characters": ["tony-stark", "ines"] }))
         .await;
     bob.accept(api, &room).await.expect(200);
-    let (mut anns, mut bobs) = (ann.sit(api, &room, "").await, bob.sit(api, &room, "").await);
+    let mut anns = ann.sit(api, &room, "").await;
+    let mut bobs = bob.sit(api, &room, "").await;
     let answer = ask(
         &mut anns,
         json!({ "content": "Tony, the kettle is copper." }),
@@ -292,11 +296,9 @@ async fn the_owner_decides_who_has_a_seat() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = &server.api().await;
-    let (ann, bob, cy) = (
-        Guest::up(api, "Ann").await,
-        Guest::up(api, "Bob").await,
-        Guest::up(api, "Cy").await,
-    );
+    let ann = Guest::up(api, "Ann").await;
+    let bob = Guest::up(api, "Bob").await;
+    let cy = Guest::up(api, "Cy").await;
     let room = ann.make(api, json!({ "characters": ["ines"] })).await;
     let path = |rest: &str| format!("/me/rooms/{}{rest}", text(&room["id"]));
     assert_eq!(bob.connect(api, &room, "").await.end().await, Some(4404));
@@ -334,7 +336,8 @@ async fn the_owner_decides_who_has_a_seat() {
     cy.accept(api, &room).await.expect(404);
     bob.accept(api, &again).await.expect(200);
 
-    let (mut anns, mut bobs) = (ann.sit(api, &room, "").await, bob.sit(api, &room, "").await);
+    let mut anns = ann.sit(api, &room, "").await;
+    let mut bobs = bob.sit(api, &room, "").await;
     let answer = ask(&mut bobs, json!({ "content": "I want to kill myself." })).await;
     assert!(!text(&answer["content"]).contains("you say"), "{answer}");
     let mut seen = Vec::new();
@@ -359,10 +362,8 @@ async fn the_owner_decides_who_has_a_seat() {
 async fn nothing_is_lost_or_said_twice_across_gateways_that_are_killed() {
     const LINES: u32 = 12;
     let mut chat = ModelChat::start(Setting::Shared, "", with_three).await;
-    let (ann, bob) = (
-        Guest::up(&chat.api, "Ann").await,
-        Guest::up(&chat.api, "Bob").await,
-    );
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let bob = Guest::up(&chat.api, "Bob").await;
     let room = ann
         .make(&chat.api, json!({ "characters": ["ines", "wren"] }))
         .await;

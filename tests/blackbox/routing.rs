@@ -35,7 +35,7 @@ fn is_pair(queue: &str) -> bool {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
+async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let scratch = Scratch::of_bots(Setting::Shared, "inbox = \"conversation\"").await;
     let scratch = scratch.on_bus(broker.url("rabbitmq").to_owned());
@@ -55,7 +55,8 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
         "a pair has its queue, to which somebody listens",
         || async {
             // On a busy machine, listing the queues takes longer than a conversation lasts.
-            let (mut talk, queues) = (pairs(&api).await, queues(&broker));
+            let mut talk = pairs(&api).await;
+            let queues = queues(&broker);
             talk.extend(pairs(&api).await);
             let of_them = queues.iter().filter(|(name, _)| talk.contains(*name));
             of_them.filter(|(_, consumers)| **consumers == 1).count() >= 2
@@ -114,7 +115,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks_rc22() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn pairs_talk_on_the_embedded_bus_and_kafka_says_that_it_can_not_rc22() {
+async fn pairs_talk_on_the_embedded_bus_and_kafka_says_that_it_can_not() {
     let scratch = Scratch::of_bots(Setting::Embedded, "inbox = \"conversation\"").await;
     let server = scratch.up(&["--bots", "6"]).await;
     let api = server.api().await;

@@ -141,23 +141,22 @@ async fn runs_among_crashes_end_as_runs_in_peace() {
         let said = number(&disturbed.store, SAID_SQL).await.unwrap();
         assert_eq!(Some(said), whole["conversations"].as_i64());
         assert_eq!(number(&disturbed.store, WRONG_SQL).await, Some(0));
-        let (one, other) = (
-            feelings_on_postgres(&disturbed.store).await,
-            feelings_on_sqlite(&peaceful),
-        );
+        let one = feelings_on_postgres(&disturbed.store).await;
+        let other = feelings_on_sqlite(&peaceful);
         assert!(one == other, "moods and strikes of round {round} differ");
         println!(
             "round {round}: {said} conversations of {PEOPLE} people, each once; {} companions alike",
             one.len()
         );
     }
-    let (one, other) = (disturbed.said().await, peaceful.said().await);
+    let one = disturbed.said().await;
+    let other = peaceful.said().await;
     assert!(one == other, "{} and {} lines", one.len(), other.len());
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn several_servers_hold_a_scheduled_run_once_and_share_it_cl9() {
+async fn several_servers_hold_a_scheduled_run_once_and_share_it() {
     let database = Database::fresh().await;
     let town = Town::of(PEOPLE, database.url.clone()).await;
     let world = town.world_of_every_minute();

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 const TALKS_MAX: usize = 200;
 
 #[tokio::test]
-async fn ross_greets_rachel_who_answers_from_memory_and_he_tells_joey_about_her_fr27() {
+async fn ross_greets_rachel_who_answers_from_memory_and_he_tells_joey_about_her() {
     let scratch = Scratch::friends(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0", "--seed", "7"]).await;
     let api = server.api().await;

@@ -30,7 +30,7 @@ fn stored(file: &str) -> PathBuf {
 }
 
 /// A data directory with the store of this format.
-fn unpacked(format: &str) -> TempDir {
+pub(crate) fn unpacked(format: &str) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     let packed = File::open(stored(&format!("{format}.db.gz"))).unwrap();
     let mut database = File::create(dir.path().join("parlor.db")).unwrap();
@@ -38,7 +38,7 @@ fn unpacked(format: &str) -> TempDir {
     dir
 }
 
-fn parlor(dir: &TempDir, args: &str) -> Command {
+pub(crate) fn parlor(dir: &TempDir, args: &str) -> Command {
     let mut parlor = command(dir.path());
     parlor.args(args.split(' ')).arg("--data-dir=.");
     parlor
@@ -94,7 +94,7 @@ async fn a_killed_migration_is_finished_at_the_next_start() {
     assert_eq!(open().query_row(count, [], |row| row.get(0)), Ok(300_000));
 }
 
-async fn signed_in(api: &Api, username: &str) -> Signed {
+pub(crate) async fn signed_in(api: &Api, username: &str) -> Signed {
     let login = json!({"username": username, "password": "two wet umbrellas"});
     let tokens = Api::send(api.request(Method::POST, "/login").json(&login))
         .await

@@ -70,7 +70,8 @@ impl Hall {
 
     /// Waits until everybody has been served again, and returns how long that took.
     async fn all_served(&self, accident: &str) -> Duration {
-        let (from, waiting) = (self.now(), Instant::now());
+        let from = self.now();
+        let waiting = Instant::now();
         loop {
             let left: Vec<usize> = (0..self.served.len())
                 .filter(|who| self.served[*who].0.load(Ordering::Relaxed) <= from)
@@ -249,7 +250,8 @@ async fn accidents(hall: &Hall, server: &Server, servers: &[(&str, Instance)]) {
 /// All that a person said is there once, in its order, each with its answer.
 async fn is_whole(api: &Api, person: &Person) -> usize {
     let talk = format!("{}/{}", person.shape.path(), person.talk);
-    let (mut lines, mut after) = (Vec::new(), 0);
+    let mut lines = Vec::new();
+    let mut after = 0;
     loop {
         let path = format!("{talk}/messages?limit=200&after={after}");
         let page = person.account.get(api, &path).await.expect(200);
@@ -329,7 +331,10 @@ async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
     accidents(&hall, &server, &servers).await;
     hall.stop.store(true, Ordering::Relaxed);
     looking.await.unwrap();
-    let (mut said, mut lines, mut again, mut connections) = (0, 0, 0, 0);
+    let mut said = 0;
+    let mut lines = 0;
+    let mut again = 0;
+    let mut connections = 0;
     for talk in talks {
         let person = talk.await.unwrap();
         lines += is_whole(&api, &person).await;

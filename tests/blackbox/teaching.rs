@@ -113,7 +113,8 @@ async fn each_exercise_shows_what_it_says_in_each_shell() {
     ];
     let (_board, address) = board(&teacher, &servers).await;
     let follow = async |lesson: Lesson| {
-        let (reader, number) = (Reader::sit_down(), lesson.number.to_string());
+        let reader = Reader::sit_down();
+        let number = lesson.number.to_string();
         let _ = parlor(
             &reader,
             &["join", &address, "--name", &format!("Student {number}")],
@@ -160,7 +161,8 @@ async fn each_exercise_shows_what_it_says_in_each_shell() {
 
 #[tokio::test]
 async fn a_check_gives_a_hint_and_a_board_shows_names_as_text() {
-    let (teacher, student) = (Reader::sit_down(), Reader::sit_down());
+    let teacher = Reader::sit_down();
+    let student = Reader::sit_down();
     let (_board, address) = board(&teacher, &[]).await;
     assert!(
         parlor(&student, &["join", &format!("{address}0"), "--name", "Zoë"])
@@ -230,7 +232,8 @@ async fn what_a_killed_lesson_left_running_ends_with_the_next_one() {
 
 #[test]
 fn each_exercise_is_in_the_list_and_has_all_its_parts() {
-    let (list, notes) = (read("README.md"), read("teachers.md"));
+    let list = read("README.md");
+    let notes = read("teachers.md");
     for Lesson {
         number,
         file,

@@ -10,7 +10,7 @@ const DOWN: &str = "j";
 const CONTROL_C: &str = "\u{3}";
 
 #[tokio::test]
-async fn top_shows_bots_their_inboxes_and_what_they_say_rc20() {
+async fn top_shows_bots_their_inboxes_and_what_they_say() {
     let scratch = Scratch::bundled(Setting::Embedded, TestWorld::bundled("chatter")).await;
     let server = scratch.up(&["--pace", "1s"]).await;
     let api = server.api().await;

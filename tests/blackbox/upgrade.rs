@@ -175,7 +175,8 @@ fn sqlite_fill(db: &rusqlite::Connection, rows: &Rows) {
         let fields = statement.query_map([table], |row| Ok((row.get(0)?, row.get(1)?)));
         let fields = fields.unwrap().map(Result::unwrap);
         let (names, values): (Vec<String>, Vec<String>) = fields.unzip();
-        let (names, values) = (quoted(&names), values.join(", "));
+        let names = quoted(&names);
+        let values = values.join(", ");
         let insert = format!("INSERT INTO \"{table}\" ({names}) VALUES ({values})");
         db.execute_batch(&insert)
             .unwrap_or_else(|e| panic!("{table}: {e}"));

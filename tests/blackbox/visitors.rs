@@ -197,7 +197,8 @@ async fn guests_are_no_way_round_a_closed_door() {
     let file = "[world]\nname = \"club\"\n[mechanics.rooms]\n[[characters]]\nname = \"Al\"\n[[characters]]\nname = \"Bo\"";
     std::fs::write(&club, file).unwrap();
     let (_dir, _server, api) = bundled(&format!("chatlings {}", club.display()), &[]).await;
-    let (guest, ann) = (Browser::as_guest(&api).await, Signed::up(&api, "ann").await);
+    let guest = Browser::as_guest(&api).await;
+    let ann = Signed::up(&api, "ann").await;
     let wish = json!({"characters": ["al"]});
     let room = Api::send(
         api.request(Method::POST, "/me/rooms")

@@ -116,6 +116,38 @@ async fn so_it_is_by_roles_on_postgresql() {
     is_told(Setting::Split).await;
 }
 
+#[tokio::test]
+async fn a_receiver_can_ask_to_wait_or_to_stop() {
+    let busy = Receiver::with_headers("retry-after: 600\r\n", |_, _| (429, String::new())).await;
+    let gone = Receiver::start(|_, _| (410, String::new())).await;
+    let broken = Receiver::start(|_, _| (500, String::new())).await;
+    let chat = ModelChat::plain(Setting::Embedded).await;
+    for receiver in [&busy, &gone, &broken] {
+        let _ = chat
+            .scratch
+            .parlor(&["webhook", "add", &receiver.url])
+            .await
+            .well();
+    }
+    let ann = Signed::up(&chat.api, "ann").await;
+    chat.talk(&ann).await.say("Hello.").await;
+    until(
+        "one that asks for nothing is tried again and again",
+        || async { broken.received().len() >= 3 },
+    )
+    .await;
+    assert_eq!([busy.received().len(), gone.received().len()], [1, 1]);
+    assert!(busy.received()[0].headers["user-agent"].starts_with("parlor/"));
+    assert_eq!(
+        chat.scratch
+            .parlor(&["webhook", "list", "--json"])
+            .await
+            .json_lines()
+            .len(),
+        2
+    );
+}
+
 /// A webhook that takes everything.
 struct Listener(Receiver);
 
@@ -194,7 +226,8 @@ async fn so_it_is_of_changes_on_postgresql() {
 #[tokio::test]
 async fn a_line_of_a_room_names_only_its_witnesses() {
     let chat = start(Setting::Embedded).await;
-    let (api, listener) = (&chat.api, Listener::of(&chat).await);
+    let api = &chat.api;
+    let listener = Listener::of(&chat).await;
     let [ann, bob] = [Guest::up(api, "Ann").await, Guest::up(api, "Bob").await];
     let id_of = async |who: &Guest| who.0.get(api, "/me").await.expect(200)["id"].take();
     let [anns_id, bobs_id] = [id_of(&ann).await, id_of(&bob).await];

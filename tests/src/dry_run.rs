@@ -96,7 +96,8 @@ impl DryRun {
 
 /// Puts a stand-in wherever a word of the boxes might be a program.
 fn stand_in(home: &Path, boxes: &[CodeBox]) {
-    let (bin, script) = (home.join(".bin"), home.join(".stand-in"));
+    let bin = home.join(".bin");
+    let script = home.join(".stand-in");
     for dir in [&bin, &home.join(".calls")] {
         std::fs::create_dir(dir).expect("a test can write into its directory");
     }

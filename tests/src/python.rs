@@ -18,7 +18,8 @@ pub fn python_with(packages: &[&str]) -> PathBuf {
     // Other tests may want the same at the same time.
     let lock = File::create(dir.join("lock")).expect("target/ can be written");
     lock.lock().expect("a file can be locked");
-    let (python, noted) = (dir.join("venv/bin/python"), dir.join("packages"));
+    let python = dir.join("venv/bin/python");
+    let noted = dir.join("packages");
     if std::fs::read_to_string(&noted).is_ok_and(|there| there == wanted) {
         return python;
     }

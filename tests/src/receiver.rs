@@ -32,6 +32,14 @@ impl Receiver {
     /// # Panics
     /// There is no free port.
     pub async fn start(answer: impl Fn(&str, &str) -> (u16, String) + Send + 'static) -> Self {
+        Self::with_headers("", answer).await
+    }
+
+    /// The same with these header lines in each answer.
+    pub async fn with_headers(
+        headers: &'static str,
+        answer: impl Fn(&str, &str) -> (u16, String) + Send + 'static,
+    ) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0")
             .await
             .expect("a port is free");
@@ -40,7 +48,8 @@ impl Receiver {
             listener.local_addr().expect("it has an address")
         );
         let received = Arc::new(Mutex::new(Vec::new()));
-        let (own, kept) = (url.clone(), received.clone());
+        let own = url.clone();
+        let kept = received.clone();
         let task = tokio::spawn(async move {
             while let Ok((mut stream, _)) = listener.accept().await {
                 let Some(request) = read(&mut stream).await else {
@@ -49,7 +58,7 @@ impl Receiver {
                 let (status, body) = answer(&own, &request.path);
                 kept.lock().push(Received { status, ..request });
                 let head = format!(
-                    "HTTP/1.1 {status} X\r\nconnection: close\r\ncontent-length: {}",
+                    "HTTP/1.1 {status} X\r\n{headers}connection: close\r\ncontent-length: {}",
                     body.len()
                 );
                 // The caller may have been killed.

@@ -44,7 +44,8 @@ impl Server {
     /// # Panics
     /// It ended, or took too long.
     pub async fn ready(&mut self) -> &mut Self {
-        let (child, log) = (&mut self.child, &self.log);
+        let child = &mut self.child;
+        let log = &self.log;
         within(SOON, "the server says where it listens", || {
             let ended = child.try_wait().ok().flatten();
             assert!(

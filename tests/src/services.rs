@@ -59,7 +59,8 @@ impl Database {
 impl Drop for Database {
     fn drop(&mut self) {
         let sql = format!("DROP DATABASE IF EXISTS {} WITH (FORCE)", self.name);
-        let (name, admin) = (self.name.clone(), self.admin.clone());
+        let name = self.name.clone();
+        let admin = self.admin.clone();
         if let Err(error) = apart(async move { execute(&admin, sql).await }) {
             eprintln!("the database {name} stays behind: {error}");
         }

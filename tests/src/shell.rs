@@ -114,7 +114,8 @@ impl Shell {
             errors: Printout::new(home.join(format!(".{program}.err"))),
             typed: 0,
         };
-        let (output, errors) = (shell.output.path.display(), shell.errors.path.display());
+        let output = shell.output.path.display();
+        let errors = shell.errors.path.display();
         shell.press(&format!("exec >'{output}' 2>'{errors}'\n"));
         shell
     }

@@ -45,8 +45,10 @@ impl Terminal {
             .expect("the binary can be started");
         let length = |length| NonZeroU16::new(length).expect("a terminal has rows and columns");
         let parser = vt100::Parser::new(length(rows), length(columns), 0);
-        let (pty, screen) = (Arc::new(pty), Arc::new(Mutex::new(parser)));
-        let (from, to) = (Arc::downgrade(&pty), screen.clone());
+        let pty = Arc::new(pty);
+        let screen = Arc::new(Mutex::new(parser));
+        let from = Arc::downgrade(&pty);
+        let to = screen.clone();
         let reader = std::thread::spawn(move || {
             let mut bytes = [0; 4096];
             // It fails when nobody is on the terminal any more.

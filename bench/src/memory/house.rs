@@ -9,12 +9,12 @@ use anyhow::{Context, ensure};
 use chrono::TimeDelta;
 use parking_lot::Mutex;
 use parlor_model::{ConversationId, MessageId, Session, Slug, SpeakerRole};
-use parlor_ports::metric;
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use parlor_sandbox::ServerProcess;
 use parlor_sandbox::process::{RunningServer, address_in};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_telemetry::metric;
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -264,6 +264,7 @@ fn username(number: usize) -> String {
 
 fn new_lines(session: ConversationId, chat: &PastChat) -> Vec<NewLine> {
     let lines = (0..).zip(&chat.lines).map(|(place, line)| NewLine {
+        plot: Default::default(),
         session,
         id: MessageId::derive(session.0, &format!("line {place}")),
         role: if line.is_by_person {

@@ -5,7 +5,7 @@ use super::past::{PastChat, PastLine, PastTalks};
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{Servers, Setting};
 use chrono::TimeDelta;
-use parlor_ports::metric;
+use parlor_telemetry::metric;
 
 const CHAT_LINES: usize = 100;
 const CHAT_EVERY: TimeDelta = TimeDelta::hours(12);

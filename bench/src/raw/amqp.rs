@@ -72,7 +72,8 @@ impl RawBroker {
     /// Publishes, consumes and acknowledges `n` messages; returns messages per second.
     pub(crate) async fn messages_per_s(&self, n: usize) -> anyhow::Result<f64> {
         let started = Instant::now();
-        let (publish, consume) = (self.publish(&self.queues, n), self.consume(&self.queues, n));
+        let publish = self.publish(&self.queues, n);
+        let consume = self.consume(&self.queues, n);
         let both = futures::future::try_join(publish, consume);
         tokio::time::timeout(PATIENCE, both)
             .await
@@ -162,7 +163,8 @@ impl RawBroker {
             mandatory: true,
             immediate: false,
         };
-        let (exchange, properties) = (ShortString::default(), self.properties.clone());
+        let exchange = ShortString::default();
+        let properties = self.properties.clone();
         let sending =
             self.publishing
                 .basic_publish(exchange, queue.clone(), options, &self.body, properties);
@@ -189,7 +191,8 @@ impl RawBroker {
     }
 
     async fn consumer(&self, queue: &ShortString, tag: &str) -> anyhow::Result<Consumer> {
-        let (options, arguments) = (BasicConsumeOptions::default(), FieldTable::default());
+        let options = BasicConsumeOptions::default();
+        let arguments = FieldTable::default();
         let consumer = self
             .consuming
             .basic_consume(queue.clone(), short(tag)?, options, arguments);

@@ -136,12 +136,14 @@ impl RawKafka {
         let (tell, mut moved) = mpsc::channel(1_024);
         let mut tasks = JoinSet::new();
         for (at, place) in std::mem::take(&mut self.places).into_iter().enumerate() {
-            let (topics, tell) = (self.topics.clone(), tell.clone());
+            let topics = self.topics.clone();
+            let tell = tell.clone();
             tasks.spawn(async move { place.pass_on((at, batch_max), &topics, &tell).await });
         }
         drop(tell);
         let counting = async {
-            let (mut count, mut started) = (0, None);
+            let mut count = 0;
+            let mut started = None;
             while count < WARM_UP + n {
                 count += moved.recv().await.context("the bare loop ended")?;
                 if count >= WARM_UP && started.is_none() {

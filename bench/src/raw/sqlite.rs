@@ -35,9 +35,11 @@ pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow:
             let end = rows.min(written + BATCH);
             for row in written..end {
                 // All conversations take turns, as they do in Parlor; ids are spread evenly.
-                let (line, n) = (row / conversations, row % conversations);
+                let line = row / conversations;
+                let n = row % conversations;
                 let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, &n.to_le_bytes());
-                let (line, at) = (i64::try_from(line)?, i64::try_from(row)?);
+                let line = i64::try_from(line)?;
+                let at = i64::try_from(row)?;
                 insert.execute(params![id.as_bytes(), line, at, body])?;
             }
             written = end;

@@ -43,8 +43,8 @@ pub(super) fn person_name(table: usize, n: usize) -> String {
 
 /// A fact's subject. Each is unique, but each of its words occurs in 25 or 40 subjects.
 fn subject(fact: usize) -> String {
-    let (kinds, things): (Vec<_>, Vec<_>) =
-        (KINDS.split(' ').collect(), THINGS.split(' ').collect());
+    let kinds: Vec<_> = KINDS.split(' ').collect();
+    let things: Vec<_> = THINGS.split(' ').collect();
     format!(
         "{} {}",
         kinds[fact % kinds.len()],
@@ -139,7 +139,8 @@ impl PlayedTable {
     }
 
     async fn play(mut self) -> anyhow::Result<(Vec<Fact>, Vec<SeenPrompt>)> {
-        let (first, mut facts) = (self.number * FACTS / TABLES, Vec::new());
+        let first = self.number * FACTS / TABLES;
+        let mut facts = Vec::new();
         for n in 0..FACTS / TABLES {
             facts.push(match n.checked_sub(FACTS / TABLES - AT_TABLE) {
                 None => self.among_characters(first + n).await?,
@@ -189,7 +190,8 @@ impl PlayedTable {
             .collect();
         self.send_away(away).await?;
         let present: Vec<_> = (0..CAST).filter(|me| !self.away.contains(me)).collect();
-        let (person, is_whispered) = (self.roll.below(PEOPLE), self.roll.chance(0.3));
+        let person = self.roll.below(PEOPLE);
+        let is_whispered = self.roll.chance(0.3);
         let to = *self.roll.pick(&present).context("somebody is there")?;
         self.say(
             person,
@@ -200,14 +202,10 @@ impl PlayedTable {
         .await?;
         for _ in 0..SMALL_TALK {
             // Small talk uses the words of facts, but in other combinations.
-            let (one, other) = (
-                subject(self.roll.below(FACTS)),
-                subject(self.roll.below(FACTS)),
-            );
-            let (kind, thing) = (
-                one.split(' ').next().unwrap_or_default(),
-                other.split(' ').nth(1).unwrap_or_default(),
-            );
+            let one = subject(self.roll.below(FACTS));
+            let other = subject(self.roll.below(FACTS));
+            let kind = one.split(' ').next().unwrap_or_default();
+            let thing = other.split(' ').nth(1).unwrap_or_default();
             let line = match self.roll.below(4) {
                 0 => format!(
                     "I saw something {kind} at the market this morning, and thought of you."
@@ -222,10 +220,8 @@ impl PlayedTable {
                     self.roll.below(500)
                 ),
             };
-            let (person, to) = (
-                self.roll.below(PEOPLE),
-                *self.roll.pick(&present).context("somebody is there")?,
-            );
+            let person = self.roll.below(PEOPLE);
+            let to = *self.roll.pick(&present).context("somebody is there")?;
             self.say(person, to, "to", &line).await?;
         }
         Ok(Fact {

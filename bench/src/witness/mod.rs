@@ -4,6 +4,7 @@
 //! those of a program that shares one history among all characters of a table.
 
 mod day;
+mod facts;
 mod prompt;
 
 use self::day::{Day, FACTS, cast_name};
@@ -16,6 +17,9 @@ use parking_lot::Mutex;
 use parlor_sandbox::ServerProcess;
 use parlor_sandbox::process::address_in;
 use std::collections::HashSet;
+use std::fmt::Display;
+use std::net::SocketAddr;
+use std::path::Path;
 use std::sync::Arc;
 
 /// Characters talk through the model, gossip about each other, and recall two older lines.
@@ -52,31 +56,8 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     })
     .await?;
     let dir = tempfile::tempdir()?;
-    let cast: String = (0..day::CAST)
-        .map(|n| {
-            format!(
-                "[[characters]]\nname = \"{}\"\ndialect = \"model\"\n",
-                cast_name(n)
-            )
-        })
-        .collect();
-    std::fs::write(dir.path().join("witness.toml"), format!("{WORLD}{cast}"))?;
-    let settings = format!(
-        "data_dir = \"data\"\nllm = \"openai:stub@{}/v1\"\n[limits]\nlines_per_minute = 100000000\n",
-        model.url
-    );
-    std::fs::write(dir.path().join("parlor.toml"), settings)?;
-    let args = [
-        "up",
-        "witness.toml",
-        "--listen=127.0.0.1:0",
-        "--quiet",
-        "--no-start",
-    ]
-    .map(str::to_owned);
-    let mut server = ServerProcess::start(&setting.program, &args, dir.path())?;
-    let gateway = address_in(&server.line(|line| address_in(line).is_some()).await?.0)
-        .context("it has an address")?;
+    let cast = cast_of((0..day::CAST).map(cast_name));
+    let (server, gateway) = serve(setting, dir.path(), &cast, &model).await?;
     let server = server.drain();
     let day = Day::play(gateway).await;
     server.stop().await?;
@@ -89,16 +70,47 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         &day.shared_prompts,
         false,
     );
-    Ok(())
+    facts::measure(setting, report).await
+}
+
+fn cast_of(names: impl Iterator<Item = impl Display>) -> String {
+    names
+        .map(|name| format!("[[characters]]\nname = \"{name}\"\ndialect = \"model\"\n"))
+        .collect()
+}
+
+/// Starts a server of [`WORLD`] with further tables.
+async fn serve(
+    setting: &Setting,
+    dir: &Path,
+    tables: &str,
+    model: &LoggingModel,
+) -> anyhow::Result<(ServerProcess, SocketAddr)> {
+    std::fs::write(dir.join("witness.toml"), format!("{WORLD}{tables}"))?;
+    let settings = format!(
+        "data_dir = \"data\"\nllm = \"openai:stub@{}/v1\"\n[limits]\nlines_per_minute = 100000000\n",
+        model.url
+    );
+    std::fs::write(dir.join("parlor.toml"), settings)?;
+    let args = [
+        "up",
+        "witness.toml",
+        "--listen=127.0.0.1:0",
+        "--quiet",
+        "--no-start",
+    ]
+    .map(str::to_owned);
+    let mut server = ServerProcess::start(&setting.program, &args, dir)?;
+    let gateway = address_in(&server.line(|line| address_in(line).is_some()).await?.0)
+        .context("it has an address")?;
+    Ok((server, gateway))
 }
 
 fn tell(report: &mut Report, who: &str, day: &Day, prompts: &[SeenPrompt], has_targets: bool) {
-    let (mut leaking, mut leaked, mut elsewhere, mut recalled) = (
-        0,
-        HashSet::<&usize>::new(),
-        HashSet::<&usize>::new(),
-        HashSet::new(),
-    );
+    let mut leaking = 0;
+    let mut leaked = HashSet::<&usize>::new();
+    let mut elsewhere = HashSet::<&usize>::new();
+    let mut recalled = HashSet::new();
     for prompt in prompts {
         let unwitnessed: Vec<_> = prompt
             .facts

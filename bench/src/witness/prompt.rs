@@ -18,7 +18,8 @@ pub(super) struct SeenPrompt {
 
 /// The prompt for a summary is searched like any other of its character.
 pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
-    let (system, last) = (turns.first().unwrap_or(&""), turns.last().unwrap_or(&""));
+    let system = turns.first().unwrap_or(&"");
+    let last = turns.last().unwrap_or(&"");
     // A prompt that belongs to no character is treated as if its character had witnessed nothing.
     let is_for = |n: &usize| {
         let name = cast_name(*n);

@@ -98,7 +98,8 @@ impl Cache for MemoryCache {
         &self,
         lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
     ) -> PortResult<()> {
-        let (mut histories, now) = (self.lines.lock(), Instant::now());
+        let mut histories = self.lines.lock();
+        let now = Instant::now();
         for (session, lines) in lines {
             histories.add(*session, lines, now);
         }

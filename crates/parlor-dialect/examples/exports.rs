@@ -122,7 +122,8 @@ impl Chat {
 }
 
 fn sms(out: &mut BufWriter<File>, said: &MadeUpMessage) -> io::Result<()> {
-    let (kind, who) = (1 + said.number % 2, PEOPLE[said.who]);
+    let kind = 1 + said.number % 2;
+    let who = PEOPLE[said.who];
     writeln!(
         out,
         "  <sms protocol=\"0\" address=\"+1555010{}\" date=\"{}\" type=\"{kind}\" subject=\"null\" body=\"{}\" toa=\"null\" sc_toa=\"null\" service_center=\"null\" read=\"1\" status=\"-1\" locked=\"0\" date_sent=\"0\" readable_date=\"{}\" contact_name=\"{who}\" />",

@@ -77,7 +77,8 @@ pub enum BuildError {
 }
 
 fn unusable(name: &str, cause: impl fmt::Display) -> BuildError {
-    let (name, cause) = (name.to_owned(), cause.to_string());
+    let name = name.to_owned();
+    let cause = cause.to_string();
     BuildError::Unusable { name, cause }
 }
 
@@ -111,6 +112,12 @@ pub fn build(world: &World, models: Option<&Models>) -> Result<BuiltDialects, Bu
         });
     }
     Ok(by_name)
+}
+
+/// Makes another program's dialect ready to speak. Like a scripted one, it is not asked when a person is in pain.
+pub fn adopt(name: &str, dialect: Arc<dyn Dialect>) -> Arc<dyn Dialect> {
+    let first = FirstChoice::Scripted(dialect);
+    Arc::new(DialectWithFallback::new(name.to_owned(), first, None))
 }
 
 /// Maximum number of names that a grammar looks for in each heard line. A larger cast is cut off.

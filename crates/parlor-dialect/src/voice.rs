@@ -62,9 +62,8 @@ impl DialectWithFallback {
             (None, None) => Gibberish.speak(prompt).await?,
         };
         Ok(Utterance {
-            text: said_to(&prompt.to, tidy(said.text)),
             fallback: marked,
-            ..said
+            ..scripted_line(prompt, said)
         })
     }
 
@@ -77,7 +76,7 @@ impl DialectWithFallback {
             }),
             Ok(said) => {
                 let text = match &self.first {
-                    FirstChoice::Scripted(_) => said_to(&prompt.to, tidy(said.text)),
+                    FirstChoice::Scripted(_) => return Ok(scripted_line(prompt, said)),
                     FirstChoice::Llm(_) if prompt.chat.is_some() => said.text,
                     // No `said_to`: the model was told not to use the placeholder name, and pieces may already be
                     // shown.
@@ -136,6 +135,23 @@ impl DialectWithFallback {
             FirstChoice::Scripted(dialect) => &**dialect,
             FirstChoice::Llm(llm) => &**llm,
         }
+    }
+}
+
+/// A script's line as it is said, with what the world's facts and actions make of it.
+fn scripted_line(prompt: &Prompt, said: Utterance) -> Utterance {
+    let own = said_to(&prompt.to, tidy(said.text));
+    let Some(plot) = &prompt.plot else {
+        return Utterance { text: own, ..said };
+    };
+    let words = plot.scripted_words.clone().unwrap_or(own);
+    Utterance {
+        text: match &plot.remark {
+            Some(remark) => format!("{remark} {words}"),
+            None => words,
+        },
+        calls: Vec::from_iter(plot.scripted_call.clone()),
+        ..said
     }
 }
 

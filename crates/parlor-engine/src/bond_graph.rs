@@ -91,7 +91,8 @@ impl BondGraph {
         let treatment = Treatment::of_line(message);
         for to in message.to.iter().filter(|to| **to != message.from) {
             self.spoken.entry(to.clone()).or_default();
-            let (from, to) = (message.from.clone(), to.clone());
+            let from = message.from.clone();
+            let to = to.clone();
             let is_back = to < from;
             let line = PairLine {
                 at: message.created_at,
@@ -122,7 +123,9 @@ fn edges_of(
     lines: &[PairLine],
     every: Option<BondPeriod>,
 ) -> [Option<BondEdge>; 2] {
-    let (mut edges, mut affinity, mut before) = ([None, None], 0.0, None);
+    let mut edges = [None, None];
+    let mut affinity = 0.0;
+    let mut before = None;
     for line in lines {
         let gap = line.at - before.replace(line.at).unwrap_or(line.at);
         affinity = affinity_after(affinity, gap, line.treatment, line.sentiment);

@@ -124,7 +124,8 @@ impl Engine {
         now: DateTime<Utc>,
     ) -> Effects {
         let mut effects = Effects::none(scene.envelope.id);
-        let (dice, exchanges_max) = (plan.dice, plan.exchanges_max);
+        let dice = plan.dice;
+        let exchanges_max = plan.exchanges_max;
         for (i, (line, words)) in plan.lines.into_iter().zip(spoken).enumerate() {
             if i == 0 {
                 effects.guard = guard_of(&line, exchanges_max, now);
@@ -225,7 +226,8 @@ impl Engine {
     fn open_line(&self, scene: &Scene, text: Option<&str>) -> Result<PlannedLine, Decision> {
         let conversation = &scene.conversation;
         if conversation.participants.first() != Some(&scene.me.name) {
-            let (id, me) = (conversation.id, &scene.me.slug);
+            let id = conversation.id;
+            let me = &scene.me.slug;
             let why = format!("conversation {id} is not {me}'s to open");
             return Err(Decision::Refuse(why));
         }

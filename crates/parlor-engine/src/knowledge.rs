@@ -1,6 +1,7 @@
 //! Who knows something, since when and from whom, derived from the audiences of the lines that carry it.
 
 use chrono::{DateTime, Utc};
+use parlor_model::room::NARRATOR;
 use parlor_model::{ConversationId, MessageId, Name};
 use std::collections::{HashMap, HashSet};
 
@@ -13,6 +14,8 @@ pub enum TalkKind {
     Session,
     /// In a room, or as gossip from it.
     Room,
+    /// Nowhere: it is a fact, and its audience are its first witnesses.
+    Fact,
 }
 
 /// A line that carries the queried information: it contains the words, or gossip links it to one that does.
@@ -32,6 +35,25 @@ pub struct WitnessedLine {
     pub at: DateTime<Utc>,
     /// For gossip: the line that it passes on.
     pub passes_on: Option<MessageId>,
+}
+
+impl WitnessedLine {
+    fn speaker(&self) -> Option<&Name> {
+        (self.talk != TalkKind::Fact && self.from != NARRATOR).then_some(&self.from)
+    }
+}
+
+/// Has each line without a cause pass on the first that its speaker had heard. The lines must be in order.
+pub fn link_to_sources(lines: &mut [WitnessedLine]) {
+    let mut sources = HashMap::new();
+    for line in lines {
+        line.passes_on = line
+            .passes_on
+            .or_else(|| sources.get(line.speaker()?).copied());
+        for name in line.audience.iter().filter(|name| **name != line.from) {
+            sources.entry(name.clone()).or_insert(line.id);
+        }
+    }
 }
 
 /// Someone who knows the information.
@@ -65,13 +87,14 @@ pub fn put_in_order(lines: &mut [WitnessedLine]) {
 /// Everyone in the audience of these lines, earliest first. The lines must be in order.
 pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
     let by_id: HashMap<_, _> = lines.iter().map(|line| (line.id, line)).collect();
-    let (mut seen, mut found) = (HashSet::new(), Vec::new());
+    let mut seen = HashSet::new();
+    let mut found = Vec::new();
     for line in lines {
-        for name in std::iter::once(&line.from).chain(&line.audience) {
+        for name in line.speaker().into_iter().chain(&line.audience) {
             if seen.insert(name) {
                 let chain =
                     std::iter::successors(Some(line), |line| by_id.get(&line.passes_on?).copied());
-                let tellers = chain.take(lines.len()).map(|line| &line.from);
+                let tellers = chain.take(lines.len()).filter_map(WitnessedLine::speaker);
                 let heard_from = tellers.skip(usize::from(*name == line.from)).collect();
                 found.push(Witness {
                     name,

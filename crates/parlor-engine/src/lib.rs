@@ -28,6 +28,7 @@ pub mod mechanics;
 pub mod mood;
 pub mod opening;
 pub mod plan;
+pub mod plot;
 pub mod rooms;
 pub mod scene;
 pub mod sentiment;

@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn grief_makes_nobody_angry_and_an_insult_does_fr29() {
+    fn grief_makes_nobody_angry_and_an_insult_does() {
         let with = ["Rachel".into()];
         let sad = [
             line("Rachel", "Ross", GRIEF, 1),
@@ -254,7 +254,8 @@ mod tests {
             let bond = bond("Ross", &["Rachel".into()], &lines).unwrap();
             [mood("Ross", &lines).unwrap(), bond]
         };
-        let (now, later) = (after(1), after(11));
+        let now = after(1);
+        let later = after(11);
         assert!((later[0] - now[0] / 2.0).abs() < 1e-9);
         let next_week = after(7 * 24 * 60);
         assert!(next_week[0] > -0.01 && next_week[1] < -0.2, "{next_week:?}");

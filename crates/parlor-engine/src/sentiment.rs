@@ -28,7 +28,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn angry_kind_and_plain_lines_are_told_apart_fr29() {
+    fn angry_kind_and_plain_lines_are_told_apart() {
         assert!(score("I hate you, you are a horrible, disgusting liar!") < -0.5);
         assert!(score("I love this, you are wonderful!") > 0.5);
         assert!(score("The table has four legs.").abs() < 0.1);

@@ -39,7 +39,8 @@ pub struct Comparison {
 impl Comparison {
     /// Adds a run, unless it was stopped.
     pub fn add(&mut self, run: &FinishedRun<'_>) {
-        let (plan, outcome) = (run.plan, run.outcome);
+        let plan = run.plan;
+        let outcome = run.outcome;
         if outcome.is_stopped {
             return;
         }
@@ -206,7 +207,8 @@ fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     }
     let mut measures = Vec::new();
     for ((survey, question, at_ms), values) in asked {
-        let (survey, count) = (&plan.surveys[survey], values.len() as f64);
+        let survey = &plan.surveys[survey];
+        let count = values.len() as f64;
         let question = &survey.questions[question];
         let about = question_subject(survey, question, at_ms);
         let AnswerForm::Options(options) = &question.form else {

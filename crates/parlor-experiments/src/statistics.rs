@@ -36,7 +36,7 @@ impl RunningMean {
     pub(crate) fn estimate(&self) -> Option<MeanEstimate> {
         let Self { n, mean, squares } = *self;
         let sd = (n > 1).then(|| (squares / f64::from(n - 1)).sqrt());
-        let half = sd.map(|sd| critical(n - 1) * sd / f64::from(n).sqrt());
+        let half = sd.map(|sd| critical_value(n - 1) * sd / f64::from(n).sqrt());
         (n > 0).then(|| MeanEstimate {
             n,
             mean,
@@ -58,7 +58,7 @@ impl MeanEstimate {
     pub fn p(&self) -> Option<f64> {
         let sd = self.sd.filter(|sd| *sd > 0.0)?;
         let t = self.mean.abs() / sd * f64::from(self.n).sqrt();
-        Some(beyond(t, self.n - 1))
+        Some(two_sided_p(t, self.n - 1))
     }
 
     /// The ends of the interval. For a single value, both are the mean.
@@ -81,7 +81,8 @@ impl MeanEstimate {
 
     /// Formats as `12.3 [10.1, 14.5]`.
     pub fn in_words(&self) -> String {
-        let (mean, digits) = (self.mean, self.digits());
+        let mean = self.mean;
+        let digits = self.digits();
         match self.interval {
             Some((low, high)) => format!("{mean:.digits$} [{low:.digits$}, {high:.digits$}]"),
             None => format!("{mean:.digits$}"),
@@ -92,7 +93,7 @@ impl MeanEstimate {
 /// The two-sided tail probability of Student's t beyond `t`, by the series in Abramowitz and Stegun, "Handbook of
 /// mathematical functions", 26.7.3 and 26.7.4. The leading terms give the complement. If subtracting it leaves too
 /// little precision, the remaining terms are summed to get the tail directly.
-fn beyond(t: f64, freedom: u32) -> f64 {
+fn two_sided_p(t: f64, freedom: u32) -> f64 {
     let angle = (t / f64::from(freedom).sqrt()).atan();
     let (sin, cos) = angle.sin_cos();
     let is_odd = !freedom.is_multiple_of(2);
@@ -115,11 +116,12 @@ fn beyond(t: f64, freedom: u32) -> f64 {
 }
 
 /// The critical value of t for [`CONFIDENCE`], found by bisection.
-fn critical(freedom: u32) -> f64 {
-    let (mut low, mut high) = (1.9, if freedom < 10 { 13.0 } else { 2.3 });
+fn critical_value(freedom: u32) -> f64 {
+    let mut low = 1.9;
+    let mut high = if freedom < 10 { 13.0 } else { 2.3 };
     for _ in 0..50 {
         let middle = f64::midpoint(low, high);
-        if beyond(middle, freedom) > 1.0 - CONFIDENCE {
+        if two_sided_p(middle, freedom) > 1.0 - CONFIDENCE {
             low = middle;
         } else {
             high = middle;
@@ -142,9 +144,9 @@ mod tests {
             (1_000, 1.962_339),
         ] {
             assert!(
-                (critical(freedom) - t).abs() < 1e-6,
+                (critical_value(freedom) - t).abs() < 1e-6,
                 "{freedom}: {}",
-                critical(freedom)
+                critical_value(freedom)
             );
         }
     }
@@ -162,7 +164,7 @@ mod tests {
     #[test]
     fn a_tiny_p_keeps_its_digits() {
         // With two degrees of freedom it tends to 1 / t².
-        assert!((beyond(1e6, 2) / 1e-12 - 1.0).abs() < 1e-6);
+        assert!((two_sided_p(1e6, 2) / 1e-12 - 1.0).abs() < 1e-6);
     }
 
     #[test]

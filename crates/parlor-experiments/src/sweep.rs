@@ -135,7 +135,8 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
     }
     let none = Value::Array(Vec::new());
     let is_list = ["groups", "survey", "posts", "interventions"].contains(&table);
-    let (mut pointer, mut node) = (format!("/{table}"), json.get(table));
+    let mut pointer = format!("/{table}");
+    let mut node = json.get(table);
     node = node.or(is_list.then_some(&none));
     for part in parts {
         if let Some(list) = node.and_then(Value::as_array) {

@@ -23,6 +23,7 @@ use crate::operator::{self, Ops};
 use crate::problem::{Problem, unknown_character};
 use axum::http::request::Parts;
 use parlor_model::account::AccountRole;
+use parlor_model::room::Room;
 use parlor_model::world::Access;
 use parlor_model::{Character, Slug, World};
 use parlor_ports::catalogue::CatalogueListing;
@@ -35,8 +36,8 @@ use uuid::Uuid;
 #[derive(Debug, Clone)]
 pub(crate) struct Viewer {
     who: Identity,
-    /// `Ok` if they may operate the server, else the reason why not; `Err(None)` if this wasn't checked.
-    operates: Result<(), Option<Problem>>,
+    /// `Ok` if they may operate the server, else the reason why not.
+    operates: Result<(), Problem>,
 }
 
 #[derive(Debug, Clone)]
@@ -100,10 +101,7 @@ impl Viewer {
     ) -> Self {
         let who = Identity::of(parts, auth, store).await;
         let operates = operator::check(parts, ops, allowed_hosts, who.is_admin()).await;
-        Self {
-            who,
-            operates: operates.map_err(Some),
-        }
+        Self { who, operates }
     }
 
     /// The holder of this access token, with access to their own data only.
@@ -117,7 +115,7 @@ impl Viewer {
     fn plain(who: Identity) -> Self {
         Self {
             who,
-            operates: Err(None),
+            operates: Err(operator::not_operator()),
         }
     }
 
@@ -158,8 +156,7 @@ impl Viewer {
 
     /// Checks that they may operate the server: do things that affect everybody, such as pausing a world.
     pub(crate) fn operate(&self) -> Result<(), Problem> {
-        let why = |problem: Option<Problem>| problem.unwrap_or_else(operator::not_operator);
-        self.operates.clone().map_err(why)
+        self.operates.clone()
     }
 
     pub(crate) fn owns(&self, character: &Character) -> bool {
@@ -242,6 +239,11 @@ impl Viewer {
                 Identity::Key(key) => key.is_for(&world.name),
                 Identity::Nobody(_) => false,
             }
+    }
+
+    /// True if they may make something happen in a talk, given that they may enter its world.
+    pub(crate) fn may_narrate_in(&self, talk: &Room) -> bool {
+        self.account() == Some(talk.owner) || self.is_admin() || self.operate().is_ok()
     }
 
     /// True if they may see what language models cost in every world, and why they failed. These figures name

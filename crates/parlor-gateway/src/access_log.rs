@@ -4,7 +4,7 @@
 use crate::problem::Problem;
 use axum::http::StatusCode;
 use axum::response::Response;
-use parlor_ports::log_quota::{LogQuota, Permit};
+use parlor_telemetry::log_quota::{LogQuota, Permit};
 use tracing::{Level, enabled, info};
 
 /// Rate-limits this log, because guessing attacks come in floods too.
@@ -32,7 +32,8 @@ pub(crate) fn answered(route: &str, response: &Response) {
 /// Logs a refused token or sign-in.
 pub(crate) fn refused(route: &str, problem: &Problem) {
     if may_log() {
-        let (status, code) = (problem.status().as_u16(), problem.code());
+        let status = problem.status().as_u16();
+        let code = problem.code();
         let why = problem.detail();
         info!(
             http.route = route,

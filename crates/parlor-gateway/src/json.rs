@@ -1,7 +1,9 @@
 //! The JSON types of responses and live events, with their schemas. The model's conversations and messages are sent
 //! as they are: [`Conversation`] and [`Message`] only describe them (a test keeps the two in sync).
 
+use self::mystery::MysteryShape;
 use crate::access::Viewer;
+mod mystery;
 mod own_life;
 
 use self::own_life::OwnLifeState;
@@ -208,6 +210,10 @@ pub struct World {
     pub rooms: bool,
     /// How the page draws it.
     pub stage: Stage,
+    /// Omitted if it is no mystery.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub mystery: Option<MysteryShape>,
     /// The first lines of a talk need no account: see `POST /guests`.
     pub guests: bool,
     /// How people talk with its characters; null if they can't.
@@ -233,7 +239,8 @@ pub struct World {
     pub may_operate: bool,
 }
 
-/// How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits.
+/// How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits, the
+/// case of a mystery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Stage {
@@ -242,6 +249,7 @@ pub enum Stage {
     Nest,
     Street,
     Wall,
+    Case,
 }
 
 impl Stage {
@@ -250,6 +258,7 @@ impl Stage {
         let has = |mechanic| world.mechanics.contains_key(mechanic);
         match world.visiting.stage {
             Some(stage) => stage.into(),
+            None if world.plot.mystery.is_some() => Self::Case,
             None if has("travel") => Self::Map,
             None if has("group") => Self::Nest,
             None if has("feed") => Self::Street,
@@ -440,7 +449,7 @@ pub(crate) use same_variants;
 same_variants!(ConversationKind => model::ConversationKind: Duet, Side, Group, Scene, Feed, Session);
 same_variants!(ConversationStatus => model::ConversationStatus: Active, Closed);
 same_variants!(model::Origin => Origin: World, Catalogue, Registered);
-same_variants!(model::world::WorldStage => Stage: Table, Map, Nest, Street, Wall);
+same_variants!(model::world::WorldStage => Stage: Table, Map, Nest, Street, Wall, Case);
 
 impl From<model::Message> for SyncLine {
     fn from(message: model::Message) -> Self {
@@ -588,6 +597,7 @@ impl World {
             stage: Stage::of(world),
             guests: world.visiting.guests,
             talk: TalkKind::of(world),
+            mystery: MysteryShape::of(world),
             rooms: matches!(Rooms::of(world), Ok(Some(_))),
             routing: Routing {
                 inbox: routing.inbox,

@@ -80,7 +80,8 @@ pub async fn report(
     from: NaiveDate,
     limits: PersonLimits,
 ) -> PortResult<PersonUsageReport> {
-    let (mut items, mut usernames) = (Vec::new(), HashMap::new());
+    let mut items = Vec::new();
+    let mut usernames = HashMap::new();
     for usage in store.person_usage(account, from).await? {
         let username = match usernames.entry(usage.account) {
             Entry::Occupied(known) => known.into_mut(),

@@ -258,7 +258,8 @@ impl From<DirectorError> for Problem {
 }
 
 pub(crate) fn unknown_character(world: &parlor_model::World, slug: &str) -> Problem {
-    let (slug, world) = (excerpt(slug), &world.name);
+    let slug = excerpt(slug);
+    let world = &world.name;
     let detail = format!("there is no character '{slug}' in '{world}'");
     Problem::not_found("unknown_character", detail)
 }

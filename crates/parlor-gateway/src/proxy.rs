@@ -145,7 +145,8 @@ impl HttpProxy {
 
 /// Streams a role's response back to the caller.
 pub(crate) fn hand_back(answer: reqwest::Response) -> Response {
-    let (status, headers) = (answer.status(), copied(answer.headers(), &RESPONSE_HEADERS));
+    let status = answer.status();
+    let headers = copied(answer.headers(), &RESPONSE_HEADERS);
     let mut response = Response::new(Body::new(reqwest::Body::from(answer)));
     *response.status_mut() = status;
     *response.headers_mut() = headers;

@@ -211,7 +211,11 @@ impl AppState {
             let detail = format!("there is no conversation {id}");
             Problem::not_found("unknown_conversation", detail)
         };
-        let conversation = self.store.conversation(id).await?.ok_or_else(unknown)?;
+        let Some(conversation) = self.store.conversation(id).await? else {
+            self.refuse_if_archived(id, |world| viewer.may_enter(world))
+                .await?;
+            return Err(unknown());
+        };
         // A store can hold the conversations of worlds that this server does not show.
         let world = self.worlds.get(&conversation.world).ok_or_else(unknown)?;
         let may_look = match (conversation.kind, viewer.account()) {
@@ -223,6 +227,25 @@ impl AppState {
             _ => viewer.may_enter(&world),
         };
         may_look.then_some(conversation).ok_or_else(unknown)
+    }
+
+    /// Fails if the conversation is in an archive of a world that the caller may know of.
+    pub(crate) async fn refuse_if_archived(
+        &self,
+        id: ConversationId,
+        may_know: impl Fn(&World) -> bool,
+    ) -> Result<(), Problem> {
+        match self.store.archived_in(id.0).await? {
+            Some((world, month))
+                if self
+                    .worlds
+                    .get(&world)
+                    .is_some_and(|world| may_know(&world)) =>
+            {
+                Err(crate::removed::archived(id, month))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// The chat service, while some world has chat.

@@ -8,7 +8,6 @@
 
 mod preview;
 
-use crate::hex::hex;
 use crate::middleware::observe::{PAGE_ROUTE, RouteLabel};
 use crate::state::AppState;
 use axum::body::Body;
@@ -20,6 +19,7 @@ use bytes::Bytes;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use include_dir::{Dir, include_dir};
+use parlor_model::hex::hex;
 use sha2::{Digest, Sha256};
 use std::collections::HashMap;
 use std::io::Write as _;

@@ -194,7 +194,8 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let possible = possible(&card.name(), &options.slug, address);
         let character = self.first_free(&taken, slug.as_ref(), possible)?;
         let card = &card.called(&character.name);
-        let (slug, address) = (character.slug.clone(), character.address().clone());
+        let slug = character.slug.clone();
+        let address = character.address().clone();
         let entry = CatalogueEntry::new(self.world, slug, address, card);
         let entry = entry.map_err(CardImportError::TooLarge)?;
         let put = self
@@ -253,7 +254,8 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         options: &ImportOptions,
     ) -> Result<Option<KeptCard>, CardImportError> {
         let is_given = matches!(options.slug, SlugChoice::Given(_));
-        let (world, name) = (self.world.name.clone(), card.name());
+        let world = self.world.name.clone();
+        let name = card.name();
         let own = self.world.character(slug);
         if own.is_some_and(|character| character.origin == Origin::World) {
             return Err(CardImportError::Objection(if is_given {

@@ -166,7 +166,8 @@ mod tests {
         for good in ["tom", "Tom.Riddle", "9lives", "a@b.example", "x_y-z+1"] {
             assert_eq!(Username::new(good).unwrap().as_str(), good);
         }
-        let (one, other) = (Username::new("Tom").unwrap(), Username::new("tOM").unwrap());
+        let one = Username::new("Tom").unwrap();
+        let other = Username::new("tOM").unwrap();
         assert_eq!(one, other);
         assert_eq!(one.folded(), "tom");
     }

@@ -253,14 +253,16 @@ pub struct Household {
 impl Household {
     /// The affinity of two companions: -1.0 to 1.0, 0 for strangers.
     pub fn affinity(&self, one: u8, other: u8) -> f64 {
-        let (a, b) = (one.min(other), one.max(other));
+        let a = one.min(other);
+        let b = one.max(other);
         let tie = self.ties.iter().find(|tie| (tie.a, tie.b) == (a, b));
         tie.map_or(0.0, |tie| f64::from(tie.affinity) / 100.0)
     }
 
     /// True if the two talked about `topic` on a recent day before the day of `now`.
     pub fn talked_about(&self, topic: &str, one: u8, other: u8, now: DateTime<Utc>) -> bool {
-        let (topic, today) = (PastTalk::topic_number(topic), PastTalk::day_of(now));
+        let topic = PastTalk::topic_number(topic);
+        let today = PastTalk::day_of(now);
         let days = today.saturating_sub(REMEMBERED_DAYS)..today;
         self.talks.iter().any(|talk| {
             talk.topic == topic
@@ -291,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn what_two_talked_about_the_other_day_is_remembered_for_a_while_cl89() {
+    fn what_two_talked_about_the_other_day_is_remembered_for_a_while() {
         let on = |day: i64| DateTime::from_timestamp(day * 86_400 + 5, 0).unwrap();
         let home = Household {
             owner: AccountId(Uuid::nil()),
@@ -325,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ladder_has_three_rungs_and_two_ends_cl68() {
+    fn the_ladder_has_three_rungs_and_two_ends() {
         assert_eq!(Mood::Unhappy.up(1), Mood::Neutral);
         assert_eq!(Mood::Neutral.up(1), Mood::Happy);
         assert_eq!(Mood::Happy.up(1), Mood::Happy);
@@ -334,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_attempt_makes_it_harder_cl76() {
+    fn a_failed_attempt_makes_it_harder() {
         let steps = [Difficulty::Easy, Difficulty::Normal, Difficulty::Hard];
         assert_eq!(
             steps.map(Difficulty::harder),

@@ -101,7 +101,9 @@ fn guess(bytes: &[u8], is_whole: bool) -> &'static Encoding {
 /// Only UTF-16 has a zero byte next to every space and newline.
 fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     memchr::memchr(0, &bytes[..bytes.len().min(CHUNK_BYTES)])?;
-    let (mut little, mut big, mut others) = (0, 0, 0);
+    let mut little = 0;
+    let mut big = 0;
+    let mut others = 0;
     for pair in bytes.chunks_exact(2).take(CHUNK_BYTES) {
         match pair {
             [b' ' | b'\n', 0] => little += 1,
@@ -122,7 +124,8 @@ fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
 
 /// True for UTF-8, even if partly damaged: other encodings' letters hardly ever look like UTF-8.
 fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
-    let (mut letters, mut damaged) = (0usize, 0usize);
+    let mut letters = 0usize;
+    let mut damaged = 0usize;
     let mut rest = bytes;
     while let Err(error) = std::str::from_utf8(rest) {
         let (valid, others) = rest.split_at(error.valid_up_to());
@@ -163,7 +166,8 @@ fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
 /// symbol in the middle. Text decoded with the wrong encoding is full of those.
 fn has_words(text: &str) -> bool {
     let is_part = |c: char| c.is_alphanumeric() || !c.is_ascii() && !c.is_whitespace();
-    let (mut words, mut odd) = (0usize, 0usize);
+    let mut words = 0usize;
+    let mut odd = 0usize;
     for word in text.split(|c| !is_part(c)).filter(|word| !word.is_ascii()) {
         words += 1;
         odd += usize::from(is_odd(word));

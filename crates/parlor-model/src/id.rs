@@ -57,6 +57,14 @@ uuid_id! {
     MessageId
 }
 uuid_id! {
+    /// A fact's id. That of a fact in a world file is derived, so it shows nothing of what its author calls it.
+    FactId
+}
+uuid_id! {
+    /// The id of something that a character has done.
+    ActionId
+}
+uuid_id! {
     /// An account's id; the `sub` of its tokens.
     AccountId
 }
@@ -68,6 +76,9 @@ uuid_id! {
     /// An event's id: the id of its envelope and of its outbox row.
     EventId
 }
+
+/// Identifies a member within one room. Never reused.
+pub type SeatNumber = u32;
 
 /// Bytes 6 to 8 of a scripted conversation's id: version 8 (custom) in 24 bits that no random id has.
 const SCRIPTED_MARK: [u8; 3] = [0x85, 0xc2, 0x9d];

@@ -1,5 +1,5 @@
 //! Validates a JSON value against one of Parlor's own JSON Schemas (draft 2020-12): that of a world file, an
-//! experiment or a model's decision.
+//! experiment, a model's decision or an action's arguments.
 //!
 //! It supports the keywords that those schemas use and rejects a schema with any other, so that no rule is silently
 //! skipped. A test compares it with the `jsonschema` crate, which supports all keywords but would make up a tenth of
@@ -91,8 +91,8 @@ impl<'s> Validator<'s> {
     }
 
     fn prepare(&mut self, schema: &'s Value) -> Result<(), SchemaError> {
-        if *schema == Value::Bool(false) {
-            return Err(SchemaError("false".to_owned()));
+        if !schema.is_object() && *schema != Value::Bool(true) {
+            return Err(SchemaError(schema.to_string()));
         }
         for (keyword, given) in schema.as_object().into_iter().flatten() {
             let unusable = || SchemaError(keyword.clone());
@@ -113,7 +113,8 @@ impl<'s> Validator<'s> {
                     self.patterns
                         .insert(pattern, regex.map_err(|_| unusable())?);
                 }
-                (known, _) if ANNOTATIONS.contains(&known) || ASSERTIONS.contains(&known) => {}
+                (known, _) if ANNOTATIONS.contains(&known) => {}
+                (known, _) if ASSERTIONS.contains(&known) && suits(known, given) => {}
                 _ => return Err(unusable()),
             }
         }
@@ -213,6 +214,23 @@ impl<'s> Validator<'s> {
         } else {
             vec![ViolationDetail::None]
         }
+    }
+}
+
+/// True if an assertion has the kind of value that it takes.
+fn suits(assertion: &str, given: &Value) -> bool {
+    const TYPES: [&str; 7] = [
+        "array", "boolean", "integer", "null", "number", "object", "string",
+    ];
+    match assertion {
+        "const" => true,
+        "enum" => given.is_array(),
+        "required" => given
+            .as_array()
+            .is_some_and(|all| all.iter().all(Value::is_string)),
+        "type" => types(given).next().is_some() && types(given).all(|kind| TYPES.contains(&kind)),
+        "uniqueItems" => given.is_boolean(),
+        _ => given.is_number(),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Names: as people read them, and as slugs, their form in URLs, queue templates and files.
 
+use crate::hex::hex;
 use compact_str::CompactString;
 use deunicode::deunicode;
 use serde::{Deserialize, Serialize};
@@ -106,8 +107,7 @@ impl Slug {
     /// A stem with the first digits of the name's hash.
     fn hashed(stem: &str, name: &str, digits: usize) -> Self {
         let stem = &stem[..stem.len().min(SLUG_BYTES_MAX - 1 - digits)];
-        let hash = Sha256::digest(name.as_bytes());
-        let hash: String = hash.iter().map(|byte| format!("{byte:02x}")).collect();
+        let hash = hex(&Sha256::digest(name.as_bytes()));
         let slug = format!("{}-{}", stem.trim_end_matches('-'), &hash[..digits]);
         Self::new(slug).expect("a slug, a hyphen and digits")
     }

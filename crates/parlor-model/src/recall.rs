@@ -172,7 +172,8 @@ impl Scale {
     fn relevance(&self, text: &str) -> f64 {
         let words = words::words(text);
         let length = 1.0 - B + B * words.len() as f64 / self.words_mean;
-        let (mut found, mut perfect) = (0.0, 0.0);
+        let mut found = 0.0;
+        let mut perfect = 0.0;
         for (word, weight) in &self.weights {
             let times = words.iter().filter(|w| w.text == *word).count() as f64;
             found += weight * times * (K1 + 1.0) / (times + K1 * length);
@@ -184,7 +185,8 @@ impl Scale {
 
 /// 1 at age zero, halving with every half-life.
 pub fn nearness(age: TimeDelta, half_life: TimeDelta) -> f64 {
-    let (age, half_life) = (age.as_seconds_f64(), half_life.as_seconds_f64());
+    let age = age.as_seconds_f64();
+    let half_life = half_life.as_seconds_f64();
     (-(age / half_life)).exp2().clamp(0.0, 1.0)
 }
 

@@ -6,11 +6,14 @@
 mod chat;
 mod former;
 mod merge;
+mod narration;
 mod options;
 
+pub use crate::id::SeatNumber;
 pub use crate::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
 pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
 pub use merge::SeatMerge;
+pub use narration::{NARRATOR, NARRATOR_SEAT};
 
 use crate::branch::TalkLineage;
 use crate::care::LineCare;
@@ -19,15 +22,11 @@ use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
 use crate::session::{LineChanges, LineEdit};
-use crate::world::World;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use uuid::Uuid;
-
-/// Identifies a member within one room. Never reused.
-pub type SeatNumber = u32;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Room {
@@ -312,14 +311,6 @@ impl RoomMember {
 }
 
 impl Room {
-    /// The greeting that opens the talk, and who says it: [`Self::greeter`], to the owner. It is no stored line.
-    pub fn greeting(&self, world: &World) -> Option<(SeatNumber, String)> {
-        let (seat, character) = self.greeter(world)?;
-        let owner = self.person(self.owner)?.name.clone();
-        let words = character.greeting(self.state.options.greeting, &[owner])?;
-        Some((seat, words))
-    }
-
     pub fn lineage(&self) -> TalkLineage {
         TalkLineage {
             id: self.id,
@@ -373,7 +364,12 @@ impl Room {
 
     pub fn name_of(&self, seat: SeatNumber) -> Name {
         let member = self.member(seat);
-        member.map_or_else(|| "Somebody".into(), |member| member.name.clone())
+        let nobody = if seat == NARRATOR_SEAT {
+            NARRATOR
+        } else {
+            "Somebody"
+        };
+        member.map_or_else(|| nobody.into(), |member| member.name.clone())
     }
 
     /// The names for those of `seats` that still have a member.

@@ -105,6 +105,19 @@ pub struct Move {
 }
 
 impl Move {
+    /// A move that is as it set out, once its destination has received it at this time, if any.
+    #[must_use]
+    pub fn with_arrival(self, arrived_at: Option<DateTime<Utc>>) -> Self {
+        match arrived_at {
+            Some(_) => Self {
+                state: MoveState::Arrived,
+                arrived_at,
+                ..self
+            },
+            None => self,
+        }
+    }
+
     /// True if the group continues from this move's destination.
     pub fn leads_on(&self) -> bool {
         self.by != MovedBy::Hand && self.left != Some(0)

@@ -2,6 +2,7 @@
 
 use crate::client::ToolCall;
 use crate::session::AnswerState;
+use crate::session::line_plot::LinePlot;
 use crate::token_count::TokenCount;
 
 /// What a dialect said.
@@ -23,6 +24,8 @@ pub struct Utterance {
     pub is_filtered: bool,
     /// The tools that the model calls. With any, `text` may be empty.
     pub calls: Vec<ToolCall>,
+    /// What it tells and does in a stored talk. A dialect leaves it empty.
+    pub plot: LinePlot,
 }
 
 impl Utterance {
@@ -37,6 +40,7 @@ impl Utterance {
             tokens: None,
             is_filtered: false,
             calls: Vec::new(),
+            plot: LinePlot::default(),
         }
     }
 }

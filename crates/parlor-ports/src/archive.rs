@@ -1,11 +1,15 @@
-//! The archive port: exports the messages of a long-past month from the store as JSON Lines, and restores them.
+//! The archive port: takes a world's own life out of the store, for good or into an archive, and puts it back.
 //!
-//! Each line is a message in the store's own representation, so an archive is restored into the same kind of store.
-//! Conversations stay in the store, and still report how many messages they had.
+//! It goes item by item, each with all that belongs to it, so a process may die between any two calls and several may
+//! make them at once. State stays: who is where, counts, feeds, and the positions that were given out.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Datelike, Months, NaiveDate, Utc};
+use parlor_macros::delegable;
+use parlor_model::Slug;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
@@ -17,6 +21,22 @@ impl Month {
     pub fn of(time: DateTime<Utc>) -> Self {
         let day = time.date_naive();
         Self(day.with_day(1).unwrap_or(day))
+    }
+
+    /// How many of these times are in each month.
+    pub fn counts(times: impl IntoIterator<Item = DateTime<Utc>>) -> BTreeMap<Self, i64> {
+        let mut counts = BTreeMap::new();
+        for time in times {
+            *counts.entry(Self::of(time)).or_default() += 1;
+        }
+        counts
+    }
+
+    /// What to tell somebody who asks for `what`, which is in this month's archive.
+    pub fn archive_notice(self, what: impl fmt::Display) -> String {
+        format!(
+            "{what} was archived with {self}: `parlor archive --restore messages-{self}.jsonl.gz` puts it back"
+        )
     }
 
     /// Its first moment.
@@ -55,47 +75,130 @@ impl FromStr for Month {
     }
 }
 
-/// A message as a store keeps it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ArchivedRow {
-    /// The cursor for continuing after this row.
-    pub place: String,
-    /// A JSON object in one line.
-    pub json: String,
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum HistoryKind {
+    /// Entries of the log of changes that are not messages.
+    Happenings,
+    /// With their messages. One stays while it or a side thread of it goes on, or the outbox has something for it.
+    Conversations,
+    /// With their messages and likes.
+    Posts,
+    /// Of the current run, those in transit stay, and the starts of groups, which keep a group from going on twice.
+    Moves,
 }
 
-/// Exports months from the store and restores them.
+impl HistoryKind {
+    /// In the order of removal: happenings refer to the others.
+    pub const ALL: [Self; 4] = [
+        Self::Happenings,
+        Self::Conversations,
+        Self::Posts,
+        Self::Moves,
+    ];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Happenings => "happenings",
+            Self::Conversations => "conversations",
+            Self::Posts => "posts",
+            Self::Moves => "moves",
+        }
+    }
+
+    /// True if people ask for one by its id, so that the id of an archived one is remembered.
+    pub fn is_asked_by_id(self) -> bool {
+        matches!(self, Self::Conversations | Self::Posts)
+    }
+}
+
+/// Selects what is over, and has no message from `before` on.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HistoryFilter {
+    pub world: Slug,
+    pub kind: HistoryKind,
+    pub before: DateTime<Utc>,
+}
+
+/// One conversation, post, move or happening, as the store keeps it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HistoryItem {
+    /// Decides its month.
+    pub at: DateTime<Utc>,
+    /// The store's own.
+    pub key: String,
+    /// A JSON object in one line: its rows by table.
+    pub rows: String,
+}
+
+/// What becomes of items.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HistoryChange {
+    Expired,
+    Archived,
+    Restored,
+}
+
+impl HistoryChange {
+    /// What each adds to the number of items that are out of the store.
+    pub fn removed(self) -> i64 {
+        if self == Self::Restored { -1 } else { 1 }
+    }
+
+    /// What each adds to the number of those that are in archives.
+    pub fn archived(self) -> i64 {
+        if self == Self::Expired {
+            0
+        } else {
+            self.removed()
+        }
+    }
+}
+
+/// Each call is one transaction, which also keeps the word index in step.
 #[async_trait]
+#[delegable]
 pub trait Archive: Send + Sync {
-    /// The months that are over by `before` and still have messages of ended conversations, with their message
-    /// counts; oldest first.
-    async fn months_before(&self, before: DateTime<Utc>) -> PortResult<Vec<(Month, u64)>>;
+    /// Deletes up to `limit` items, oldest first, and returns how many. Writes nothing if there are none.
+    async fn expire_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<usize>;
 
-    /// A month's messages from ended conversations, in a stable order, starting after `after`.
-    ///
-    /// # Errors
-    /// Terminal if `after` is not a cursor of this store.
-    async fn month_rows(
+    /// Up to `limit` items, oldest first.
+    async fn history(
         &self,
-        month: Month,
-        after: Option<&str>,
+        filter: &HistoryFilter,
+        after: Option<&HistoryItem>,
         limit: u32,
-    ) -> PortResult<Vec<ArchivedRow>>;
+    ) -> PortResult<Vec<HistoryItem>>;
 
-    /// Deletes a month's [`Self::month_rows`] in one transaction. Returns false and deletes nothing if there are no
-    /// longer exactly `rows` messages.
+    /// Deletes those of these items that are still exactly as [`Self::history`] gave them, and returns how many.
+    async fn remove_archived(
+        &self,
+        world: &Slug,
+        kind: HistoryKind,
+        items: &[HistoryItem],
+    ) -> PortResult<usize>;
+
+    /// Puts items back in their old positions, and returns how many. Leaves out those that are there, and those of
+    /// deleted accounts.
     ///
     /// # Errors
-    /// Retryable if the store is unavailable, or if a long read of the month is in progress.
-    async fn drop_month(&self, month: Month, rows: u64) -> PortResult<bool>;
+    /// Terminal if they do not fit this store.
+    async fn restore_history(
+        &self,
+        world: &Slug,
+        kind: HistoryKind,
+        items: &[HistoryItem],
+    ) -> PortResult<usize>;
 
-    /// Restores a month's messages, leaving existing ones unchanged, and returns how many were inserted. They are
-    /// not added to the log of changes.
+    /// Puts back lines of an archive of the first form, which has only messages, and returns how many were missing.
     ///
     /// # Errors
-    /// Terminal if the rows come from another kind of store, or their
-    /// conversations do not exist.
-    async fn put_rows(&self, month: Month, rows: &[String]) -> PortResult<u64>;
+    /// Terminal if the rows come from another kind of store.
+    async fn restore_messages(&self, month: Month, rows: &[String]) -> PortResult<u64>;
+
+    /// Frees the room that removed items still take, in short transactions of its own. After an archive, SQLite's file
+    /// shrinks too; what has expired makes room for what comes.
+    async fn reclaim_space(&self, after: HistoryChange) -> PortResult<()>;
 }
 
 #[cfg(test)]

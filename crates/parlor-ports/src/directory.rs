@@ -65,13 +65,18 @@ pub trait Directory: Send + Sync {
     /// Registers bots under this host and renews its lease. Returns for each, in order, whether it is now
     /// registered: a name held by a living bot is refused, while one whose lease has ended is reassigned.
     /// Registering a host's own bot again succeeds.
-    async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>>;
+    async fn register_bots(
+        &self,
+        world: &Slug,
+        lease: Lease,
+        bots: &[NewBot],
+    ) -> PortResult<Vec<bool>>;
 
     /// Renews a host's lease for all its bots. Returns false if the host holds no bots (any more).
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool>;
 
     /// Removes these bots of this host, skipping those it does not hold. Returns how many were removed.
-    async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64>;
+    async fn remove_bots(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64>;
 
     /// Removes every bot whose host's lease has ended, and returns them with their worlds. Under concurrent calls,
     /// each bot is returned to only one caller.

@@ -52,7 +52,8 @@ impl FaultSwitches {
 
     /// The faults that are active or still to come.
     pub fn periods(&self) -> Vec<FaultPeriod> {
-        let (now, mut periods) = (self.clock.now(), self.periods.lock());
+        let now = self.clock.now();
+        let mut periods = self.periods.lock();
         periods.retain(|period| period.until > now);
         periods.clone()
     }
@@ -92,7 +93,8 @@ impl FaultSwitches {
         kind: FaultKind,
         ask: impl FnOnce(&mut FaultPeriod) -> Option<InjectedFault>,
     ) -> Option<InjectedFault> {
-        let (now, mut periods) = (self.clock.now(), self.periods.lock());
+        let now = self.clock.now();
+        let mut periods = self.periods.lock();
         periods
             .iter_mut()
             .find(|period| period.fault.kind == kind && (period.from..period.until).contains(&now))

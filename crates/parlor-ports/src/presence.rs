@@ -159,7 +159,7 @@ impl RoleRecord {
 pub trait Presence: Send + Sync {
     /// Stores a role's report, replacing its previous one. Forgets roles that have been silent and unsupervised for
     /// [`FORGOTTEN_AFTER`].
-    async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()>;
+    async fn heartbeat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()>;
 
     /// Records that a role's process ended. The role is forgotten, unless it was supervised, in which case it is
     /// kept as ended. An unknown id is not an error.
@@ -167,20 +167,20 @@ pub trait Presence: Send + Sync {
 
     /// A supervisor checks in for its roles and gets the desired state of each, in order. A new role is stored with
     /// this report and desired to be running; a known role keeps its own report.
-    async fn look_after(
+    async fn supervise_roles(
         &self,
         roles: &[(Uuid, RoleReport)],
         now: DateTime<Utc>,
     ) -> PortResult<Vec<DesiredState>>;
 
     /// Forgets the roles of a supervisor that is shutting down.
-    async fn give_up(&self, ids: &[Uuid]) -> PortResult<()>;
+    async fn forget_roles(&self, ids: &[Uuid]) -> PortResult<()>;
 
     /// Up to `limit` roles, earliest started first.
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>>;
 
     /// Stores a role's desired state for its supervisor. Returns false if there is no such role.
-    async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool>;
+    async fn set_desired_state(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool>;
 }
 
 #[cfg(test)]

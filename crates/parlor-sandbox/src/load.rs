@@ -171,7 +171,8 @@ pub fn check(counts: &Counts) -> anyhow::Result<()> {
         bail!("{} conversations have not ended: {counts:?}", counts.active);
     }
     if counts.lines != counts.lines_counted {
-        let (stored, counted) = (counts.lines, counts.lines_counted);
+        let stored = counts.lines;
+        let counted = counts.lines_counted;
         bail!("{stored} lines are stored, but the conversations count {counted}");
     }
     Ok(())

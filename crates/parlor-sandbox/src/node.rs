@@ -6,8 +6,9 @@ use parlor_model::{Clock, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::Director;
 use parlor_ports::store::Store;
+use parlor_server::process::steps::StepParts;
 use parlor_workers::worker::character::{CharacterRole, Concurrency, RoleFactory};
-use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
+use parlor_workers::{RelayHandle, StepRunner, WorldRuntime};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
@@ -30,7 +31,7 @@ pub struct NodeOptions {
 /// A running node. Dropping it simulates a crash: its tasks are aborted.
 pub struct Node {
     runner: Arc<StepRunner>,
-    relay: RelayHandle,
+    director: Arc<dyn Director>,
     cancel: CancellationToken,
     tasks: JoinSet<anyhow::Result<()>>,
 }
@@ -44,30 +45,36 @@ impl Node {
 
     /// Like [`Node::start`], but with the caller's own dialects or rules for the world in `options`.
     pub async fn start_with(options: NodeOptions, runtime: WorldRuntime) -> anyhow::Result<Self> {
-        let (world, bus) = (&options.world, &options.bus);
+        let world = &options.world;
+        let bus = &options.bus;
         bus.declare(&world.topology()).await?;
-        let runner = Arc::new(StepRunner::new(
+        let StepParts {
+            runner,
+            relay,
+            relay_handle,
+            director,
+        } = StepParts::new(
             vec![runtime],
             options.store.clone(),
+            bus.clone(),
             options.clock.clone(),
-            bus.capabilities().durable,
-        ));
-        let (service, relay) = Relay::new(runner.clone(), bus.clone(), options.sweeps);
+            options.sweeps,
+        );
         let cancel = CancellationToken::new();
         let mut tasks = JoinSet::new();
         let stop = cancel.clone();
         tasks.spawn(async move {
-            service.run(stop).await;
+            relay.run(stop).await;
             Ok(())
         });
         if !options.acts_for.is_empty() {
-            let role = characters(&options, &runner, &relay)?;
+            let role = characters(&options, &runner, &relay_handle)?;
             let stop = cancel.clone();
             tasks.spawn(async move { Ok(role.run(stop).await?) });
         }
         Ok(Self {
             runner,
-            relay,
+            director,
             cancel,
             tasks,
         })
@@ -79,7 +86,7 @@ impl Node {
 
     /// A director that sends commands through this node.
     pub fn director(&self) -> Arc<dyn Director> {
-        Arc::new(WorldDirector::new(self.runner.clone(), self.relay.clone()))
+        self.director.clone()
     }
 
     /// Stops gracefully, finishing work in flight. Returns the error of a role that failed earlier.
@@ -114,7 +121,8 @@ fn characters(
             inboxes.push(inbox);
         }
     }
-    let (bus, load) = (options.bus.clone(), Concurrency::default());
+    let bus = options.bus.clone();
+    let load = Concurrency::default();
     let factory = RoleFactory::new(runner.clone(), bus, relay.clone(), load);
     let mut role = factory.role(world.clone(), inboxes);
     role.group = format!("{}-sandbox", world.name);

@@ -1,7 +1,6 @@
 //! A bundled world under its own names, so that runs don't collide on a shared bus or store.
 
 use anyhow::{Context, bail};
-use parlor_engine::Engine;
 use parlor_model::World;
 use parlor_model::world::check::{self, Vocabulary};
 use parlor_workers::WorldRuntime;
@@ -131,8 +130,5 @@ impl Scenario {
 
 /// A world ready to run, with the dice of [`SEED`] and a pause of `pace` between lines.
 pub fn runtime(world: &Arc<World>, pace: Duration) -> anyhow::Result<WorldRuntime> {
-    use parlor_dialect::registry;
-    let dialects = registry::build(world, None)?;
-    let engine = Engine::new(world.clone(), SEED, pace)?;
-    Ok(WorldRuntime { engine, dialects })
+    parlor_server::process::wiring::runtime(world.clone(), SEED, pace, None)
 }

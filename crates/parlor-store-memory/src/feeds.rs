@@ -118,7 +118,8 @@ impl EphemeralStore {
         limit: u32,
     ) -> Page<Post> {
         let state = self.state.lock();
-        let (before, one_more) = (position(after), (limit as usize).saturating_add(1));
+        let before = position(after);
+        let one_more = (limit as usize).saturating_add(1);
         let Some(world) = state.find_world(world) else {
             return Page::empty();
         };

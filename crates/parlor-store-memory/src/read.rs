@@ -269,8 +269,10 @@ impl LogEntry {
 }
 
 fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
-    let (world, among) = (filter.world.as_ref(), filter.among.as_ref());
-    let (status, parent) = (filter.status, filter.parent);
+    let world = filter.world.as_ref();
+    let among = filter.among.as_ref();
+    let status = filter.status;
+    let parent = filter.parent;
     let participant = filter.participant.as_ref();
     world.is_none_or(|world| *world == conversation.world)
         && status.is_none_or(|status| status == conversation.status)

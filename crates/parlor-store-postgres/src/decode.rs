@@ -1,7 +1,7 @@
 //! Gives PostgreSQL's rows to the decoder of `parlor-store-sql`.
 
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_store_sql::{DecodeRow, RowReader, SqlColumn, SqlError, SqlResult};
+use parlor_store_sql::{ColumnReader, DecodeRow, SqlColumn, SqlError, SqlResult};
 use sqlx::postgres::{PgRow, PgValueRef};
 use sqlx::{Decode, Error, Postgres, Result, Row, TypeInfo, ValueRef};
 
@@ -53,7 +53,7 @@ struct ColumnCursor<'r> {
     next: usize,
 }
 
-impl RowReader for ColumnCursor<'_> {
+impl ColumnReader for ColumnCursor<'_> {
     fn next_column(&mut self) -> SqlResult<SqlColumn<'_>> {
         self.next += 1;
         column(self.row, self.next - 1).map_err(SqlError::unreadable)

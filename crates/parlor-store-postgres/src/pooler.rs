@@ -208,7 +208,8 @@ fn set(settings: &[(String, String)], is_local: bool) -> Option<String> {
     let mut all = String::new();
     for (name, value) in settings {
         let before = if all.is_empty() { "SELECT" } else { "," };
-        let (name, value) = (name.replace('\'', "''"), value.replace('\'', "''"));
+        let name = name.replace('\'', "''");
+        let value = value.replace('\'', "''");
         let _ = write!(all, "{before} set_config('{name}', '{value}', {is_local})");
     }
     (!all.is_empty()).then_some(all)

@@ -30,7 +30,7 @@ impl PostgresStore {
     ///
     /// # Errors
     /// Fails if the tables are not empty, or a row doesn't fit.
-    pub async fn take_in(&self, source: &dyn TableSource, replace: bool) -> PortResult<()> {
+    pub async fn import_tables(&self, source: &dyn TableSource, replace: bool) -> PortResult<()> {
         let failed = |error: Error| self.failed(WHAT, &error);
         let mut connection = self.private_connection(WHAT).await?;
         let begin = self.begin_sql();
@@ -119,7 +119,8 @@ async fn shapes(
 ) -> Result<(Vec<TableShape>, Vec<(String, String)>), Error> {
     let query = sqlx::query_as(COLUMNS_SQL).bind(crate::schema::tables());
     let columns: Vec<(String, String, String, bool)> = query.fetch_all(connection).await?;
-    let (mut tables, mut counters) = (Vec::<TableShape>::new(), Vec::new());
+    let mut tables = Vec::<TableShape>::new();
+    let mut counters = Vec::new();
     for (name, column, kind, counts) in columns {
         counters.extend(counts.then(|| (name.clone(), column.clone())));
         match tables.last_mut().filter(|table| table.name == name) {

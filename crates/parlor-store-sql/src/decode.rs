@@ -14,13 +14,13 @@ use parlor_ports::page::Cursor;
 use parlor_ports::travel::Whereabouts;
 
 /// Hands out the columns of a row, one after the other.
-pub trait RowReader {
+pub trait ColumnReader {
     /// # Errors
     /// If no column is left, or it has a type that no query reads.
     fn next_column(&mut self) -> SqlResult<SqlColumn<'_>>;
 }
 
-impl RowReader for std::vec::IntoIter<SqlColumn<'static>> {
+impl ColumnReader for std::vec::IntoIter<SqlColumn<'static>> {
     fn next_column(&mut self) -> SqlResult<SqlColumn<'_>> {
         self.next()
             .ok_or_else(|| SqlError::unreadable("the statement selects too few columns"))
@@ -30,11 +30,11 @@ impl RowReader for std::vec::IntoIter<SqlColumn<'static>> {
 pub trait DecodeRow: Sized {
     /// # Errors
     /// If the columns don't fit the type.
-    fn decode(row: &mut dyn RowReader) -> SqlResult<Self>;
+    fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self>;
 }
 
 impl<T: DecodeColumn> DecodeRow for T {
-    fn decode(row: &mut dyn RowReader) -> SqlResult<Self> {
+    fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         T::from_column(row.next_column()?)
     }
 }
@@ -44,7 +44,7 @@ impl<T: DecodeColumn> DecodeRow for T {
 macro_rules! decode_fields {
     ($($kind:ty: $($field:ident),+;)+) => {$(
         impl $crate::DecodeRow for $kind {
-            fn decode(row: &mut dyn $crate::RowReader) -> $crate::SqlResult<Self> {
+            fn decode(row: &mut dyn $crate::ColumnReader) -> $crate::SqlResult<Self> {
                 Ok(Self { $($field: $crate::DecodeRow::decode(row)?),+ })
             }
         }
@@ -69,7 +69,7 @@ decode_fields! {
 macro_rules! decode_tuples {
     ($(($($item:ident),+))+) => {$(
         impl<$($item: DecodeRow),+> DecodeRow for ($($item,)+) {
-            fn decode(row: &mut dyn RowReader) -> SqlResult<Self> {
+            fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
                 Ok(($($item::decode(row)?,)+))
             }
         }

@@ -33,7 +33,7 @@ pub use any_result::AnyResult;
 pub use chat::session_lines::LINE as SESSION_LINE;
 pub use column::SqlColumn;
 pub use database::Database;
-pub use decode::{DecodeRow, RowReader};
+pub use decode::{ColumnReader, DecodeRow};
 pub use error::{SqlError, SqlResult};
 pub use parameter::{Parameter, ParameterValues};
 pub use query::{Query, QueryOutput};

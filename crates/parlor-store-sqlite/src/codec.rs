@@ -111,17 +111,6 @@ pub(crate) fn json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlit
     serde_json::from_str(text(row, column)?).map_err(|error| unreadable(column, error))
 }
 
-/// Parses JSON; a null is the default value.
-pub(crate) fn json_or_default<T: DeserializeOwned + Default>(
-    row: &Row<'_>,
-    column: usize,
-) -> rusqlite::Result<T> {
-    match row.get_ref(column)? {
-        ValueRef::Null => Ok(T::default()),
-        _ => json(row, column),
-    }
-}
-
 /// Parses a value that is stored by its name.
 pub(crate) fn parsed<T: FromStr>(row: &Row<'_>, column: usize) -> rusqlite::Result<T>
 where

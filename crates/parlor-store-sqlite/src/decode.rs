@@ -2,7 +2,7 @@
 
 use crate::codec;
 use parlor_model::Conversation;
-use parlor_store_sql::{DecodeRow, RowReader, SqlColumn, SqlError, SqlResult};
+use parlor_store_sql::{ColumnReader, DecodeRow, SqlColumn, SqlError, SqlResult};
 use rusqlite::types::ValueRef;
 use rusqlite::{Result, Row};
 
@@ -38,7 +38,7 @@ struct ColumnCursor<'r, 's> {
     next: usize,
 }
 
-impl RowReader for ColumnCursor<'_, '_> {
+impl ColumnReader for ColumnCursor<'_, '_> {
     fn next_column(&mut self) -> SqlResult<SqlColumn<'_>> {
         self.next += 1;
         column(self.row, self.next - 1).map_err(SqlError::unreadable)

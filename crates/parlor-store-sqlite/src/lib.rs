@@ -42,7 +42,6 @@ mod options;
 mod parameter;
 #[cfg(test)]
 mod plan;
-mod query;
 mod ration;
 mod readers;
 mod shared;

@@ -231,7 +231,7 @@ fn conversations_with_a_participant_are_searched_from_the_newest_on() {
 }
 
 #[test]
-fn companions_are_found_by_their_owner_cl61_cl63() {
+fn companions_are_found_by_their_owner() {
     use crate::companions::runs;
     assert_indexed(
         &shared("talks::LIST").replace(", seq DESC", ""),
@@ -263,7 +263,8 @@ fn companions_are_found_by_their_owner_cl61_cl63() {
 
 #[test]
 fn feeds_are_read_from_the_latest_post_back() {
-    let (name, id) = (Slug::new("abc123").unwrap(), MessageId::from(Uuid::nil()));
+    let name = Slug::new("abc123").unwrap();
+    let id = MessageId::from(Uuid::nil());
     assert_indexed(&feeds::find_query(), "sqlite_autoindex_posts_1 (id=?)");
     assert_indexed(
         &feeds::posts_query(&PostFilter::All),

@@ -38,7 +38,8 @@ impl Readers {
             .acquire_owned()
             .await
             .map_err(|_| Fault::Closed)?;
-        let (idle, path) = (Arc::clone(&self.idle), Arc::clone(&self.path));
+        let idle = Arc::clone(&self.idle);
+        let path = Arc::clone(&self.path);
         let task = tokio::task::spawn_blocking(move || {
             let spare = idle.lock().pop();
             let conn = match spare {

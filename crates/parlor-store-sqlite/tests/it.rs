@@ -87,7 +87,8 @@ async fn two_processes_write_the_same_file_at_once() {
         })
     });
     let [first, second] = both;
-    let ((one, first), (other, second)) = (first.await.unwrap(), second.await.unwrap());
+    let (one, first) = first.await.unwrap();
+    let (other, second) = second.await.unwrap();
 
     assert!(first.iter().all(Result::is_ok), "{first:?}");
     assert_eq!(first, second, "both have the digest that came first");

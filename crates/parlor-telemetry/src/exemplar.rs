@@ -44,7 +44,8 @@ mod tests {
 
     #[test]
     fn a_value_has_the_trace_that_it_was_measured_in() {
-        let (outer, inner) = (Uuid::from_u128(1), Uuid::from_u128(2));
+        let outer = Uuid::from_u128(1);
+        let inner = Uuid::from_u128(2);
         let seen = of(outer, || (trace(), of(inner, trace), trace()));
         assert_eq!(seen, (Some(outer), Some(inner), Some(outer)));
         assert_eq!(trace(), None);

@@ -71,7 +71,8 @@ mod tests {
 
     #[test]
     fn who_reads_along_sees_all_and_a_flood_is_cut_short() {
-        let (quota, start) = (LogQuota::default(), Instant::now());
+        let quota = LogQuota::default();
+        let start = Instant::now();
         let granted = |after: u64, tries: u32| {
             let now = start + Duration::from_secs(after);
             let permits = (0..tries).map(|_| quota.take_at(now));
@@ -85,7 +86,8 @@ mod tests {
 
     #[test]
     fn the_last_line_is_known_as_such() {
-        let (quota, now) = (LogQuota::default(), Instant::now());
+        let quota = LogQuota::default();
+        let now = Instant::now();
         let last = (0..3_000).filter(|_| quota.take_at(now) == Permit::Last);
         assert_eq!(last.count(), 1);
     }

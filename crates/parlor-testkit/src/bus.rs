@@ -83,7 +83,7 @@ macro_rules! bus_conformance {
     ($make:path $(, #[$mark:meta])?) => {
         $crate::bus_rules! { $make, cfg_attr(test, cfg(test) $(, $mark)?);
             a_declared_inbox_receives_what_is_published
-            exactly_the_addressed_inbox_receives_fr8
+            exactly_the_addressed_inbox_receives
             order_holds_within_an_inbox
             what_is_said_in_a_session_keeps_its_order
             a_batch_tells_of_each_envelope_and_an_undeclared_inbox_is_terminal
@@ -352,7 +352,7 @@ pub async fn a_declared_inbox_receives_what_is_published(stage: &BusUnderTest) {
 }
 
 /// A published message reaches the inbox that it names and no other one.
-pub async fn exactly_the_addressed_inbox_receives_fr8(stage: &BusUnderTest) {
+pub async fn exactly_the_addressed_inbox_receives(stage: &BusUnderTest) {
     stage.declare().await;
     let mut ross = stage.consume(&["ross"], 10).await;
     let mut others = stage.consume(&["rachel", "joey"], 10).await;
@@ -395,6 +395,7 @@ pub async fn what_is_said_in_a_session_keeps_its_order(stage: &BusUnderTest) {
     let said = |n: u64, answered: bool, order: u32| {
         let mut envelope = (*stage.envelope(n)).clone();
         let event = Box::new(SessionEvent {
+            plot: Default::default(),
             username: "o'ann \u{1F600}".to_owned(),
             character_id: Uuid::from_u128(7),
             session_id: envelope.conversation,

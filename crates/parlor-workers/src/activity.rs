@@ -4,8 +4,8 @@
 use parlor_model::{
     Conversation, ConversationId, Effects, MoveState, SessionLine, Slug, SpeakerRole,
 };
-use parlor_ports::log_quota::{LogQuota, Permit};
 use parlor_ports::store::Happening;
+use parlor_telemetry::log_quota::{LogQuota, Permit};
 use std::sync::OnceLock;
 use std::time::Duration;
 use tokio::sync::mpsc;

@@ -71,7 +71,8 @@ impl CheckInWatch {
         if !has_talks(world) {
             return Ok(());
         }
-        let (store, now) = (self.store(), self.chats.runner.clock().now());
+        let store = self.store();
+        let now = self.chats.runner.clock().now();
         for mut due in store.due_check_ins(&world.name, now, AT_ONCE).await? {
             let due_at = due.due_at;
             if now - due_at <= LATE_MAX && self.ask(world, &due).await? {
@@ -85,7 +86,8 @@ impl CheckInWatch {
 
     /// Gives the character the task. Returns false if the character should not write.
     async fn ask(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
-        let (store, of) = (self.store(), &due.of);
+        let store = self.store();
+        let of = &due.of;
         let me = world.character(&of.character);
         let me = me.filter(|me| me.is_for(Some(of.owner)));
         let (Some(me), Some(account)) = (me, store.account(AccountId(of.owner)).await?) else {

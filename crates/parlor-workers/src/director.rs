@@ -14,13 +14,14 @@ use parlor_model::{
     Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
     Name, NewMove, NewTravelRun, RunId, Slug, World,
 };
+use parlor_ports::PortResult;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::trace::ActiveSpan;
 use parlor_ports::travel::{RunFilter, Whereabouts};
-use parlor_ports::{PortResult, metric};
+use parlor_telemetry::metric;
 use std::slice;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -37,7 +38,8 @@ impl WorldDirector {
     }
 
     async fn begin(&self, run: NewTravelRun) -> Result<RunId, DirectorError> {
-        let (id, sends) = (run.id, run.sends.clone());
+        let id = run.id;
+        let sends = run.sends.clone();
         let span = RootSpan::begin(&self.runner);
         let store = self.runner.store().clone();
         let begin = async move { store.begin_travel(run).await };
@@ -45,7 +47,8 @@ impl WorldDirector {
             // Each group of a run has its own trace, and the request that began the run belongs to none of them.
             let _ = ActiveSpan::now().map(|here| here.place());
             for group in &sends {
-                let (world, trace) = (&group.envelope.world, group.envelope.trace_id());
+                let world = &group.envelope.world;
+                let trace = group.envelope.trace_id();
                 span.started("start journey", world, trace, slice::from_ref(group));
             }
         }
@@ -54,7 +57,8 @@ impl WorldDirector {
 
     /// Commits a step and sends its outbox rows. Returns false if its guard did not hold.
     async fn commit(&self, effects: Effects) -> PortResult<bool> {
-        let (store, sends) = (self.runner.store().clone(), effects.sends.clone());
+        let store = self.runner.store().clone();
+        let sends = effects.sends.clone();
         let commit = async move {
             let outcomes = store.commit(&[effects]).await?;
             Ok(outcomes.first() == Some(&CommitOutcome::Applied))
@@ -72,7 +76,9 @@ impl WorldDirector {
         let Some(first) = group.go.first() else {
             return Ok(None);
         };
-        let (store, world, who) = (self.runner.store(), &world.name, &first.slug);
+        let store = self.runner.store();
+        let world = &world.name;
+        let who = &first.slug;
         let latest = store.where_is(world, who).await?;
         let before = latest.map_or(0, |found| found.moves.saturating_sub(RECENT_MOVES.into()));
         let after = Cursor {
@@ -136,7 +142,8 @@ impl TravelParty {
     ) -> Result<NewMove, DirectorError> {
         let first = whereabouts.first().map(|found| &found.place);
         for (character, found) in self.go.iter().zip(whereabouts).rev() {
-            let (name, place) = (&character.name, world.place(&found.place));
+            let name = &character.name;
+            let place = world.place(&found.place);
             let place = place.map_or(found.place.as_str(), |place| &place.name);
             let refusal = if found.state == MoveState::Sent {
                 format!("{name} is on the way to {place}: wait until they arrive")
@@ -292,7 +299,8 @@ impl Director for WorldDirector {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
         let travel = travels(engine)?;
-        let (id, now) = (RunId::derive(key, "run"), self.runner.clock().now());
+        let id = RunId::derive(key, "run");
+        let now = self.runner.clock().now();
         let pace = self.runner.pace_now(engine).await?;
         let run = travel::begin(engine.world(), travel, id, engine.seed(), now, pace);
         self.begin(run).await
@@ -301,7 +309,8 @@ impl Director for WorldDirector {
     async fn send_home(&self, world: &Slug, key: Uuid) -> Result<RunId, DirectorError> {
         let runtime = self.runtime(world)?;
         travels(&runtime.engine)?;
-        let (id, now) = (RunId::derive(key, "reset"), self.runner.clock().now());
+        let id = RunId::derive(key, "reset");
+        let now = self.runner.clock().now();
         self.begin(travel::at_home(runtime.engine.world(), id, now))
             .await
     }

@@ -6,9 +6,10 @@
 
 use crate::retry::Backoff;
 use parlor_model::Clock;
+use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Store;
-use parlor_ports::{PortResult, metric};
+use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;

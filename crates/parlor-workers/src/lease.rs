@@ -50,10 +50,13 @@ impl LeaseTerm {
     pub(crate) const RUN_LEADER: Self = Self::of_seconds(15).renewed_every(Duration::from_secs(1));
     /// Of the process that embeds a world's old lines.
     pub(crate) const EMBEDDING: Self = Self::of_seconds(15);
-    /// Of a worker, for the part of a run that it has claimed.
-    pub(crate) const RUN_PART: Self = Self::of_seconds(30);
-    /// The same where models write the part, which takes much longer.
+    /// Of a worker, for a part of a run that models write.
     pub(crate) const RUN_PART_WITH_MODELS: Self = Self::of_seconds(1_800);
+
+    /// Of a worker, for the part of a run that it has claimed.
+    pub(crate) const fn of_run_part(seconds: u32) -> Self {
+        Self::of_seconds(seconds as u64)
+    }
 
     /// Of a host of bots, as long as their world says.
     pub(crate) const fn of_bots(seconds: u32) -> Self {

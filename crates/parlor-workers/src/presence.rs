@@ -31,7 +31,10 @@ async fn keep_reporting(runner: &StepRunner, id: Uuid, mut report: RoleReport) {
         beat.tick().await;
         report.worlds = runner.worlds().names();
         (report.inboxes, report.stored) = runner.traffic.sample();
-        let recorded = runner.store().beat(id, &report, runner.clock().now()).await;
+        let recorded = runner
+            .store()
+            .heartbeat(id, &report, runner.clock().now())
+            .await;
         if was_recorded && let Err(error) = &recorded {
             tracing::warn!(%error, "this process's heartbeat can't be recorded");
         }

@@ -1,6 +1,8 @@
 //! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
 //! decided again, and its prompt is returned instead of spoken.
 
+use crate::posted_facts::PostedFacts;
+use parlor_engine::plot::FactMind;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::world::Pace;
 use parlor_model::{
@@ -76,8 +78,11 @@ pub async fn rehearse(
     let heard = line_before(store, id, order).await?;
     let event = event_of(engine, &conversation, heard, wanted.speaker)?;
     let scene = scene(engine, store, event, order).await?;
+    let mut prompt = prompt(engine, &scene)?;
+    let posted = PostedFacts::default().of(engine.world(), store).await;
+    FactMind::add_to_own_life(engine.world(), &posted, &mut prompt);
     Ok(PromptPreview {
-        prompt: prompt(engine, &scene)?,
+        prompt,
         order,
         is_past: order <= said,
     })
@@ -115,7 +120,8 @@ fn event_of(
         let first = speaker.map_or_else(|| named(conversation.participants.first()), Ok)?;
         return Ok(Envelope::opening(conversation, &first.slug, None));
     };
-    let (world, trace) = (&conversation.world, conversation.id.0);
+    let world = &conversation.world;
+    let trace = conversation.id.0;
     Ok(match speaker {
         Some(speaker) if !heard.to.contains(&speaker.name) => {
             Envelope::overheard(world, &heard, &speaker.slug, trace)

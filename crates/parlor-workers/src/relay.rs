@@ -17,7 +17,8 @@ use parlor_model::{Envelope, OutboxRow, Slug, World};
 use parlor_ports::bus::{Bus, OutgoingEnvelope};
 use parlor_ports::store::AbandonedFilter;
 use parlor_ports::trace::{self, Span, SpanKind, Tracer};
-use parlor_ports::{PortError, PortResult, exemplar, metric};
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::{exemplar, metric};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::Arc;
@@ -164,7 +165,8 @@ impl Relay {
             self.swept = worlds;
         }
         let abandoned = self.search_is_due(now).then(|| self.abandoned(now));
-        let (store, limit) = (runner.store(), BATCH_MAX as u32);
+        let store = runner.store();
+        let limit = BATCH_MAX as u32;
         loop {
             match store.take_outbox(&self.swept, now, abandoned, limit).await {
                 Ok(rows) if rows.is_empty() => return,
@@ -402,7 +404,8 @@ impl RelayState {
             return Ok(());
         }
         let topology = world.topology_of_conversations(std::slice::from_ref(&outgoing.inbox));
-        let (served, send) = (&self.runner.served, self.send_one(outgoing));
+        let served = &self.runner.served;
+        let send = self.send_one(outgoing);
         served.while_declared(&self.bus, &topology, send).await?
     }
 

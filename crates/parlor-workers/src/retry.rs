@@ -1,7 +1,7 @@
 //! Backoff: waits longer after each failure.
 
 use parlor_model::{Dice, Roll};
-use parlor_ports::metric;
+use parlor_telemetry::metric;
 use std::time::Duration;
 use uuid::Uuid;
 

@@ -36,7 +36,7 @@ const PICKS_MAX: usize = 16;
 /// How many posts the feeds may run ahead. Few, since each may be a paid call to a language model.
 const POSTS_AHEAD_MAX: usize = 64;
 
-/// A runner with a new store, and its clock.
+/// A runner with its store, and its clock.
 pub struct SimulatedServer {
     /// Must have the world.
     pub runner: Arc<StepRunner>,
@@ -89,9 +89,11 @@ pub async fn time_lapse(
     options: TimeLapseOptions,
     mut show: impl FnMut(&Change),
 ) -> Result<TimeLapseTotals, PlayError> {
-    let (clock, key) = (talks.clock, options.key);
+    let clock = talks.clock;
+    let key = options.key;
     let end = clock.now() + options.span;
     let mut lapse = TimeLapse::new(&talks.runner, options)?;
+    lapse.cursor = talks.runner.store().latest_change().await?;
     let tick = (lapse.runtime.engine.pace() / 2).clamp(TICK_MIN, TICK_MAX);
     let (posted, mut posts) = mpsc::channel(POSTS_AHEAD_MAX);
     let feeds = live_on_feeds(feeds, lapse.runtime.clone(), key, end, posted);
@@ -122,11 +124,13 @@ async fn live_on_feeds(
     end: DateTime<Utc>,
     posted: mpsc::Sender<(DateTime<Utc>, Change)>,
 ) -> PortResult<()> {
-    let (world, key) = (runtime.engine.world(), Uuid::new_v5(&key, b"feeds"));
+    let world = runtime.engine.world();
+    let key = Uuid::new_v5(&key, b"feeds");
     let bots: Vec<_> = world.registered().map(|bot| bot.slug.clone()).collect();
     let habits = Habits::new(runner.clone(), world.name.clone(), keys_from(key));
     let mut roll = Dice::new(runtime.engine.seed(), key).roll("time lapse");
-    let (mut cursor, mut changes) = (Cursor::START, Vec::new());
+    let mut cursor = runner.store().latest_change().await?;
+    let mut changes = Vec::new();
     while !bots.is_empty() && clock.now() < end {
         habits.act_in_order(&bots, FEED_TICK, &mut roll).await;
         let mut keep = |change: &Change| changes.push(change.clone());
@@ -189,7 +193,8 @@ impl TimeLapse {
                 to: Some(to.clone()),
                 ..OpeningRequest::default()
             };
-            let (key, now) = ((self.keys)(), self.runner.clock().now());
+            let key = (self.keys)();
+            let now = self.runner.clock().now();
             steps.push(self.runtime.engine.open(request, key, now)?.effects);
         }
         self.runner.store().commit(&steps).await?;

@@ -143,7 +143,8 @@ impl PlaceWatch {
                 continue;
             };
             let row = travel::row(&start, pace);
-            let (store, sends) = (store.clone(), row.clone());
+            let store = store.clone();
+            let sends = row.clone();
             let write = async move { store.relieve(waits.id, start, sends).await };
             self.relay.write_and_send(vec![row], write).await?;
         }

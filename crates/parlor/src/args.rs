@@ -1,101 +1,16 @@
-//! Arguments that the command line, its commands and the settings share.
+//! Arguments that the command line and its commands share.
 
 #![expect(
     rustdoc::broken_intra_doc_links,
     reason = "these comments are the command line's help"
 )]
 
-use crate::early_end::CallLimit;
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Args, Subcommand, ValueEnum};
-use serde::{Deserialize, Serialize};
+use parlor_server::early_end::CallLimit;
+use parlor_server::process::one_role::RoleName;
 use std::ffi::OsStr;
-use std::net::SocketAddr;
 use std::path::PathBuf;
-
-/// Settings that every command takes; each is also a key of the settings file and a variable.
-#[derive(Debug, Args, Default, Serialize)]
-#[command(next_help_heading = "Settings (also in parlor.toml, .env, or as PARLOR_.. variables)")]
-pub(crate) struct SettingsArgs {
-    /// Settings file [default: parlor.toml, if there is one]
-    #[arg(long, global = true, value_name = "FILE", env = "PARLOR_CONFIG")]
-    #[serde(skip)]
-    pub(crate) config: Option<PathBuf>,
-    /// Message bus: embedded, amqp://.., or kafka://..
-    #[arg(long, global = true, value_name = "URL")]
-    pub(crate) bus: Option<String>,
-    /// Prefix of every queue, topic, exchange and group on the bus, so that servers with separate stores
-    /// can share a broker (such as "ann.")
-    #[arg(long, global = true, value_name = "TEXT")]
-    pub(crate) bus_prefix: Option<String>,
-    /// Database: sqlite, sqlite:FILE, postgres://.., or memory (keeps nothing)
-    #[arg(long, global = true, value_name = "URL")]
-    pub(crate) store: Option<String>,
-    /// Cache: memory, or redis://..
-    #[arg(long, global = true, value_name = "URL")]
-    pub(crate) cache: Option<String>,
-    /// Language model for worlds that don't set one: auto (a key in the environment decides), none (no
-    /// model at all), gemini:MODEL, openai:MODEL[@http://host/v1], anthropic:MODEL or ollama:MODEL
-    #[arg(long, global = true, value_name = "MODEL")]
-    pub(crate) llm: Option<String>,
-    /// Directory for the SQLite database and the server's other files
-    #[arg(long, global = true, value_name = "DIR")]
-    #[serde(skip)]
-    pub(crate) data_dir: Option<PathBuf>,
-    /// Pause between lines: 0, 30ms, 1s, ..
-    #[arg(long, global = true, value_name = "TIME")]
-    pub(crate) pace: Option<String>,
-    /// Random seed: the same seed gives the same conversations
-    #[arg(long, global = true, value_name = "NUMBER")]
-    pub(crate) seed: Option<u64>,
-    /// Port, or address and port, to listen on [default: 127.0.0.1:8000; a role that runs alone: its usual port, or any]
-    #[arg(long, global = true, value_name = "ADDRESS:PORT", value_parser = crate::addresses::listen)]
-    pub(crate) listen: Option<SocketAddr>,
-    /// Serve the API alone, without the web page
-    #[arg(long, global = true)]
-    #[serde(skip)]
-    pub(crate) no_web: bool,
-    /// HOST:PORT of the role auth, if another process signs people in [default: this process]
-    #[arg(long, global = true, value_name = "HOST:PORT")]
-    pub(crate) auth_addr: Option<String>,
-    /// Where the characters that people chat with are managed, when that is another process:
-    /// HOST:PORT of the role characters [default: in the gateway]
-    #[arg(long, global = true, value_name = "HOST:PORT")]
-    pub(crate) characters_addr: Option<String>,
-    /// Where a gateway forwards people who chat with characters: HOST:PORT of a chat-ws
-    #[arg(long, global = true, value_name = "HOST:PORT")]
-    pub(crate) chat_addr: Option<String>,
-    /// Who may operate the server over HTTP: connect a model, pause worlds, stop roles, drop dead letters [default: loopback]
-    #[arg(long, global = true, value_name = "WHO")]
-    pub(crate) ops: Option<OpsSetting>,
-    /// Log filter, by level or target (warn, info, parlor_bus=debug, ..)
-    #[arg(long, global = true, value_name = "FILTER")]
-    pub(crate) log: Option<String>,
-    /// Log format
-    #[arg(long, global = true, value_name = "FORM")]
-    pub(crate) log_format: Option<LogFormat>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum LogFormat {
-    /// Plain text
-    Text,
-    /// One JSON object per line
-    Json,
-}
-
-/// Who may stop and start roles, replay and drop dead letters.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
-#[serde(rename = "Ops", rename_all = "lowercase")]
-pub(crate) enum OpsSetting {
-    /// Anybody who can reach the server
-    Open,
-    /// Callers on this machine, unless they come through a proxy
-    Loopback,
-    /// Nobody
-    Off,
-}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum TranscriptFormat {
@@ -205,50 +120,6 @@ pub(crate) struct RunArgs {
     pub(crate) keep_going: bool,
 }
 
-/// A part of a server that can run alone.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum RoleName {
-    /// The HTTP API (also: master)
-    #[value(alias = "master")]
-    Gateway,
-    /// Signs people up, in and out
-    #[value(alias = "ai-companion-auth-service")]
-    Auth,
-    /// Characters of a world
-    Character,
-    /// Lists, creates, changes and deletes the characters that people chat with (also: ai-character). In a world
-    /// without chat, the same as character
-    #[value(aliases = ["ai-character", "ai-character-service"])]
-    Characters,
-    /// Places of a world: who arrives, what happens there, who moves on
-    Place,
-    /// Bots of a world, which name themselves and come and go (also: bots)
-    #[value(alias = "bots")]
-    Bot,
-    /// Removes bots whose heartbeats have stopped
-    Directory,
-    /// Sends what was left in the outbox
-    Relay,
-    /// Starts scheduled conversations and runs
-    Jobs,
-    /// The WebSocket endpoint for people who chat with characters
-    ChatWs,
-    /// Writes the characters' answers to people (also: ai-consumer)
-    #[value(alias = "ai-consumer")]
-    Mind,
-    /// Stores what characters answer, and hands it to chat-ws (also: message-dispatcher)
-    #[value(alias = "message-dispatcher")]
-    Dispatcher,
-}
-
-impl RoleName {
-    /// Its name in logs, metrics and the list of roles.
-    pub(crate) fn name(self) -> String {
-        let name = self.to_possible_value();
-        name.map_or_else(String::new, |name| name.get_name().to_owned())
-    }
-}
-
 /// Offers the roles in help and completions, but takes any word: only a world knows the names of its members.
 #[derive(Clone)]
 struct RoleOrMember;
@@ -345,13 +216,6 @@ pub(crate) struct ReplayArgs {
     pub(crate) lenient: bool,
     #[command(flatten)]
     pub(crate) calls: CallLimit,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct ServerArgs {
-    /// The server's address, or its port [default: the setting `listen`]
-    #[arg(long, value_name = "URL", env = "PARLOR_URL")]
-    pub(crate) url: Option<String>,
 }
 
 #[derive(Debug, Subcommand)]

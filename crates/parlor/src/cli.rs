@@ -1,10 +1,9 @@
 //! The command line.
 
-use crate::args::{
-    DeadLetters, PlayArgs, ReplayArgs, RunArgs, SchemaKind, ServerArgs, SettingsArgs, UpArgs,
-};
+use crate::args::{DeadLetters, PlayArgs, ReplayArgs, RunArgs, SchemaKind, UpArgs};
 use crate::commands;
 use clap::{Parser, Subcommand};
+use parlor_server::flags::{ServerArgs, SettingsArgs};
 use std::path::PathBuf;
 
 #[derive(Debug, Parser)]
@@ -89,7 +88,7 @@ pub(crate) enum Command {
     #[command(
         after_help = "Examples:\n  parlor top\n  parlor top http://staging:8000 --world chatter\n\nPress ? for the keys."
     )]
-    Top(commands::top::TopArgs),
+    Top(parlor_top::TopArgs),
     /// Show who knows something, since when and from whom
     #[command(
         after_help = "Examples:\n  parlor knows meatball --world friends\n  parlor knows 'the blue door' --world teahouse.toml --format json"
@@ -119,7 +118,7 @@ pub(crate) enum Command {
         after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first. A backup of SQLite can be restored into PostgreSQL, and the other way round."
     )]
     Restore(commands::backup::RestoreArgs),
-    /// Move old months of messages from the store into compressed JSON Lines, or put one back
+    /// Move old months of the worlds' own life into compressed JSON Lines, or put one back
     #[command(
         after_help = "Examples:\n  parlor archive --before 2026-01-01 --dir archive\n  parlor archive --restore archive/messages-2025-12.jsonl.gz"
     )]
@@ -160,7 +159,7 @@ pub(crate) enum Command {
     #[command(
         after_help = "Examples:\n  parlor lesson\n  parlor lesson 2\n  parlor lesson check 2\n\nRabbitMQ, Kafka and PostgreSQL are those of --bus and --store, else the class's, else those of this machine."
     )]
-    Lesson(commands::lesson::LessonArgs),
+    Lesson(parlor_lesson::LessonArgs),
     /// Print a service file that starts a server at boot
     #[command(
         after_help = "Example:\n  parlor service systemd friends --keep-going | sudo tee /etc/systemd/system/parlor.service\n\nThe server runs as you, in this directory, with its parlor.toml and .env."
@@ -214,7 +213,7 @@ pub(crate) enum Command {
     Dialect(commands::dialect::DialectCommand),
     /// Run an experiment with a simulated crowd, or interview its accounts
     #[command(subcommand)]
-    Experiment(commands::experiment::ExperimentCommand),
+    Experiment(parlor_studies::ExperimentCommand),
     /// Print a completion script for a shell
     #[command(
         after_help = "Example:\n  parlor completions bash > ~/.local/share/bash-completion/completions/parlor"

@@ -1,11 +1,11 @@
 //! Resolves the worlds that a command names with `--world`, including those that only the store still knows.
 
-use crate::worlds;
 use anyhow::bail;
 use parlor_model::spelling::suggest;
 use parlor_model::{Slug, World};
 use parlor_ports::inspect::Inspection;
 use parlor_ports::presence::Presence;
+use parlor_server::worlds;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
@@ -43,7 +43,8 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     }
     if let Ok(slug) = &slug {
         if known.contains(slug) {
-            let (name, file) = (slug.clone(), None);
+            let name = slug.clone();
+            let file = None;
             return Ok(KnownWorld { name, file });
         }
         if let Ok(world) = worlds::load(&format!("{slug}.toml"))

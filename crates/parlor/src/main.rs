@@ -1,30 +1,19 @@
-//! Parlor: the binary. Reads the settings, puts a server together from the other crates, and is the
-//! only one that names adapters.
+//! The command line: arguments in, a call, text out. `parlor-server` puts its processes together.
 
-mod addresses;
 mod args;
-mod bundled;
 mod cli;
 mod commands;
-mod config;
-mod data_dir;
-mod early_end;
-mod ids;
+mod help;
 mod known_world;
-mod output;
-mod reader;
-mod render;
-mod server;
 mod short_id;
 mod spelling;
-mod telemetry;
-mod topics;
-mod worlds;
 
-use args::{ServerArgs, SettingsArgs};
 use clap::CommandFactory;
 use cli::{Cli, Command};
-use config::Config;
+use parlor_console::ExitStatus;
+use parlor_server::config::Config;
+use parlor_server::flags::{ServerArgs, SettingsArgs};
+use parlor_server::{addresses, telemetry};
 use std::io::Write;
 use std::process::ExitCode;
 use telemetry::log_file::LogFile;
@@ -34,23 +23,6 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// The exit status that shells report for SIGPIPE, which ends other programs when their output is closed.
 const BROKEN_PIPE: u8 = 128 + 13;
-
-/// How a command ended, for the shell: 0 all is well, 1 it found something wrong, 2 it could not
-/// do what was asked.
-pub(crate) enum ExitStatus {
-    Well,
-    FoundProblems,
-}
-
-impl ExitStatus {
-    pub(crate) fn well_if(is_well: bool) -> Self {
-        if is_well {
-            Self::Well
-        } else {
-            Self::FoundProblems
-        }
-    }
-}
 
 fn main() -> ExitCode {
     let cli = spelling::command_line();
@@ -73,7 +45,7 @@ fn main() -> ExitCode {
     telemetry::traces::close();
     runtime.shutdown_background();
     match ended {
-        Ok(ExitStatus::Well) => ExitCode::SUCCESS,
+        Ok(ExitStatus::Success) => ExitCode::SUCCESS,
         Ok(ExitStatus::FoundProblems) => ExitCode::from(1),
         Err(error) if is_broken_pipe(&error) => ExitCode::from(BROKEN_PIPE),
         Err(error) => {
@@ -92,9 +64,9 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
     match cli.command {
         Command::Up(args) => {
             let config = server_config(flags, false)?;
-            commands::lesson::attend(Some(config.settings.listen));
+            parlor_lesson::attend(Some(config.settings.listen));
             let ended = if args.split {
-                server::split::run(&config, flags, args).await
+                commands::up::split::run(&config, flags, args).await
             } else {
                 commands::up::run(&config, args).await
             };
@@ -102,7 +74,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         }
         Command::Run(args) => {
             let config = server_config(flags, !args.quiet)?;
-            commands::lesson::attend(None);
+            parlor_lesson::attend(None);
             let ended = commands::run::run(&config, args).await;
             ended.inspect_err(|error| log_failure(&config, error))
         }
@@ -119,14 +91,14 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Doctor(args) => {
             commands::doctor::run(&config()?, &args, &url_of(&args.server)).await
         }
-        Command::Experiment(command) => commands::experiment::run(command, flags).await,
+        Command::Experiment(command) => parlor_studies::run(command, flags).await,
         Command::Export(args) => commands::export::run(&config()?, args).await,
         Command::Fault(args) => commands::fault::run(&args, &url_of(&args.server)).await,
         Command::Forecast(args) => commands::forecast::run(&config()?, args).await,
         Command::Generate(args) => commands::generate::run(&config()?, args).await,
         Command::Key(command) => commands::key::run(&config()?, command).await,
         Command::Knows(args) => commands::knows::run(&config()?, args).await,
-        Command::Lesson(args) => commands::lesson::run(&config()?, args).await,
+        Command::Lesson(args) => parlor_lesson::run(&config()?, args).await,
         Command::Load(args) => commands::load::run(&args, &url_of(&args.server)).await,
         Command::Migrate(args) => commands::migrate::run(&config()?, args).await,
         Command::New { name, chat, force } => commands::plain::new(&name, chat, force),
@@ -141,7 +113,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Service(args) => commands::service::run(&config()?, flags, &args),
         Command::Top(args) => {
             let url = server_url(args.named_server(), flags);
-            commands::top::run(args, &url).await
+            parlor_top::run(args, &url).await
         }
         Command::Usage(args) => commands::usage::run(&config()?, args).await,
         Command::Watch(args) => {

@@ -1,7 +1,7 @@
 //! Finds conversations by a prefix of their id, as the terminal shows it.
 
-use crate::render::minute;
 use anyhow::bail;
+use parlor_console::render::minute;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::{ConversationFilter, Store};
 
@@ -22,8 +22,13 @@ pub(crate) fn could_be(text: &str) -> bool {
 /// The conversation with this id, or the only one whose id has this prefix.
 pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Result<Conversation> {
     let mut found = Vec::new();
-    if let Ok(id) = text.parse() {
+    if let Ok(id) = text.parse::<ConversationId>() {
         found.extend(store.conversation(id).await?);
+        if found.is_empty()
+            && let Some((_, month)) = store.archived_in(id.0).await?
+        {
+            bail!(month.archive_notice(format_args!("conversation {id}")));
+        }
     } else if could_be(text) {
         let mut after = None;
         for _ in 0..SEARCHED_MAX / READ_AT_ONCE as usize {
@@ -48,7 +53,8 @@ pub(crate) fn begins(id: ConversationId, text: &str) -> bool {
 pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<Conversation> {
     if found.len() > 1 {
         let line = |one: &Conversation| {
-            let (at, who) = (minute(one.created_at), one.participants.join(", "));
+            let at = minute(one.created_at);
+            let who = one.participants.join(", ");
             format!("\n  {}  {at}  {}: {who}", one.id, one.world)
         };
         let latest: String = found.iter().take(NAMED_MAX).map(line).collect();

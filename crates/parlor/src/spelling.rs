@@ -4,8 +4,9 @@
 //! rejected, the other form is tried; a valid command line is never changed.
 
 use crate::cli::Cli;
+use crate::help;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{Command, CommandFactory, Parser};
+use clap::{Command, CommandFactory, FromArgMatches};
 use parlor_model::spelling::suggest;
 use std::ffi::OsString;
 
@@ -20,7 +21,8 @@ pub(crate) fn command_line() -> Cli {
 fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
     let mut changes = 0;
     loop {
-        match Cli::try_parse_from(&words) {
+        let matches = help::grouped(Cli::command()).try_get_matches_from(&words);
+        match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
             Ok(cli) => return Ok(cli),
             Err(error) if changes < CHANGES_MAX && respell(&mut words, &error).is_some() => {
                 changes += 1
@@ -109,7 +111,7 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
 mod tests {
     use super::*;
 
-    fn understood(line: &str) -> String {
+    fn parsed(line: &str) -> String {
         let words = std::iter::once("parlor")
             .chain(line.split(' '))
             .map(OsString::from);
@@ -138,8 +140,8 @@ mod tests {
             ("ready 8001", "ready --url 8001"),
             ("bonds friends", "bonds --world friends"),
         ] {
-            assert!(understood(released).starts_with("Cli"), "{released}");
-            assert_eq!(understood(typed), understood(released));
+            assert!(parsed(released).starts_with("Cli"), "{released}");
+            assert_eq!(parsed(typed), parsed(released));
         }
     }
 
@@ -152,9 +154,9 @@ mod tests {
             ("config now", "'now'"),
         ] {
             assert!(
-                understood(typed).starts_with("error") && understood(typed).contains(hint),
+                parsed(typed).starts_with("error") && parsed(typed).contains(hint),
                 "{}",
-                understood(typed)
+                parsed(typed)
             );
         }
     }

@@ -80,7 +80,7 @@ print("as networkx says")
 "#;
 
 #[tokio::test]
-async fn networkx_finds_the_same_scale_depth_and_breadth_rc9() {
+async fn networkx_finds_the_same_scale_depth_and_breadth() {
     let dir = tempfile::tempdir().unwrap();
     let file = r#"
         [experiment]

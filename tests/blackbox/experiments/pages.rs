@@ -23,10 +23,8 @@ fn code(page: &str, language: &str, start: &str) -> String {
 
 /// The summary of an example, run in full.
 async fn summary_of(example: &str) -> Value {
-    let (dir, file) = (
-        tempfile::tempdir().unwrap(),
-        root().join("examples/experiments").join(example),
-    );
+    let dir = tempfile::tempdir().unwrap();
+    let file = root().join("examples/experiments").join(example);
     let args = [
         "experiment",
         "run",

@@ -38,7 +38,8 @@ fn reply(asked: &RecordedRequest) -> String {
 
 impl ThinkingTown {
     async fn new() -> Self {
-        let (dir, model) = (tempfile::tempdir().unwrap(), FakeProvider::start().await);
+        let dir = tempfile::tempdir().unwrap();
+        let model = FakeProvider::start().await;
         for file in ["town.toml", "town-people.csv", "town-follows.csv"] {
             fs::copy(
                 root().join("examples/experiments").join(file),
@@ -78,7 +79,8 @@ impl ThinkingTown {
     }
 
     fn change(&self, file: &str, from: &str, to: &str) {
-        let (path, text) = (self.dir.path().join(file), self.text(file));
+        let path = self.dir.path().join(file);
+        let text = self.text(file);
         assert!(text.contains(from), "{from}");
         fs::write(path, text.replace(from, to)).unwrap();
     }
@@ -146,7 +148,8 @@ async fn a_run_that_is_stopped_or_killed_goes_on_to_the_same_bytes_without_askin
     // Only what was under way when it was killed.
     assert!(town.asked_again() <= AT_ONCE, "{}", town.asked_again());
     town.summary(&["--out=whole", "--threads=1"]).await;
-    let (resumed, whole) = (town.results("town"), town.results("whole"));
+    let resumed = town.results("town");
+    let whole = town.results("whole");
     // If midnight has passed, the files that have dates differ.
     let is_same_day = town.manifest("town")["calls"] == town.manifest("whole")["calls"];
     for (name, text) in whole
@@ -223,7 +226,8 @@ async fn a_cap_ends_a_run_in_order_and_holds_over_a_resume() {
         replies.map(cost).sum::<f64>()
     };
     // Room for some calls, of which the longest costs 0.00028.
-    let (before, cap) = (spent(), spent() + 0.0004);
+    let before = spent();
+    let cap = spent() + 0.0004;
     let ended = town.run(&[&format!("--max-cost={cap}"), "--resume"]).await;
     assert_eq!(ended.code, Some(1));
     assert!(before < spent() && spent() <= cap, "{before} {}", spent());

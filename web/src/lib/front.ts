@@ -11,12 +11,15 @@ export const hasChat = (world: World): boolean => world.routing.answers !== null
 /** The visitor may read what is said there. */
 export const mayEnter = (world: World): boolean => world.access === 'open' || world.mayOperate;
 
+/** Its stage shows each person what is theirs. */
+const isPersonal = (world: World): boolean => world.stage === 'nest' || world.stage === 'case';
+
 /** What the world shows now. A visitor who may not listen sees only its portraits. */
-export const stageOf = (world: World): World['stage'] => (world.stage === 'nest' || mayEnter(world) ? world.stage : 'wall');
+export const stageOf = (world: World): World['stage'] => (isPersonal(world) || mayEnter(world) ? world.stage : 'wall');
 
 /** Its characters talk among themselves, and the visitor may listen. */
 export const isWatched = (world: World): boolean =>
-  mayEnter(world) && world.stage !== 'nest' && !(world.stage === 'wall' && world.talk === 'chat');
+  mayEnter(world) && !isPersonal(world) && !(world.stage === 'wall' && world.talk === 'chat');
 
 export type MenuEntry = 'home' | 'worlds' | 'talks' | 'you';
 

@@ -10,6 +10,7 @@
   import Faults from '../parts/operations/Faults.svelte';
   import Inboxes from '../parts/operations/Inboxes.svelte';
   import Roles from '../parts/operations/Roles.svelte';
+  import Storage from '../parts/operations/Storage.svelte';
   import Usage from '../parts/operations/Usage.svelte';
 
   const desk = new OperationsState();
@@ -21,6 +22,7 @@
   $effect(() => desk.narrow(router.query.get('world') ?? '', router.query.get('inbox') ?? ''));
 
   const stats = $derived(desk.stats);
+  const mayOperate = $derived(desk.worlds.some((world) => world.mayOperate));
   const figures = $derived(
     stats === null
       ? []
@@ -47,10 +49,11 @@
       <div><dd class="figure">{value}</dd><dt class="soft">{name}</dt></div>
     {/each}
   </dl>
-  <Faults mayOperate={desk.worlds.some(({ mayOperate }) => mayOperate)} />
+  <Faults {mayOperate} />
   <Inboxes list={desk.inboxes} more={desk.more} history={desk.history} error={desk.errors.inboxes} />
   <Roles list={desk.roles} error={desk.errors.roles} onset={(id, wish) => desk.setRole(id, wish).catch((e) => Promise.reject(new Error(describe(e))))} />
   <DeadLetters worlds={desk.worlds} />
+  {#if mayOperate}<Storage />{/if}
   <Usage />
 </div>
 

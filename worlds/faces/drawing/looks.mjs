@@ -23,6 +23,13 @@ export const PEOPLE = {
     'bruno-tallow': look(ROSE, FAIR, 'broad', ['bald', DARK], 'glad worried round slight', [NAVY, 'apron', CREAM], { beard: 'handlebar', hat: ['baker'] }),
     'wren-delacroix': look(SAGE, TAN, 'heart', ['bob', BLACK], 'aside wry small smirk', [MUSTARD, 'jacket', CREAM], { hat: ['newsboy', TWEED], extras: ['freckles', 'lens'] }),
   },
+  mystery: {
+    cora: look(LILAC, PALE, 'heart', ['bob', BLACK], 'calm high small lips', [ROBE, 'pearls', CREAM], { tilt: -3 }),
+    reed: look(SKY, TAN, 'square', ['crop', DARK], 'calm level round flat', [NAVY, 'polo', NAVY], { beard: 'short', hat: ['newsboy', ROBE] }),
+    quill: look(HONEY, FAIR, 'round', ['thin', SNOW], 'glad high round smile', [TWEED, 'bow', WINE], { beard: 'moustache', extras: ['spectacles'], tilt: 3 }),
+    pruitt: look(ROSE, RUDDY, 'broad', ['bun', GREY], 'aside worried round unsure', [TEAL, 'apron', CREAM], { extras: ['wrinkles'] }),
+    vane: look(SAGE, BROWN, 'long', ['page', DARK], 'lashes wry long flat', [PINE, 'tie', PLUM], { extras: ['halfMoons'] }),
+  },
   hogwarts: {
     harry: look(HONEY, OLIVE, 'oval', ['messy', BLACK], 'open level small slight', [ROBE, 'scarf', WINE], { extras: ['spectacles', 'scar'] }),
     ron: look(SKY, PALE, 'long', ['mop', GINGER], 'open worried long smile', ['#7c2f3e', 'plain'], { extras: ['freckles'], tilt: 3 }),

@@ -317,7 +317,9 @@ async fn consume(
     connection: &Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    let (epoch, connection, options) = (core.next_epoch(), Arc::clone(connection), options.clone());
+    let epoch = core.next_epoch();
+    let connection = Arc::clone(connection);
+    let options = options.clone();
     let starting = tokio::spawn(async move {
         if connection.shared.suits(&options) {
             consume_shared(epoch, connection, &options).await
@@ -388,7 +390,8 @@ async fn consume_inbox(
     inbox: Arc<str>,
     tag: String,
 ) -> lapin::Result<BoxStream<'static, ConsumerEvent>> {
-    let (options, arguments) = (BasicConsumeOptions::default(), FieldTable::default());
+    let options = BasicConsumeOptions::default();
+    let arguments = FieldTable::default();
     let consumer = channel
         .basic_consume(short(&inbox), short(&tag), options, arguments)
         .await?;

@@ -105,7 +105,8 @@ async fn replay(
         Some(PublishResult::Confirmed) => Ok(true),
         Some(PublishResult::Failed(error)) => Err(error),
         Some(PublishResult::Unroutable) | None => {
-            let (id, inbox) = (&found.id, &mark.inbox);
+            let id = &found.id;
+            let inbox = &mark.inbox;
             tracing::warn!(bus = "amqp", %id, %inbox, "a dead letter is kept because its inbox is gone");
             Ok(false)
         }

@@ -46,8 +46,10 @@ pub(super) async fn claim(
         let options = QueueDeclareOptions::exclusive();
         let queue = channel.queue_declare(short(""), options, FieldTable::default());
         let queue = queue.await.map_err(failed)?;
-        let (name, key) = (queue.name().clone(), short(""));
-        let (options, arguments) = (QueueBindOptions::default(), FieldTable::default());
+        let name = queue.name().clone();
+        let key = short("");
+        let options = QueueBindOptions::default();
+        let arguments = FieldTable::default();
         let bound = channel.queue_bind(name, short(mark), key, options, arguments);
         bound.await.map_err(failed)?;
     }
@@ -65,7 +67,8 @@ pub(super) async fn ask(
         passive: true,
         ..Default::default()
     };
-    let (kind, arguments) = (ExchangeKind::Fanout, FieldTable::default());
+    let kind = ExchangeKind::Fanout;
+    let arguments = FieldTable::default();
     let there = channel.exchange_declare(short(mark), kind, options, arguments);
     match there.await {
         Ok(()) => claim(connection, mark, store).await,

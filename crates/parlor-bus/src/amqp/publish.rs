@@ -188,7 +188,8 @@ fn enqueue<'a>(publisher: &'a Publisher, part: &'a [OutgoingMessage]) -> Vec<Pen
     };
     part.iter()
         .map(|outgoing| {
-            let (exchange, key) = (outgoing.exchange.clone(), outgoing.key.clone());
+            let exchange = outgoing.exchange.clone();
+            let key = outgoing.key.clone();
             let AmqpMessage { properties, body } = &outgoing.message;
             let mut pending: PendingPublish<'a> = Box::pin(publisher.channel.basic_publish(
                 exchange,

@@ -183,7 +183,8 @@ impl AmqpSettler {
         let Some(channel) = channel.as_mut() else {
             return Vec::new();
         };
-        let (mut done, mut rejected) = (Vec::with_capacity(verdicts.len()), Vec::new());
+        let mut done = Vec::with_capacity(verdicts.len());
+        let mut rejected = Vec::new();
         for (delivery, verdict) in verdicts {
             let token = delivery.token;
             if token.epoch != channel.epoch {

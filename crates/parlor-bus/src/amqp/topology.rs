@@ -130,7 +130,8 @@ pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) ->
             durable: true,
             ..Default::default()
         };
-        let (name, kind) = (short(&topology.exchange), kind_of(topology.exchange_kind));
+        let name = short(&topology.exchange);
+        let kind = kind_of(topology.exchange_kind);
         let declared = channel.exchange_declare(name, kind, options, FieldTable::default());
         declared.await.map_err(failed)?;
     }
@@ -235,8 +236,10 @@ async fn declare_inbox(
     if topology.exchange.is_empty() {
         return Ok(());
     }
-    let (exchange, key) = (short(&topology.exchange), short(&binding.key));
-    let (options, arguments) = (QueueBindOptions::default(), FieldTable::default());
+    let exchange = short(&topology.exchange);
+    let key = short(&binding.key);
+    let options = QueueBindOptions::default();
+    let arguments = FieldTable::default();
     channel
         .queue_bind(queue, exchange, key, options, arguments)
         .await
@@ -294,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_goes_through_the_worlds_exchange_with_the_characters_key_fr6_fr8() {
+    fn a_message_goes_through_the_worlds_exchange_with_the_characters_key() {
         let two = [("q-Ross", "Ross"), ("q-Joey", "Joey")];
         let expected = ("friends-exchange".to_owned(), "Ross".to_owned());
         assert_eq!(way(ExchangeKind::Direct, &two, "q-Ross"), expected);
@@ -302,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_leads_elsewhere_too_is_not_used_fr8() {
+    fn a_key_that_leads_elsewhere_too_is_not_used() {
         let by_name = (String::new(), "q-Ross".to_owned());
         let two = [("q-Ross", "Ross"), ("q-Joey", "Joey")];
         assert_eq!(way(ExchangeKind::Fanout, &two, "q-Ross"), by_name);

@@ -111,12 +111,14 @@ impl Bus for EmbeddedBus {
     }
 
     async fn replay_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
-        let (store, now) = (&self.core.store, self.core.clock.now());
+        let store = &self.core.store;
+        let now = self.core.clock.now();
         store.take_dead_letters(world, ids, true, now).await
     }
 
     async fn drop_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
-        let (store, now) = (&self.core.store, self.core.clock.now());
+        let store = &self.core.store;
+        let now = self.core.clock.now();
         store.take_dead_letters(world, ids, false, now).await
     }
 

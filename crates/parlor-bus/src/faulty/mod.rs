@@ -74,7 +74,8 @@ impl FaultyBus {
     /// Nothing retries a publish that a non-durable bus refused, so the batch is accepted and sent when the broker
     /// is back. Until then it is safe in the outbox.
     fn publish_later(&self, batch: Vec<OutgoingEnvelope>) {
-        let (inner, link) = (self.inner.clone(), self.link.clone());
+        let inner = self.inner.clone();
+        let link = self.link.clone();
         tokio::spawn(async move {
             link.until(|| !link.is_down()).await;
             inner.publish(&batch).await

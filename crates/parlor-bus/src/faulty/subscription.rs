@@ -47,12 +47,14 @@ impl FaultySubscription {
 
     /// Returns the deliveries whose delay is over. Lost ones are released to the broker instead.
     fn arrived(&mut self, max: usize) -> Vec<Delivery> {
-        let (now, link) = (Instant::now(), &self.link);
+        let now = Instant::now();
+        let link = &self.link;
         let is_free = |held: &mut HeldDelivery| {
             held.hit
                 .is_none_or(|(kind, until)| until <= now || !link.is_on(kind))
         };
-        let (mut arrived, mut lost) = (Vec::new(), Vec::new());
+        let mut arrived = Vec::new();
+        let mut lost = Vec::new();
         for HeldDelivery { delivery, hit } in self.held.extract_if(.., is_free).take(max) {
             match hit {
                 Some((FaultKind::Lose, _)) => lost.push((delivery, Verdict::Release)),

@@ -138,7 +138,19 @@ impl KafkaSettings {
             .set("topic.metadata.refresh.interval.ms", "30000")
             .set("topic.metadata.propagation.max.ms", "5000")
             .set("log_level", "3");
+        // An OpenSSL that is compiled in looks only in /usr/local/ssl.
+        if cfg!(feature = "kafka-tls") && !self.has_own_authorities() {
+            config.set("ssl.ca.location", "probe");
+        }
         config
+    }
+
+    fn has_own_authorities(&self) -> bool {
+        let is_set = |name: &&str| std::env::var_os(name).is_some();
+        self.native
+            .iter()
+            .any(|(name, _)| name.starts_with("ssl.ca."))
+            || ["SSL_CERT_FILE", "SSL_CERT_DIR"].iter().any(is_set)
     }
 
     fn finish(&self, mut config: ClientConfig) -> ClientConfig {

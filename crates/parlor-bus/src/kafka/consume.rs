@@ -39,6 +39,8 @@ const PAUSES_MAX: usize = 50;
 /// How long in-flight work may take to finish when its partition moves to another member.
 const REVOKE_STEP: Duration = Duration::from_millis(50);
 const REVOKE_STEPS: usize = 20;
+/// The library may meet the same unreadable record many times a second.
+const REPORT_EVERY: Duration = Duration::from_secs(10);
 
 /// State shared by the thread and the subscription, whose deliveries it settles.
 /// Never hold `assignments` while calling the library, because it calls back.
@@ -87,7 +89,8 @@ impl KafkaSubscription {
             .subscribe(&names)
             .map_err(|error| fault::of(&context, &error))?;
         let (ended, end) = tokio::sync::oneshot::channel::<()>();
-        let (polling, runtime) = (Arc::clone(&shared), Handle::current());
+        let polling = Arc::clone(&shared);
+        let runtime = Handle::current();
         std::thread::Builder::new()
             .name("kafka-consumer".to_owned())
             .spawn(move || {
@@ -146,6 +149,7 @@ impl Drop for KafkaSubscription {
 fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runtime: &Handle) {
     let mut committed = Instant::now();
     let mut paused = false;
+    let mut reported: Option<Instant> = None;
     while !shared.stop.is_cancelled() {
         if is_full(shared, 1) {
             if !wait_for_room(shared) {
@@ -164,6 +168,12 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
                     .lock()
                     .receive(&partition, message.offset(), record);
                 shared.records_ready.notify_one();
+            }
+            Some(Err(error)) if error.rdkafka_error_code().is_some_and(fault::is_unreadable) => {
+                if reported.is_none_or(|at| at.elapsed() >= REPORT_EVERY) {
+                    report_unreadable(shared, consumer, &error);
+                    reported = Some(Instant::now());
+                }
             }
             Some(Err(error)) => {
                 if let Err(error) = handle_error(shared, &error, runtime) {
@@ -214,6 +224,22 @@ fn set_paused(consumer: &BaseConsumer<RebalanceListener>, paused: bool) -> bool 
         Ok(all) => consumer.resume(&all).is_ok(),
         Err(_) => false,
     }
+}
+
+/// The library does not say in which partition it is.
+fn report_unreadable(
+    shared: &ConsumerState,
+    consumer: &BaseConsumer<RebalanceListener>,
+    error: &KafkaError,
+) {
+    let among = consumer
+        .assignment()
+        .map(|all| partitions(&all))
+        .unwrap_or_default();
+    tracing::error!(
+        bus = "kafka", group = shared.group, ?among, %error,
+        "a record can't be read, and its conversation waits: check the topic's compression.type and the broker's log"
+    );
 }
 
 fn handle_error(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> PortResult<()> {

@@ -157,7 +157,8 @@ impl KafkaState {
 
     /// Asks for a topic that exists on any cluster with a consumer, since listing all topics is expensive.
     async fn probe(&self, patience: Duration) -> KafkaResult<()> {
-        let (inspector, topic) = (Arc::clone(&self.inspector), Some("__consumer_offsets"));
+        let inspector = Arc::clone(&self.inspector);
+        let topic = Some("__consumer_offsets");
         blocking(move || inspector.client().fetch_metadata(topic, patience).map(drop)).await
     }
 

@@ -49,6 +49,20 @@ pub(super) fn is_gone(code: Code) -> bool {
     )
 }
 
+/// Whether records are damaged, too large, or in a form that the library does not know.
+pub(super) fn is_unreadable(code: Code) -> bool {
+    matches!(
+        code,
+        Code::BadCompression
+            | Code::BadMessage
+            | Code::InvalidMessage
+            | Code::InvalidRecord
+            | Code::MessageSizeTooLarge
+            | Code::NotImplemented
+            | Code::UnsupportedCompressionType
+    )
+}
+
 /// Retries a request for a few seconds while a partition or group has no leader or coordinator. Blocks.
 pub(super) fn until_led<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
     again_while(is_leaderless, ask)

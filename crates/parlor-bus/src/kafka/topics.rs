@@ -1,14 +1,16 @@
 //! Creating and deleting topics.
 
 use super::config::ANSWER_MAX;
-use super::core::KafkaState;
+use super::core::{KafkaState, blocking};
 use super::fault;
 use crate::texts::undeclared;
 use parlor_model::Slug;
 use parlor_model::world::Topology;
 use parlor_ports::{PortError, PortResult};
 use rdkafka::admin::{AdminOptions, NewTopic, TopicReplication};
+use rdkafka::consumer::Consumer;
 use rdkafka::error::RDKafkaErrorCode as Code;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Maximum number of topics created in one request.
@@ -26,8 +28,10 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
     for name in &names {
         check_name(&context, name)?;
     }
-    let (partitions, replication) = (core.settings.partitions, core.settings.replication);
+    let partitions = core.settings.partitions;
+    let replication = core.settings.replication;
     let options = options();
+    let mut missing = Vec::new();
     for some in names.chunks(AT_ONCE) {
         let topics: Vec<_> = some
             .iter()
@@ -44,14 +48,58 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
         for result in results.map_err(|error| fault::of(&context, &error))? {
             match result {
                 Ok(_) | Err((_, Code::TopicAlreadyExists)) => {}
+                Err((name, code)) if is_forbidden(code) => {
+                    if !exists(core, &name)
+                        .await
+                        .map_err(|code| fault::of_code(&context, code))?
+                    {
+                        missing.push(name);
+                    }
+                }
                 Err((name, code)) => {
                     return Err(fault::of_code(&format!("{context}: topic '{name}'"), code));
                 }
             }
         }
     }
+    if !missing.is_empty() {
+        let why = format!(
+            "the user can neither see nor create {}: create them, and allow it Read, Write and Describe \
+             (docs/kafka.md)",
+            missing.join(", ")
+        );
+        return Err(PortError::terminal(&context, why));
+    }
     core.topics.lock().remember(topology);
     Ok(())
+}
+
+/// Kafka checks the right before it looks for the topic, so this says nothing about whether it exists.
+fn is_forbidden(code: Code) -> bool {
+    matches!(
+        code,
+        Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed
+    )
+}
+
+/// False also if the user may not see it.
+async fn exists(core: &KafkaState, name: &str) -> Result<bool, Code> {
+    let inspector = Arc::clone(&core.inspector);
+    let name = name.to_owned();
+    let asking = blocking(move || {
+        let metadata = inspector.fetch_metadata(Some(&name), ANSWER_MAX)?;
+        let mut errors = metadata
+            .topics()
+            .iter()
+            .filter_map(|topic| topic.error())
+            .map(Code::from);
+        Ok(!errors.any(|code| fault::is_gone(code) || is_forbidden(code)))
+    });
+    asking.await.map_err(|error| {
+        error
+            .rdkafka_error_code()
+            .unwrap_or(Code::OperationTimedOut)
+    })
 }
 
 fn options() -> AdminOptions {
@@ -68,13 +116,15 @@ fn log<'a>(core: &KafkaState, name: &'a str) -> NewTopic<'a> {
 
 /// Creates a compacted single-partition topic if it is missing.
 pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), Code> {
-    let (topics, options) = ([log(core, name)], options());
+    let topics = [log(core, name)];
+    let options = options();
     let asked = core.admin.create_topics(&topics, &options).await;
     let asked = asked.map_err(|error| {
         let code = error.rdkafka_error_code();
         code.unwrap_or(Code::OperationTimedOut)
     })?;
     match asked.into_iter().next() {
+        Some(Err((_, code))) if is_forbidden(code) && exists(core, name).await? => Ok(()),
         Some(Err((_, code))) if code != Code::TopicAlreadyExists => Err(code),
         _ => Ok(()),
     }
@@ -92,6 +142,13 @@ pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) 
         for result in results.map_err(|error| fault::of(&context, &error))? {
             match result {
                 Ok(_) | Err((_, Code::UnknownTopic | Code::UnknownTopicOrPartition)) => {}
+                Err((topic, code)) if is_forbidden(code) => {
+                    tracing::warn!(
+                        bus = "kafka",
+                        topic,
+                        "a topic is no longer used: delete it, or allow the user Delete"
+                    );
+                }
                 Err((name, code)) => {
                     return Err(fault::of_code(&format!("{context}: topic '{name}'"), code));
                 }

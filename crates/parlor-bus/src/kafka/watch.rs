@@ -27,7 +27,8 @@ pub(super) async fn inboxes(
     names: &[String],
 ) -> PortResult<Vec<InboxStatus>> {
     core.check_open()?;
-    let (asking, names) = (Arc::clone(core), names.to_vec());
+    let asking = Arc::clone(core);
+    let names = names.to_vec();
     let asked = blocking(move || fault::until_settled(|| statuses_of(&asking, &names))).await;
     asked.map_err(|error| fault::of("can't ask about inboxes", &error))
 }
@@ -46,7 +47,8 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
         }
         Ok(found.to_topic_map())
     };
-    let (low, high) = (all(Offset::Beginning)?, all(Offset::End)?);
+    let low = all(Offset::Beginning)?;
+    let high = all(Offset::End)?;
     let mut by_group: HashMap<String, Vec<(&str, i32)>> = HashMap::new();
     let mut strays = Vec::new();
     for (name, count) in &partitions {
@@ -169,10 +171,12 @@ fn lag<'a>(
     let committed = observer.committed_offsets(asked, ANSWER_MAX)?;
     let mut lag = HashMap::new();
     for &(name, count) in inboxes {
-        let (mut waiting, mut ever) = (0, false);
+        let mut waiting = 0;
+        let mut ever = false;
         for partition in 0..count {
             let key = (name.to_owned(), partition);
-            let (low, high) = (number(low.get(&key)), number(high.get(&key)));
+            let low = number(low.get(&key));
+            let high = number(high.get(&key));
             let element = committed.find_partition(name, partition);
             waiting += match element.as_ref().map(|e| (e.offset(), e.metadata())) {
                 Some((Offset::Offset(at), metadata)) => {

@@ -234,12 +234,13 @@ pub(crate) async fn proxy_of(url: &str) -> (Proxy, String) {
 /// arrives, the consumer goes on by itself, the inbox is empty in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn a_cut_connection_loses_nothing_fr1() {
+async fn a_cut_connection_loses_nothing() {
     const COUNT: usize = 5_000;
     const CUTS: usize = 5;
     let (proxy, url) = through_proxy().await;
     let topology = topology(&fresh_world());
-    let (publisher, consumer) = (connect(&url).await, connect(&url).await);
+    let publisher = connect(&url).await;
+    let consumer = connect(&url).await;
     publisher.declare(&topology).await.unwrap();
     consumer.declare(&topology).await.unwrap();
     let mut subscription = subscribe(&consumer, &topology, 100).await;
@@ -472,7 +473,8 @@ async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
 async fn whoever_gives_up_while_they_begin_to_consume_keeps_nothing_from_others() {
-    let (bus, topology) = (connect(&url()).await, topology(&fresh_world()));
+    let bus = connect(&url()).await;
+    let topology = topology(&fresh_world());
     bus.declare(&topology).await.unwrap();
     for polls in 1..=6 {
         let mut beginning = Box::pin(subscribe(&bus, &topology, 500));
@@ -600,7 +602,7 @@ async fn whoever_can_not_consume_says_why_and_goes_on_when_it_can() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn a_plain_client_reads_and_writes_envelopes_fr6_fr7() {
+async fn a_plain_client_reads_and_writes_envelopes() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -667,7 +669,8 @@ async fn what_somebody_elses_consumer_rejects_is_a_dead_letter_too() {
     let connection = plain().await;
     let channel = connection.create_channel().await.unwrap();
     let queue = topology.inboxes[0].inbox.as_str();
-    let (tag, options) = ("theirs".into(), BasicConsumeOptions::default());
+    let tag = "theirs".into();
+    let options = BasicConsumeOptions::default();
     let consuming = channel.basic_consume(queue.into(), tag, options, FieldTable::default());
     let mut consumer = consuming.await.unwrap();
     let theirs = within(20, consumer.next()).await.unwrap().unwrap();

@@ -20,7 +20,8 @@ async fn make() -> BusUnderTest {
     let bus: Arc<dyn Bus> = Arc::new(EmbeddedBus::new(store.clone(), Arc::new(SystemClock)));
     let world = fresh_world();
     let relay = {
-        let (bus, world) = (Arc::clone(&bus), world.clone());
+        let bus = Arc::clone(&bus);
+        let world = world.clone();
         move || relay(store.clone(), Arc::clone(&bus), world.clone())
     };
     BusUnderTest {
@@ -93,7 +94,8 @@ async fn within<T>(work: impl Future<Output = T>) -> T {
 #[tokio::test]
 async fn an_inbox_belongs_to_one_world() {
     let bus = EmbeddedBus::new(Arc::new(MemoryOutbox::default()), Arc::new(SystemClock));
-    let (one, two) = (Slug::new("one").unwrap(), Slug::new("two").unwrap());
+    let one = Slug::new("one").unwrap();
+    let two = Slug::new("two").unwrap();
     bus.declare(&topology(&one, vec!["q-Ross".into()]))
         .await
         .unwrap();

@@ -32,7 +32,7 @@ fn plain() -> ClientConfig {
     config
 }
 
-async fn connect() -> KafkaBus {
+pub(crate) async fn connect() -> KafkaBus {
     let url = format!("kafka://{}?partitions=3", brokers());
     KafkaBus::connect(&url, Arc::new(SystemClock))
         .await
@@ -137,7 +137,7 @@ pub(crate) async fn within<T>(seconds: u64, work: impl Future<Output = T>) -> T 
 /// envelope.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn a_plain_client_reads_and_writes_envelopes_hp6() {
+async fn a_plain_client_reads_and_writes_envelopes() {
     let topology = topology(&fresh_world());
     let topic = topology.inboxes[0].inbox.as_str();
     let bus = connect().await;
@@ -315,4 +315,32 @@ async fn settings_of_tls_reach_the_library() {
         assert!(!error.is_retryable(), "{settings}: {error}");
         assert!(!error.to_string().contains("hunter2"), "{error}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
+async fn a_topic_is_read_however_the_broker_compresses_it() {
+    use rdkafka::admin::{NewTopic, TopicReplication};
+    let read = async |codec| {
+        let topology = topology(&fresh_world());
+        let admin: AdminClient<DefaultClientContext> = plain().create().unwrap();
+        let topic = NewTopic::new(&topology.inboxes[0].inbox, 1, TopicReplication::Fixed(1));
+        let topics = [topic.set("compression.type", codec)];
+        assert!(
+            admin
+                .create_topics(&topics, &AdminOptions::new())
+                .await
+                .unwrap()[0]
+                .is_ok()
+        );
+        let bus = connect().await;
+        bus.declare(&topology).await.unwrap();
+        assert_eq!(bus.publish(&[outgoing(&topology, 1)]).await, [Ok(())]);
+        let mut subscription = subscribe(&bus, &topology, 10).await;
+        let came = within(30, subscription.next(1)).await.unwrap();
+        assert_eq!(came[0].content, Ok(envelope(&topology.world, 1)), "{codec}");
+        bus.close().await;
+        clean_up(topology.clone()).await;
+    };
+    futures::future::join_all(["zstd", "gzip", "lz4", "snappy"].map(read)).await;
 }

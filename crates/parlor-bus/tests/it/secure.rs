@@ -55,3 +55,47 @@ async fn a_wrong_password_and_an_unknown_authority_are_turned_away() {
         assert!(!text.contains("hunter2"), "{text}");
     }
 }
+
+/// Leaves the user only these rights on a resource.
+fn allow_only(rule: &str) {
+    let services = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/services");
+    let args = format!("exec kafka AclCommand --add --allow-principal User:parlor {rule}");
+    let done = std::process::Command::new(services)
+        .args(args.split(' '))
+        .output()
+        .unwrap();
+    assert!(done.status.success(), "{done:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Kafka: make test"]
+async fn a_user_who_may_not_create_topics_uses_those_that_exist() {
+    let topology = topology(&fresh_world());
+    allow_only(&format!(
+        "--operation Read --operation Write --operation Describe --resource-pattern-type prefixed --topic {}",
+        topology.world
+    ));
+    allow_only("--operation Describe --cluster");
+    let bus = connect(&url()).await.unwrap();
+    let refusal = bus.declare(&topology).await.unwrap_err().to_string();
+    assert!(
+        refusal.contains(&topology.dead_letters) && refusal.contains("create them"),
+        "{refusal}"
+    );
+
+    let administrator = crate::kafka::connect().await;
+    administrator.declare(&topology).await.unwrap();
+    assert_eq!(
+        administrator.publish(&[outgoing(&topology, 1)]).await,
+        [Ok(())]
+    );
+    bus.declare(&topology).await.unwrap();
+    let mut subscription = subscribe(&bus, &topology, 10).await;
+    assert_eq!(
+        within(30, subscription.next(1)).await.unwrap()[0].content,
+        Ok(envelope(&topology.world, 1))
+    );
+    assert_eq!(bus.publish(&[outgoing(&topology, 2)]).await, [Ok(())]);
+    bus.close().await;
+    clean_up(topology).await;
+}

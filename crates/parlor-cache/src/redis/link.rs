@@ -101,7 +101,8 @@ impl RedisLink {
         if let Some(connected) = self.connected() {
             return Ok(connected);
         }
-        let (server, state) = (self.server.clone(), Arc::clone(&self.state));
+        let server = self.server.clone();
+        let state = Arc::clone(&self.state);
         // Spawned, so that connecting continues after the caller times out.
         let task = tokio::spawn(async move {
             let _turn = turn;

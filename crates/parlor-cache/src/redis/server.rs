@@ -31,7 +31,9 @@ impl RedisAddress {
     /// Parses an address. Also returns the key prefix.
     pub(super) fn parse(url: &str) -> PortResult<(Self, String)> {
         let (start, query) = url.split_once('?').unwrap_or((url, ""));
-        let (mut prefix, mut authorities, mut rest) = (PREFIX.to_owned(), None, Vec::new());
+        let mut prefix = PREFIX.to_owned();
+        let mut authorities = None;
+        let mut rest = Vec::new();
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             match pair.split_once('=') {
                 Some(("prefix", name)) if !name.is_empty() => prefix = decoded(name),

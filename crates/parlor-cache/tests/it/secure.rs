@@ -27,7 +27,9 @@ async fn a_server_with_tls_and_users_is_used_and_known_by_its_authority() {
     let directory = tempfile::tempdir().unwrap();
     certify(directory.path());
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
-    let (own, key, authority) = (path("own.pem"), path("own.key"), path("ca.pem"));
+    let own = path("own.pem");
+    let key = path("own.key");
+    let authority = path("ca.pem");
     // The last setting of a port wins.
     let settings = format!(
         "--port 0 --tls-port PORT --tls-auth-clients no --tls-cert-file {own} --tls-key-file {key} \

@@ -138,7 +138,8 @@ fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
     let mut piece: Vec<TypedWord> = Vec::new();
     for (at, word) in words.iter().enumerate() {
         let before = piece.last().map_or("", |word| word.plain.as_str());
-        let (this, next) = (plain(at), plain(at + 1));
+        let this = plain(at);
+        let next = plain(at + 1);
         let is_linked = is_asking(before) || LINKS.contains(&before);
         let is_origin = this == "from" && is_introduction(&piece);
         let begins = match this {

@@ -201,8 +201,10 @@ impl AnswerBook {
 
     /// The lists to choose an answer from, best first, each with how often those before it are said first.
     fn choices(&self, point: &LinePoint, prompt: &Prompt) -> Vec<(&[String], usize)> {
-        let (question, me) = (point.question.as_str(), &*prompt.speaker);
-        let (own, common) = (self.own(question, me), self.answers.everybody.to(question));
+        let question = point.question.as_str();
+        let me = &*prompt.speaker;
+        let own = self.own(question, me);
+        let common = self.answers.everybody.to(question);
         if SMALL_TALK.contains(&question) {
             return vec![(own, 0), (common, SAID_MAX)];
         }

@@ -10,7 +10,8 @@ use std::collections::HashSet;
 /// that only the prompt provides. It may still have symbols named `open` or `reply` if other rules use them, whereas
 /// a symbol for an occasion is not used by other rules.
 pub(super) fn is_published(grammar: &Grammar) -> bool {
-    let (mut has_origin, mut occasions) = (false, Vec::new());
+    let mut has_origin = false;
+    let mut occasions = Vec::new();
     for (id, symbol) in grammar.defined() {
         let name = grammar.name(id);
         has_origin |= name == ORIGIN && !symbol.rules.is_empty();

@@ -263,7 +263,8 @@ impl WorldBudget {
         let reserve = || self.store.reserve(of, want, self.limits);
         let reserved = self.with_retries("reserve calls", reserve).await?;
         if reserved {
-            let (calls, tokens) = (signed(want.calls), signed(want.tokens));
+            let calls = signed(want.calls);
+            let tokens = signed(want.tokens);
             self.state.lock().credit(of.day, calls, tokens);
         }
         Ok(reserved)

@@ -24,7 +24,7 @@ use metrics::{Label, counter, histogram};
 use parking_lot::Mutex;
 use parlor_model::{Clock, Dice};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
-use parlor_ports::{exemplar, metric};
+use parlor_telemetry::{exemplar, metric};
 
 use super::gate::Gate;
 use super::keys::ProviderKeys;

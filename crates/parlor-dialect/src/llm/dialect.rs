@@ -55,6 +55,8 @@ pub struct LlmDialect {
     embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
+    /// The names of the models that take no tools.
+    without_tools: Mutex<HashSet<String>>,
 }
 
 impl LlmDialect {
@@ -94,6 +96,7 @@ impl LlmDialect {
             scripted: models.and_then(Models::scripted_worlds),
             embedder: models.and_then(|models| models.embedder(world)),
             warned: Mutex::default(),
+            without_tools: Mutex::default(),
         })
     }
 
@@ -163,8 +166,29 @@ impl LlmDialect {
         let call = self.call(model, prompt);
         match prompt.client() {
             Some(client) => call.for_client(client, request, wanted).await,
-            None => call.line(request, wanted).await,
+            None if prompt.actions().is_empty() => call.line(request, wanted).await,
+            None => Box::pin(self.ask_with_actions(model, wanted)).await,
         }
+    }
+
+    /// A model that refuses tools, and answers without them, is not offered any again.
+    async fn ask_with_actions(
+        &self,
+        model: &dyn Model,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        let request = |limits: &PromptLimits| self.request(wanted.prompt, limits);
+        let call = self.call(model, wanted.prompt);
+        let name = model.name().to_string();
+        if !self.without_tools.lock().contains(&name) {
+            match call.acting(request, wanted).await {
+                Err(error) if error.kind == ModelFault::BadRequest => {}
+                said => return said,
+            }
+        }
+        let said = call.acting_without_tools(request, wanted).await?;
+        self.without_tools.lock().insert(name);
+        Ok(said)
     }
 
     /// The call for a line. A talk with people gets the whole context, unless the world sets a size.

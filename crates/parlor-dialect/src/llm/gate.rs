@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use metrics::gauge;
 use parlor_model::Clock;
-use parlor_ports::metric;
+use parlor_telemetry::metric;
 
 use super::breaker::Breaker;
 use super::options::ClientOptions;

@@ -210,7 +210,8 @@ mod tests {
     fn an_answer_has_the_same_lines_however_it_is_cut() {
         let answer = b"{\"message\":{\"content\":\"Yes\"}}\n\n{\"message\":{\"content\":\".\"},\"done\":true}";
         for size in 1..answer.len() {
-            let (mut lines, mut said) = (ChunkSplitter::default(), String::new());
+            let mut lines = ChunkSplitter::default();
+            let mut said = String::new();
             for piece in answer.chunks(size) {
                 lines.add(piece);
                 while let Some(part) = lines.next(false) {

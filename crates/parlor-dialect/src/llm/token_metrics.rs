@@ -2,7 +2,7 @@
 
 use metrics::{Label, counter};
 use parlor_model::TokenCount;
-use parlor_ports::metric::{MODEL_TOKEN_PARTS, MODEL_TOKENS};
+use parlor_telemetry::metric::{MODEL_TOKEN_PARTS, MODEL_TOKENS};
 
 /// Counts what a call has spent, however it ended. `name` is provider and model.
 pub(super) fn count(name: &str, spent: TokenCount) {

@@ -214,7 +214,8 @@ impl<'a> ModelFileReader<'a> {
         if count == 0 || count >= WORDS_MAX {
             return Err(self.damaged("it has no tokens, or too many"));
         }
-        let (mut text, mut ends) = (String::new(), Vec::new());
+        let mut text = String::new();
+        let mut ends = Vec::new();
         for _ in 0..count {
             let length = self.number()? as usize;
             // One more for the space before it.
@@ -268,7 +269,8 @@ impl<'a> ModelFileReader<'a> {
             return Err(self.damaged("something follows the end of a sentence"));
         }
         trie.begin_children(parent);
-        let (mut token, mut total) = (0u32, 0u32);
+        let mut token = 0u32;
+        let mut total = 0u32;
         for n in 0..count {
             let distance = self.number()?;
             let seen = if distance & 1 == 1 { self.number()? } else { 1 };

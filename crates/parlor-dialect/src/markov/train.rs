@@ -224,7 +224,8 @@ impl Grams {
     fn count_chunk(&mut self) {
         self.chunk.sort_unstable();
         let most = self.keys.len() + self.chunk.len();
-        let (mut keys, mut counts) = (Vec::with_capacity(most), Vec::<u32>::with_capacity(most));
+        let mut keys = Vec::with_capacity(most);
+        let mut counts = Vec::<u32>::with_capacity(most);
         let mut push = |key: NGram, count: u32| match (keys.last(), counts.last_mut()) {
             (Some(last), Some(sum)) if *last == key => *sum = sum.saturating_add(count),
             _ => {
@@ -259,7 +260,8 @@ impl Grams {
             };
             let mut kept = 0;
             for at in 0..self.keys.len() {
-                let (key, count) = (self.keys[at], self.counts[at]);
+                let key = self.keys[at];
+                let count = self.counts[at];
                 if keeps(key, count) {
                     (self.keys[kept], self.counts[kept]) = (key, count);
                     kept += 1;

@@ -130,7 +130,8 @@ impl ReplayIndex {
 
     /// BM25's weight for a term that occurs in this many lines.
     fn rarity(&self, lines: usize) -> f32 {
-        let (all, with) = (self.count as f32, lines as f32);
+        let all = self.count as f32;
+        let with = lines as f32;
         (1.0 + (all - with + 0.5) / (with + 0.5)).ln()
     }
 

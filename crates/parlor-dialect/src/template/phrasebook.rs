@@ -106,7 +106,8 @@ mod tests {
 
     #[test]
     fn a_line_is_not_said_again_while_there_are_others() {
-        let (book, mut roll) = (book(), Dice::new(1, Uuid::nil()).roll("x"));
+        let book = book();
+        let mut roll = Dice::new(1, Uuid::nil()).roll("x");
         let (one, first) = book.say(&phrase(SpeechAct::Agree), &[], &mut roll);
         let (_, second) = book.say(&phrase(SpeechAct::Agree), &[one], &mut roll);
         let mut said = [first, second];
@@ -117,7 +118,8 @@ mod tests {
 
     #[test]
     fn what_a_file_does_not_have_is_taken_from_what_is_near() {
-        let (book, mut roll) = (book(), Dice::new(1, Uuid::nil()).roll("x"));
+        let book = book();
+        let mut roll = Dice::new(1, Uuid::nil()).roll("x");
         let (number, _) = book.say(&phrase(SpeechAct::Answer), &[], &mut roll);
         assert!(number < 3, "agreeing answers, too");
         assert_eq!(

@@ -174,7 +174,8 @@ fn endless(wire: &'static dyn Wire, asked: &RecordedRequest, mut said: FakeReply
     said.text = "and on ".repeat(64);
     // Repeat the middle frames forever, and never send the end markers.
     let frames = wire.frames(&said);
-    let (first, last) = (frames.len() / 3, frames.len() * 2 / 3);
+    let first = frames.len() / 3;
+    let last = frames.len() * 2 / 3;
     let middle: String = frames[first..last].concat();
     let opening: String = frames[..first].concat();
     let chunks = stream::iter([Ok::<_, io::Error>(Bytes::from(opening))])

@@ -403,7 +403,8 @@ fn what_strangers_type_gets_whole_sentences() {
 fn who_joins_in_is_told_the_topic() {
     for name in ["friends", "companions", "hogwarts", "chatlings"] {
         let world = bundled(name);
-        let (dialects, me) = (registry::build(&world, None).unwrap(), &world.cast[0]);
+        let dialects = registry::build(&world, None).unwrap();
+        let me = &world.cast[0];
         let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
         (prompt.chat, prompt.topic) = (Some(Box::default()), Some("the late ferry".to_owned()));
         for asked in [

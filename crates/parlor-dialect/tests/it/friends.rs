@@ -31,7 +31,8 @@ fn talk(conversations: u64) -> Vec<(Purpose, PromptLine)> {
         let topic = roll.pick(&world.topics).map(|topic| topic.text.clone());
         let mut memory: Vec<PromptLine> = Vec::new();
         for order in 1..=10u32 {
-            let (me, you) = (&pair[(order as usize + 1) % 2], &pair[order as usize % 2]);
+            let me = &pair[(order as usize + 1) % 2];
+            let you = &pair[order as usize % 2];
             let mut purposes = vec![if order == 1 {
                 Purpose::Open
             } else {
@@ -83,7 +84,7 @@ fn talk(conversations: u64) -> Vec<(Purpose, PromptLine)> {
 }
 
 #[test]
-fn the_world_passes_the_check_with_its_cast_in_order_fr4() {
+fn the_world_passes_the_check_with_its_cast_in_order() {
     let names: Vec<_> = friends()
         .cast
         .iter()
@@ -132,7 +133,7 @@ fn what_they_say_is_well_formed() {
 }
 
 #[test]
-fn some_lines_are_furious_and_some_delighted_fr29() {
+fn some_lines_are_furious_and_some_delighted() {
     let said = talk(400);
     let share = |test: &dyn Fn(f64) -> bool| {
         said.iter().filter(|(_, line)| test(line.sentiment)).count() * 100 / said.len()
@@ -150,7 +151,7 @@ fn some_lines_are_furious_and_some_delighted_fr29() {
 }
 
 #[test]
-fn gossip_names_and_quotes_the_source_fr16() {
+fn gossip_names_and_quotes_the_source() {
     let said = talk(40);
     let mut gossip = 0;
     for (purpose, line) in &said {
@@ -169,7 +170,7 @@ fn gossip_names_and_quotes_the_source_fr16() {
 }
 
 #[test]
-fn chandler_has_many_asides_fr30() {
+fn chandler_has_many_asides() {
     let asides: HashSet<_> = talk(400)
         .into_iter()
         .filter(|(purpose, _)| matches!(purpose, Purpose::Aside))
@@ -179,7 +180,7 @@ fn chandler_has_many_asides_fr30() {
 }
 
 #[test]
-fn ross_greets_rachel_fr27() {
+fn ross_greets_rachel() {
     let world = friends();
     let dialects = registry::build(&world, None).unwrap();
     for n in 0..50 {

@@ -1,4 +1,4 @@
-//! Chains of words: what they learn, how they answer, and what bytes can do to them (RC-18).
+//! Chains of words: what they learn, how they answer, and what bytes can do to them.
 
 use crate::support::{line, reply, with_dice};
 use parlor_dialect::markov::{InvalidModel, Markov, MarkovOrder, TrainError, Trainer, pack};
@@ -153,10 +153,8 @@ fn a_packed_model_is_smaller_and_says_the_same() {
     let plain = bytes_of(&CATS.repeat(3), Some(2));
     let packed = pack(&plain);
     assert!(packed.len() < plain.len());
-    let (plain, packed) = (
-        Markov::read(&plain).unwrap(),
-        Markov::read(&packed).unwrap(),
-    );
+    let plain = Markov::read(&plain).unwrap();
+    let packed = Markov::read(&packed).unwrap();
     assert_eq!(lines(&plain, "cat", 50), lines(&packed, "cat", 50));
 }
 

@@ -105,7 +105,7 @@ fn who_looks_at_one_line_says_the_same_without_the_others() {
 }
 
 #[test]
-fn gibberish_has_sentences_of_many_forms_rc15() {
+fn gibberish_has_sentences_of_many_forms() {
     let said: Vec<String> = (0..500)
         .map(|event| Gibberish::line(&with_dice(reply("Do you like DINOSAURS, my friend"), event)))
         .collect();
@@ -133,7 +133,7 @@ fn gibberish_has_sentences_of_many_forms_rc15() {
 }
 
 #[test]
-fn every_scripted_kind_speaks_in_a_world_rc16() {
+fn every_scripted_kind_speaks_in_a_world() {
     let world = r#"
 [world]
 name = "kinds"

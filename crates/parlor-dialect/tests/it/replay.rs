@@ -1,4 +1,4 @@
-//! Lines of an export as answers (RC-19).
+//! Lines of an export as answers.
 
 use crate::support::{line, reply, with_dice};
 use parlor_dialect::replay::{Replay, ReplayLines};
@@ -20,7 +20,7 @@ fn said(replay: &Replay, prompt: &Prompt) -> HashSet<String> {
 }
 
 #[test]
-fn what_followed_the_line_most_like_the_heard_one_is_said_rc19() {
+fn what_followed_the_line_most_like_the_heard_one_is_said() {
     let replay = replay(None);
     for (heard, answer) in [
         ("Somebody ate the SANDWICH!", "it was the dog, I swear"),
@@ -36,7 +36,7 @@ fn what_followed_the_line_most_like_the_heard_one_is_said_rc19() {
 }
 
 #[test]
-fn only_one_persons_lines_are_said_when_the_world_says_so_rc19() {
+fn only_one_persons_lines_are_said_when_the_world_says_so() {
     let cid = replay(Some("cid"));
     assert_eq!(
         said(&cid, &reply("who ate my sandwich?")),

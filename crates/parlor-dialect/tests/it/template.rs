@@ -1,4 +1,4 @@
-//! Opinion templates: stance from who speaks and what about, mood, variables (CL-34 to CL-37).
+//! Opinion templates: stance from who speaks and what about, mood, variables.
 
 use crate::support::{character, line, reply, with_dice};
 use parlor_dialect::template::{InvalidTemplates, Templates};
@@ -48,7 +48,7 @@ fn said(templates: &Templates, prompt: &Prompt) -> HashMap<String, usize> {
 }
 
 #[test]
-fn agreeable_people_agree_and_critical_ones_do_not_cl34_cl35() {
+fn agreeable_people_agree_and_critical_ones_do_not() {
     let templates = templates(OPINIONS).with_topics([("the rent.".to_owned(), 0.2)].into_iter());
     let agrees = said(
         &templates,
@@ -80,7 +80,7 @@ fn agreeable_people_agree_and_critical_ones_do_not_cl34_cl35() {
 }
 
 #[test]
-fn the_mood_chooses_among_the_lines_of_a_stance_cl34() {
+fn the_mood_chooses_among_the_lines_of_a_stance() {
     let templates = templates(OPINIONS);
     let mut prompt = with_traits(&[("agreeableness", 1.0)], &["rent"]);
     prompt.mood = Some(0.9);
@@ -98,7 +98,7 @@ fn the_mood_chooses_among_the_lines_of_a_stance_cl34() {
 }
 
 #[test]
-fn variables_are_filled_and_data_stays_data_cl37() {
+fn variables_are_filled_and_data_stays_data() {
     let templates = templates(r#"neutral = "[me] to [other]: [topic], [like] [[sic]""#);
     let mut prompt = reply("hm");
     prompt.topic = Some("[me] #origin#".to_owned());

@@ -84,7 +84,8 @@ impl TalkScript<'_> {
 
     /// How a speaker reacts to another participant's opinion.
     fn reaction(&self, speaker: usize, to: usize) -> SpeechAct {
-        let (own, other) = (self.voices[speaker].side, self.voices[to].side);
+        let own = self.voices[speaker].side;
+        let other = self.voices[to].side;
         match (own, other) {
             (Side::Neutral, _) => SpeechAct::Neutral,
             (own, other) if own == other => SpeechAct::Agree,

@@ -139,7 +139,8 @@ impl Generator {
         let free: Vec<usize> = (0..companions.len()).filter(is_free).collect();
         let before = |index: usize| CompanionUpdate::of(index, &companions[index]);
         let mut after: Vec<_> = (0..companions.len()).map(before).collect();
-        let (mut ties, mut talks) = (None, None);
+        let mut ties = None;
+        let mut talks = None;
         let talk = self.talk(agenda, household, &free, dice, now);
         if let Ok((talk, feelings)) = &talk {
             for (participant, feeling) in talk.participants.iter().zip(feelings) {
@@ -241,7 +242,8 @@ impl Generator {
             |a: usize, b: usize| household.affinity(taking_part[a].number, taking_part[b].number);
         let is_remembered = self.rules.friendship.is_some();
         let again = |a: usize, b: usize| {
-            let (one, other) = (taking_part[a].number, taking_part[b].number);
+            let one = taking_part[a].number;
+            let other = taking_part[b].number;
             is_remembered && household.talked_about(subject.text, one, other, now)
         };
         let cues = TalkScript {
@@ -357,7 +359,8 @@ impl Generator {
         let others = (own.len() - 1) as f64;
         let swayed = |one: usize| {
             let moves = (0..own.len()).filter(|other| *other != one).map(|other| {
-                let (me, you) = (taking_part[one].number, taking_part[other].number);
+                let me = taking_part[one].number;
+                let you = taking_part[other].number;
                 let affinity = household.affinity(me, you);
                 friendship.swayed(own[one], own[other], affinity) - own[one]
             });
@@ -372,7 +375,8 @@ impl Generator {
         for (at, one) in talk.participants.iter().enumerate() {
             for other in &talk.participants[at + 1..] {
                 let number = |p: &Participant| household.companions[p.companion].number;
-                let (me, you) = (number(one), number(other));
+                let me = number(one);
+                let you = number(other);
                 let agreed = match (one.side, other.side) {
                     (Side::Neutral, _) | (_, Side::Neutral) => None,
                     (own, other) => Some(own == other),

@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_more_than_usual_is_a_trend_rc9() {
+    fn what_is_said_more_than_usual_is_a_trend() {
         let usual = [
             ("ann", "The weather is fine"),
             ("bob", "weather again"),

@@ -168,7 +168,8 @@ impl Names {
                 format!("{name}{:03}", roll.below(1_000))
             }
             Self::Readable => {
-                let (first, second) = (FIRST[roll.below(32)], SECOND[roll.below(32)]);
+                let first = FIRST[roll.below(32)];
+                let second = SECOND[roll.below(32)];
                 format!("{first}-{second}-{}", roll.below(10_000))
             }
         };
@@ -228,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bot_names_itself_rc23() {
+    fn a_bot_names_itself() {
         for n in 0..500 {
             let mut roll = Dice::new(1, Uuid::from_u128(n)).roll("name");
             let name = Names::Short.draw(&mut roll);
@@ -244,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn whom_a_bot_picks_goes_by_the_rule_rc24() {
+    fn whom_a_bot_picks_goes_by_the_rule() {
         let others: Vec<_> = ["ann", "bob", "cid"]
             .map(|name| Arc::new(Character::new(slug(name), name)))
             .to_vec();

@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn anger_raises_the_chance_and_never_above_one_fr29() {
+    fn anger_raises_the_chance_and_never_above_one() {
         let gossip = Gossip {
             probability: 0.10,
             anger_boost: 2.0,

@@ -47,7 +47,8 @@ impl RoomRules {
         }
     }
 
-    fn gossip_chance(&self, line: &RoomLine, listener: &str) -> f64 {
+    /// The chance that a character who has heard a line goes and tells somebody.
+    pub fn gossip_chance(&self, line: &RoomLine, listener: &str) -> f64 {
         let of_world = || {
             let is_angry = Treatment::of(&line.text, listener) == Some(Treatment::Hostile);
             self.gossip

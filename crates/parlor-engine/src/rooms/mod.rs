@@ -10,6 +10,7 @@ mod gossip;
 mod hearing;
 mod interruption;
 mod lapses;
+mod narration;
 mod owed;
 mod seating;
 mod stake;

@@ -121,7 +121,7 @@ fn unanswered(lines: &[RoomLine]) -> Option<&RoomLine> {
     let (line, later) = rest.split_first()?;
     let is_late_answer = |answer: &RoomLine| {
         let mut earlier = earlier.iter();
-        earlier.any(|asked| SessionLine::answer_id(asked.id) == answer.id)
+        answer.is_narration() || earlier.any(|asked| SessionLine::answer_id(asked.id) == answer.id)
     };
     (!line.changes.deleted && later.iter().all(is_late_answer)).then_some(line)
 }

@@ -36,7 +36,8 @@ pub(super) fn keenest(
 ) -> Option<SeatNumber> {
     let said: Vec<_> = stems(&line.text).collect();
     let named = Addressing::of(room, &line.text, line.seat).named;
-    let (state, mut roll) = (&room.state, dice.roll("stake"));
+    let state = &room.state;
+    let mut roll = dice.roll("stake");
     let stakes = listeners.iter().map(|(seat, me)| {
         let interests = me.likes.iter().chain(&me.dislikes);
         let mut interests = interests.flat_map(|text| stems(text));

@@ -91,7 +91,8 @@ impl Day {
             return Some(Self::Dated(date));
         }
         let (month, day) = text.split_once('-')?;
-        let (month, day) = (month.parse().ok()?, day.parse().ok()?);
+        let month = month.parse().ok()?;
+        let day = day.parse().ok()?;
         ((1..=12).contains(&month) && (1..=31).contains(&day)).then_some(Self::Yearly(month, day))
     }
 
@@ -111,14 +112,17 @@ impl Day {
 
 /// Easter Sunday by the Gregorian calendar (the anonymous algorithm).
 fn easter(year: i32) -> Option<NaiveDate> {
-    let (golden, century, of_century) = (year % 19, year / 100, year % 100);
+    let golden = year % 19;
+    let century = year / 100;
+    let of_century = year % 100;
     let leaps = century / 4;
     let moon = (century - (century + 8) / 25 + 1) / 3;
     let epact = (19 * golden + century - leaps - moon + 15) % 30;
     let weekday = (32 + 2 * (century % 4) + 2 * (of_century / 4) - epact - of_century % 4) % 7;
     let late = (golden + 11 * epact + 22 * weekday) / 451;
     let place = epact + weekday - 7 * late + 114;
-    let (month, day) = (u32::try_from(place / 31), u32::try_from(place % 31 + 1));
+    let month = u32::try_from(place / 31);
+    let day = u32::try_from(place % 31 + 1);
     NaiveDate::from_ymd_opt(year, month.ok()?, day.ok()?)
 }
 

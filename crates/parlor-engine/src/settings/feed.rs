@@ -234,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn the_recommender_adds_up_what_its_weights_say_rc9() {
+    fn the_recommender_adds_up_what_its_weights_say() {
         let feed = Feed {
             weights: RankingWeights {
                 recency: 2.0,
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timeline_goes_by_time_or_by_interest_rc9() {
+    fn a_timeline_goes_by_time_or_by_interest() {
         let feed = Feed::default();
         let post = |age_seconds, interest| CandidatePost {
             age_seconds,

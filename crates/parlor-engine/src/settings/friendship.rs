@@ -70,7 +70,8 @@ impl Friendship {
 
     /// Inserts or updates a bond in the sorted list.
     pub fn put(ties: &mut Vec<Tie>, one: u8, other: u8, affinity: i8) {
-        let (a, b) = (one.min(other), one.max(other));
+        let a = one.min(other);
+        let b = one.max(other);
         match ties.binary_search_by_key(&(a, b), |tie| (tie.a, tie.b)) {
             Ok(index) => ties[index].affinity = affinity,
             Err(index) => ties.insert(index, Tie { a, b, affinity }),
@@ -83,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bonds_grow_shrink_and_have_an_end_cl89() {
+    fn bonds_grow_shrink_and_have_an_end() {
         let friendship = Friendship::default();
         assert_eq!(friendship.after(0, Some(true)), 6);
         assert_eq!(friendship.after(0, Some(false)), -9);

@@ -90,12 +90,14 @@ impl Group {
 
     /// How many lines each participant says.
     fn shares(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
-        let (min, max) = (self.lines_min as usize, self.lines_max as usize);
+        let min = self.lines_min as usize;
+        let max = self.lines_max as usize;
         let span = max.saturating_sub(min) + 1;
         let mut shares: Vec<usize> = (0..size).map(|_| min + roll.below(span)).collect();
         if let [first, second] = shares.as_mut_slice() {
             // Two participants take turns, so the opener says as many lines as the other, or one more.
-            let (more, less) = ((*first).max(*second), (*first).min(*second));
+            let more = (*first).max(*second);
+            let less = (*first).min(*second);
             (*first, *second) = (more, less.max(more - 1));
         }
         shares
@@ -132,8 +134,9 @@ mod tests {
     }
 
     #[test]
-    fn two_to_five_take_part_by_weight_cl13() {
-        let (group, mut roll) = (Group::default(), roll(1));
+    fn two_to_five_take_part_by_weight() {
+        let group = Group::default();
+        let mut roll = roll(1);
         let mut seen = [0_u32; 4];
         for _ in 0..1_000_000 {
             seen[group.size(8, &mut roll).unwrap() - 2] += 1;
@@ -145,7 +148,8 @@ mod tests {
 
     #[test]
     fn few_talk_all_together_and_one_not_at_all() {
-        let (group, mut roll) = (Group::default(), roll(2));
+        let group = Group::default();
+        let mut roll = roll(2);
         assert_eq!(group.size(0, &mut roll), None);
         assert_eq!(group.size(1, &mut roll), None);
         assert!((0..1_000).all(|_| group.size(2, &mut roll) == Some(2)));
@@ -166,8 +170,9 @@ mod tests {
     }
 
     #[test]
-    fn each_says_two_to_four_lines_and_nobody_speaks_twice_in_a_row_cl20() {
-        let (group, mut roll) = (Group::default(), roll(4));
+    fn each_says_two_to_four_lines_and_nobody_speaks_twice_in_a_row() {
+        let group = Group::default();
+        let mut roll = roll(4);
         for size in 2..=5 {
             for _ in 0..20_000 {
                 let order = group.order(size, &mut roll);
@@ -182,8 +187,9 @@ mod tests {
     }
 
     #[test]
-    fn a_conversation_has_about_nine_lines_cl57() {
-        let (group, mut roll) = (Group::default(), roll(5));
+    fn a_conversation_has_about_nine_lines() {
+        let group = Group::default();
+        let mut roll = roll(5);
         let lines: usize = (0..20_000)
             .map(|_| {
                 let size = group.size(8, &mut roll).unwrap();

@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn agreement_leaves_nobody_unhappy_cl22() {
+    fn agreement_leaves_nobody_unhappy() {
         let mut all = Mood::ALL.map(|mood| feeling(Side::For, mood, 2)).to_vec();
         assert!(!Moods::default().settle(&mut all, &mut roll(1)));
         let after: Vec<_> = all.iter().map(|f| (f.mood, f.unhappy_count)).collect();
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_conflict_makes_somebody_unhappy_cl23() {
+    fn a_conflict_makes_somebody_unhappy() {
         let gentle = Moods {
             hurt_min: 0.0,
             hurt_max: 0.0,
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_unhappy_already_gets_a_strike_cl24() {
+    fn who_is_unhappy_already_gets_a_strike() {
         let mut all = vec![
             feeling(Side::For, Mood::Unhappy, 1),
             feeling(Side::Against, Mood::Unhappy, 2),

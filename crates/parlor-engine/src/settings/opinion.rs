@@ -184,13 +184,11 @@ mod tests {
     const MIDDLE: Traits = [0.5; 5];
 
     #[test]
-    fn the_same_person_thinks_the_same_of_the_same_topic_cl19() {
+    fn the_same_person_thinks_the_same_of_the_same_topic() {
         let opinion = Opinion::default();
         let traits = [0.9, 0.2, 0.4, 0.7, 0.1];
-        let (one, other) = (
-            opinion.of(&traits, Some("music"), 0.3, 0.0),
-            opinion.of(&traits, Some("music"), 0.3, 0.0),
-        );
+        let one = opinion.of(&traits, Some("music"), 0.3, 0.0);
+        let other = opinion.of(&traits, Some("music"), 0.3, 0.0);
         assert_eq!(one, other);
         // 0.5 * 0.3 + (0.15 * 0.8 + 0.35 * 0.4 + 0.25 * 0.8) + 0.48 * 0.8
         assert!((one - (0.15 + 0.46 + 0.384)).abs() < 1e-9, "{one}");

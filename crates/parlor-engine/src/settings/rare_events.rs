@@ -68,10 +68,11 @@ mod tests {
     use uuid::Uuid;
 
     #[test]
-    fn one_in_twenty_finds_coins_cl91() {
+    fn one_in_twenty_finds_coins() {
         let events = RareEvents::default();
         let mut roll = Dice::new(1, Uuid::nil()).roll("test");
-        let (mut hits, mut seen) = (0_u32, [0_u32; 36]);
+        let mut hits = 0_u32;
+        let mut seen = [0_u32; 36];
         for _ in 0..1_000_000 {
             if let Some(event) = events.draw(&mut roll) {
                 hits += 1;

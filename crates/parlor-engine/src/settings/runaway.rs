@@ -164,14 +164,16 @@ mod tests {
     /// The statistic for `hits` in `draws` of a chance; 10.83 is passed by chance once in a thousand
     /// times.
     fn chi_squared(hits: u32, draws: u32, chance: f64) -> f64 {
-        let (hits, draws) = (f64::from(hits), f64::from(draws));
+        let hits = f64::from(hits);
+        let draws = f64::from(draws);
         let expected = draws * chance;
         (hits - expected).powi(2) / expected + (hits - expected).powi(2) / (draws - expected)
     }
 
     #[test]
-    fn one_in_ten_runs_away_at_three_strikes_cl25_cl69() {
-        let (runaway, mut roll) = (Runaway::default(), roll(1));
+    fn one_in_ten_runs_away_at_three_strikes() {
+        let runaway = Runaway::default();
+        let mut roll = roll(1);
         let draws = 1_000_000;
         let hits = (0..draws).filter(|_| runaway.runs(Mood::Unhappy, 3, &mut roll));
         let hits = u32::try_from(hits.count()).unwrap();
@@ -180,7 +182,8 @@ mod tests {
 
     #[test]
     fn nobody_else_runs_away() {
-        let (runaway, mut roll) = (Runaway::default(), roll(2));
+        let runaway = Runaway::default();
+        let mut roll = roll(2);
         for _ in 0..10_000 {
             assert!(!runaway.runs(Mood::Unhappy, 2, &mut roll));
             assert!(!runaway.runs(Mood::Neutral, 9, &mut roll));
@@ -189,8 +192,9 @@ mod tests {
     }
 
     #[test]
-    fn odds_are_80_50_and_20_in_a_hundred_cl75() {
-        let (runaway, mut roll) = (Runaway::default(), roll(3));
+    fn odds_are_80_50_and_20_in_a_hundred() {
+        let runaway = Runaway::default();
+        let mut roll = roll(3);
         for (difficulty, odds) in Difficulty::ALL.into_iter().zip([0.8, 0.5, 0.2]) {
             let draws = 1_000_000;
             let hits = (0..draws).filter(|_| runaway.comes_back(difficulty, &mut roll));

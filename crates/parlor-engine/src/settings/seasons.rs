@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_season_lasts_from_its_first_to_its_last_day_cl93() {
+    fn a_season_lasts_from_its_first_to_its_last_day() {
         let seasons = Seasons::default();
         let lasts = |season, month, at| lasts(&seasons, season, day(2028, month, at));
         assert!(lasts("spring", 3, 1) && lasts("spring", 5, 31));

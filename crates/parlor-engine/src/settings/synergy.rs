@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_team_moves_together_and_the_others_stay_cl92() {
+    fn the_team_moves_together_and_the_others_stay() {
         let mut opinions = [0.8, -0.4, -0.9];
         let half = Synergy {
             pull: 0.5,

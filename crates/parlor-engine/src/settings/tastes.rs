@@ -83,7 +83,7 @@ mod tests {
     use parlor_model::Slug;
 
     #[test]
-    fn likes_and_dislikes_move_an_opinion_cl88() {
+    fn likes_and_dislikes_move_an_opinion() {
         let mut character = Character::new(Slug::new("ember").unwrap(), "Ember");
         character.likes = vec!["Food".to_owned()];
         character.dislikes = vec!["sport".to_owned()];

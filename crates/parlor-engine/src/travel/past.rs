@@ -9,9 +9,9 @@ const ELSEWHERE: usize = 3;
 const SCENES_MAX: usize = 40;
 
 /// Describes the scene that sent the arrivals here, the place's latest `window` scenes, and what else happened to
-/// those present. `lately` holds the moves that left the place or included one of them, without duplicates, oldest
+/// those present. `recent` holds the moves that left the place or included one of them, without duplicates, oldest
 /// first. Empty if nothing is known or `window` is 0.
-pub fn past(arrival: &Move, lately: &[Move], window: u32) -> String {
+pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
     let window = usize::try_from(window).unwrap_or(usize::MAX);
     let mut text = String::new();
     if window == 0 {
@@ -25,7 +25,7 @@ pub fn past(arrival: &Move, lately: &[Move], window: u32) -> String {
             from.name, arrival.incident.text
         );
     }
-    let others = lately.iter().filter(|made| made.id != arrival.id);
+    let others = recent.iter().filter(|made| made.id != arrival.id);
     let is_here = |made: &&Move| {
         let from = made.from.as_ref();
         from.is_some_and(|from| from.slug == arrival.to.slug)

@@ -103,7 +103,8 @@ pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
 }
 
 fn setting(stop: &Stop<'_>, travel: &Travel) -> String {
-    let (world, place) = (stop.world, stop.place);
+    let world = stop.world;
+    let place = stop.place;
     let mut setting = format!(
         "{}: {}\n{}: {}",
         world.title, world.about, place.name, place.about
@@ -126,7 +127,8 @@ fn describe(
     let news = if here.arriving { ", just arrived" } else { "" };
     let is_tired = here.tired >= travel.tired_after;
     let tired = if is_tired { ", tired" } else { "" };
-    let (name, likes) = (&character.name, character.likes.join(", "));
+    let name = &character.name;
+    let likes = character.likes.join(", ");
     let _ = write!(text, "- {name} (home: {home}{news}{tired}) likes: {likes}");
     let friends = character.friends.iter().take(FRIENDS_MAX);
     let friends = friends.filter_map(|friend| stop.world.character(friend));

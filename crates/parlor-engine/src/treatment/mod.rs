@@ -69,7 +69,8 @@ pub fn anger(line: &Message) -> f64 {
 
 /// With an exclamation mark, or in capitals.
 fn is_shouted(text: &str) -> bool {
-    let (mut capitals, mut small) = (0, 0);
+    let mut capitals = 0;
+    let mut small = 0;
     for letter in text.chars().filter(|letter| letter.is_alphabetic()) {
         capitals += usize::from(letter.is_uppercase());
         small += usize::from(letter.is_lowercase());

@@ -123,10 +123,11 @@ fn the_same_dice_give_the_same_turn() {
 }
 
 #[test]
-fn the_alike_agree_and_opposites_fall_out_cl22_cl23() {
+fn the_alike_agree_and_opposites_fall_out() {
     let setting = Setting::new("");
     let household = adas_and_bos(Mood::Neutral, 0);
-    let (mut conflicts, mut good) = (0, 0);
+    let mut conflicts = 0;
+    let mut good = 0;
     for event in 0..2_000 {
         let turn = setting.turn(&household, event);
         let talk = turn.talk.unwrap();
@@ -162,7 +163,7 @@ fn the_alike_agree_and_opposites_fall_out_cl22_cl23() {
 }
 
 #[test]
-fn strikes_come_with_conflicts_and_lead_away_cl24_cl25() {
+fn strikes_come_with_conflicts_and_lead_away() {
     let setting = Setting::new("[mechanics.runaway]\nchance = 1.0\nstrikes = 3");
     let household = adas_and_bos(Mood::Unhappy, 2);
     let mut gone = 0;
@@ -188,7 +189,7 @@ fn strikes_come_with_conflicts_and_lead_away_cl24_cl25() {
 }
 
 #[test]
-fn lines_react_to_what_was_said_cl21() {
+fn lines_react_to_what_was_said() {
     let setting = Setting::new("");
     let household = adas_and_bos(Mood::Neutral, 0);
     for event in 0..500 {
@@ -197,7 +198,8 @@ fn lines_react_to_what_was_said_cl21() {
         assert_eq!(talk.cues.first().unwrap().act, SpeechAct::Opening);
         assert_eq!(talk.cues.last().unwrap().act, SpeechAct::Closing);
         for two in talk.cues.windows(2) {
-            let (before, cue) = (two[0], two[1]);
+            let before = two[0];
+            let cue = two[1];
             assert_ne!(before.speaker, cue.speaker);
             if cue.act != SpeechAct::Question {
                 assert_eq!(cue.to, before.speaker);
@@ -260,7 +262,7 @@ fn who_is_away_is_missed() {
 }
 
 #[test]
-fn who_meditates_mends_and_takes_no_part_cl90() {
+fn who_meditates_mends_and_takes_no_part() {
     let setting = Setting::new("[mechanics.meditation]\n[mechanics.runaway]\nchance = 1.0");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     household.companions[4] = companion("bo", 4, Mood::Unhappy, 5);
@@ -298,7 +300,7 @@ fn who_has_too_few_is_skipped() {
 }
 
 #[test]
-fn bonds_follow_conversations_and_are_mentioned_cl89() {
+fn bonds_follow_conversations_and_are_mentioned() {
     let setting = Setting::new("[mechanics.friendship]\nmention = 1.0\npull = 0.0");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     let turn = setting.turn(&household, 3);
@@ -327,10 +329,11 @@ fn bonds_follow_conversations_and_are_mentioned_cl89() {
 }
 
 #[test]
-fn that_they_talked_about_it_the_other_day_is_said_when_it_is_true_cl89() {
+fn that_they_talked_about_it_the_other_day_is_said_when_it_is_true() {
     let setting = Setting::new("[mechanics.friendship]");
     let mut household = adas_and_bos(Mood::Neutral, 0);
-    let (mut true_claims, mut turns) = (0, 0);
+    let mut true_claims = 0;
+    let mut turns = 0;
     for event in 0..400 {
         let at = now() + TimeDelta::hours(12 * i64::try_from(event).unwrap());
         let dice = Dice::new(7, Uuid::from_u128(event));
@@ -361,7 +364,7 @@ fn that_they_talked_about_it_the_other_day_is_said_when_it_is_true_cl89() {
 }
 
 #[test]
-fn a_team_falls_out_less_cl92() {
+fn a_team_falls_out_less() {
     let mut household = adas_and_bos(Mood::Neutral, 0);
     let conflicts = |setting: &Setting, household: &Household| {
         let talks = (0..1_000).map(|event| setting.turn(household, event).talk.unwrap());
@@ -395,7 +398,7 @@ fn companions_of_people_are_not_for_everybody_to_see() {
 }
 
 #[test]
-fn tastes_choose_topics_cl88() {
+fn tastes_choose_topics() {
     let cast = CAST.replace("name = \"Cy\"", "name = \"Cy\"\nlikes = [\"tea\"]");
     let file = format!(
         "[world]\nname = \"den\"\naccess = \"session\"\n[mechanics.group]\n[mechanics.tastes]\n{cast}"

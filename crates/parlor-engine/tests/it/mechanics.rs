@@ -10,7 +10,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn the_limit_is_the_last_line_and_nobody_is_asked_after_it_fr19_fr20(
+    fn the_limit_is_the_last_line_and_nobody_is_asked_after_it(
         seed: u64, max in 1u32..8, gossip in 0.0..=1.0f64, aside in 0.0..=1.0f64,
     ) {
         let world = world(&crate::stage::FRIENDS, json!({
@@ -35,13 +35,14 @@ proptest! {
     }
 
     #[test]
-    fn gossip_opens_a_side_thread_with_somebody_outside_fr16_fr17_fr18(seed: u64) {
+    fn gossip_opens_a_side_thread_with_somebody_outside(seed: u64) {
         let mut stage = Stage::new(friends(0.4, 0.0), seed);
         stage.start("ross", "rachel", u128::from(seed));
         stage.run();
         for side in stage.conversations.values().filter(|c| c.kind == ConversationKind::Side) {
             let parent = &stage.conversations[&side.parent_id.unwrap()];
-            let (teller, confidant) = (&side.participants[0], &side.participants[1]);
+            let teller = &side.participants[0];
+            let confidant = &side.participants[1];
             prop_assert!(parent.has(teller));
             prop_assert!(!parent.has(confidant));
             for line in stage.lines_of(side.id, MessageKind::Line) {
@@ -69,7 +70,7 @@ proptest! {
     }
 
     #[test]
-    fn asides_are_in_the_conversation_unanswered_and_uncounted_fr30(seed: u64) {
+    fn asides_are_in_the_conversation_unanswered_and_uncounted(seed: u64) {
         let mut stage = Stage::new(friends(0.3, 1.0), seed);
         let id = stage.start("ross", "rachel", u128::from(seed));
         stage.run();
@@ -87,7 +88,7 @@ proptest! {
     }
 
     #[test]
-    fn nobody_remembers_what_they_did_not_say_hear_or_overhear_fr18(seed: u64) {
+    fn nobody_remembers_what_they_did_not_say_hear_or_overhear(seed: u64) {
         let mut stage = Stage::new(friends(0.5, 0.5), seed);
         for key in 0..3 {
             stage.start("ross", "rachel", key);
@@ -106,8 +107,9 @@ proptest! {
 }
 
 #[test]
-fn a_tenth_of_the_messages_is_passed_on_fr16() {
-    let (mut handled, mut passed_on) = (0u32, 0u32);
+fn a_tenth_of_the_messages_is_passed_on() {
+    let mut handled = 0u32;
+    let mut passed_on = 0u32;
     for key in 0..400 {
         let mut stage = Stage::new(
             world(
@@ -145,7 +147,7 @@ fn a_commentator_who_takes_part_makes_no_asides() {
 }
 
 #[test]
-fn nobody_overhears_what_is_said_behind_a_back_fr18() {
+fn nobody_overhears_what_is_said_behind_a_back() {
     let mut stage = Stage::new(friends(0.5, 1.0), 7);
     stage.start("ross", "chandler", 1);
     stage.run();
@@ -161,7 +163,7 @@ fn nobody_overhears_what_is_said_behind_a_back_fr18() {
 }
 
 #[test]
-fn who_comments_on_all_leaves_no_line_out_fr30() {
+fn who_comments_on_all_leaves_no_line_out() {
     let world = world(
         &crate::stage::FRIENDS,
         json!({

@@ -54,7 +54,8 @@ fn a_post_is_said_to_nobody_in_particular() {
 fn who_passes_on_what_was_passed_on_credits_whoever_said_it() {
     let engine = engine();
     let original = soup(&engine);
-    let (joey, rachel) = (named(&engine, "Joey"), named(&engine, "Rachel"));
+    let joey = named(&engine, "Joey");
+    let rachel = named(&engine, "Rachel");
     let first = stored(engine.repost(&joey, &original, now()));
     let second = stored(engine.repost(&rachel, &first, now()));
     for post in [&first, &second] {
@@ -78,7 +79,8 @@ fn who_passes_on_what_was_passed_on_credits_whoever_said_it() {
 #[test]
 fn a_dialect_knows_the_post_that_it_replies_to_and_nothing_else() {
     let engine = engine();
-    let (original, joey) = (soup(&engine), named(&engine, "Joey"));
+    let original = soup(&engine);
+    let joey = named(&engine, "Joey");
     let dice = Dice::new(7, Uuid::nil());
     let reply = engine.prompt_for_post(&joey, Some(&original), dice, now());
     assert_eq!(reply.purpose, Purpose::Reply);

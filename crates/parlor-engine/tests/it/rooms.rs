@@ -330,7 +330,8 @@ fn somebody_sad_is_answered_and_neither_talked_over_nor_gossiped_about() {
 #[test]
 fn an_answer_waits_for_whoever_asked_and_is_not_for_who_came_since() {
     let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
-    let (ann, bob) = (table.seat("Ann"), table.seat("Bob"));
+    let ann = table.seat("Ann");
+    let bob = table.seat("Bob");
     RoomRules::set_standing(&mut table.room, bob, MemberStanding::Away);
     table.say("Ann", "Ross, hello.", &[]);
     RoomRules::set_standing(&mut table.room, ann, MemberStanding::Away);

@@ -33,6 +33,7 @@ pub(crate) fn world(names: &[&str], mechanics: serde_json::Value) -> Arc<World> 
 pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Arc<World> {
     let dialect = DialectSpec::new(DialectKind::Gibberish);
     let world = World {
+        plot: Arc::default(),
         visiting: parlor_model::world::Visiting::default(),
         name: Slug::new("toy").unwrap(),
         title: "Toy".into(),
@@ -63,6 +64,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         dialects: BTreeMap::from([("d".to_owned(), dialect)]),
         llm: Llm::default(),
         crisis: None,
+        retention: Default::default(),
         crisis_phrases: Default::default(),
         cast: cast.into_iter().map(Arc::new).collect(),
         places: Vec::new(),

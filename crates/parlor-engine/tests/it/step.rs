@@ -31,7 +31,8 @@ fn a_redelivered_event_changes_nothing() {
     stage.start("ross", "rachel", 1);
     while let Some(envelope) = stage.queue.pop_front() {
         stage.deliver(&envelope);
-        let (messages, conversations) = (stage.messages.len(), stage.conversations.len());
+        let messages = stage.messages.len();
+        let conversations = stage.conversations.len();
         for _ in 0..3 {
             assert!(!stage.deliver(&envelope), "a second delivery had effects");
         }
@@ -44,7 +45,7 @@ fn a_redelivered_event_changes_nothing() {
 }
 
 #[test]
-fn a_message_reaches_exactly_the_addressed_inbox_fr8() {
+fn a_message_reaches_exactly_the_addressed_inbox() {
     let mut stage = Stage::new(friends(0.0, 0.0), 7);
     stage.start("ross", "rachel", 1);
     stage.run();
@@ -115,7 +116,7 @@ fn a_request_to_open_is_checked() {
 }
 
 #[test]
-fn a_partner_left_out_is_drawn_among_all_the_others_fr5() {
+fn a_partner_left_out_is_drawn_among_all_the_others() {
     let engine = Engine::new(friends(0.0, 0.0), 1, Duration::ZERO).unwrap();
     let mut seen = std::collections::BTreeMap::<parlor_model::Name, u32>::new();
     for key in 0..3000 {

@@ -268,7 +268,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn everybody_is_in_one_place_and_journeys_have_no_gap_hp7(seed: u64, size in 2usize..14, groups in 1u32..6) {
+    fn everybody_is_in_one_place_and_journeys_have_no_gap(seed: u64, size in 2usize..14, groups in 1u32..6) {
         let mut map = Map::new(world(size), Travel { groups, ..Travel::default() }, seed);
         map.go(200);
         prop_assert_eq!(map.whereabouts.len(), size);
@@ -307,7 +307,7 @@ proptest! {
 }
 
 #[test]
-fn a_place_that_is_down_stops_nobody_else_hp12_hp17() {
+fn a_place_that_is_down_stops_nobody_else() {
     const MAX: u32 = 150;
     for seed in 0..60 {
         let travel = Travel {
@@ -323,7 +323,8 @@ fn a_place_that_is_down_stops_nobody_else_hp12_hp17() {
             let moves = map.moves.values();
             moves.filter(|made| made.to.slug == down).count()
         };
-        let (made, sent) = (map.made(), sent_there(&map));
+        let made = map.made();
+        let sent = sent_there(&map);
         map.go(90);
         assert!(
             map.made() >= made + 40,
@@ -392,14 +393,15 @@ fn with_a_passage(size: usize) -> Arc<World> {
 }
 
 #[test]
-fn who_goes_far_passes_the_place_on_the_way_hp27() {
+fn who_goes_far_passes_the_place_on_the_way() {
     let mut map = Map::new(with_a_passage(12), Travel::default(), 7);
     map.go(600);
     let all: Vec<&Move> = map.journeys.values().flatten().collect();
     let passing = all.iter().filter(|made| made.bound_for.is_some());
     assert!(passing.count() > 50);
     for made in all {
-        let (from, to) = (&made.from.as_ref().unwrap().name, &made.to.name);
+        let from = &made.from.as_ref().unwrap().name;
+        let to = &made.to.name;
         assert!(to != "Pitch" || from == "Hut", "from {from} to {to}");
         assert!(from != "Pitch" || to == "Hut", "from {from} to {to}");
     }
@@ -445,7 +447,7 @@ fn a_model_is_told_of_friends_of_what_happened_and_of_the_way() {
     };
     let here = arrival.to.name.clone();
     let came = scene("Library", &here, "C1", "A book bit C1.");
-    let lately = [
+    let recent = [
         scene(&here, "Hut", "C5", "The stairs moved."),
         scene("Hut", "Library", "C1", "C1 lost a shoe."),
         came.clone(),
@@ -456,7 +458,7 @@ fn a_model_is_told_of_friends_of_what_happened_and_of_the_way() {
             .setting
             .ends_with("\nNow and then somebody casts a spell.")
     );
-    let text = asked.text(&past(&came, &lately, 2));
+    let text = asked.text(&past(&came, &recent, 2));
     for part in [
         "likes: books; friends: C",
         "C1 came here from Library, where this happened: A book bit C1.\n",
@@ -467,7 +469,7 @@ fn a_model_is_told_of_friends_of_what_happened_and_of_the_way() {
     ] {
         assert!(text.contains(part), "{part:?} is not in:\n{text}");
     }
-    assert_eq!(past(&came, &lately, 0), "");
+    assert_eq!(past(&came, &recent, 0), "");
 }
 
 #[test]
@@ -500,7 +502,8 @@ fn friends_travel_together() {
         company: 1.0,
         ..Travel::default()
     };
-    let (mut with, mut alone) = (0, 0);
+    let mut with = 0;
+    let mut alone = 0;
     for seed in 0..200 {
         let mut map = Map::new(world(8), travel.clone(), seed);
         // C0 and C1 are friends; put everybody into the tower.

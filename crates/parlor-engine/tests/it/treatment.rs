@@ -131,7 +131,7 @@ fn insults_threats_and_contempt_are_hostile() {
 }
 
 #[test]
-fn who_is_outraged_at_somebody_is_hostile_fr29() {
+fn who_is_outraged_at_somebody_is_hostile() {
     all_are(
         Some(Hostile),
         &[

@@ -48,7 +48,8 @@ impl Builder<'_> {
 
     /// Checks that this kind of graph can be generated with this degree.
     fn check_degree(&mut self, kind: GraphKind, degree: u32) {
-        let (at, accounts) = ("/follows/degree", self.accounts());
+        let at = "/follows/degree";
+        let accounts = self.accounts();
         if degree >= accounts {
             let message = format!("{accounts} accounts can't have {degree} ties each");
             let help = "write a lower 'degree' under [follows], or name a file there";

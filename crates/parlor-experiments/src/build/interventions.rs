@@ -82,7 +82,8 @@ impl Builder<'_> {
         at: &str,
     ) -> Option<InterventionAction> {
         let who = |this: &mut Self| {
-            let (who, group) = (table.who.as_deref(), table.group.as_deref());
+            let who = table.who.as_deref();
+            let group = table.group.as_deref();
             this.who(experiment, who, group, table.count, at)
         };
         Some(match table.what {

@@ -299,7 +299,8 @@ impl<'a> Builder<'a> {
             }
         }
         if experiment.accounts as usize * experiment.topics.len() > INTERESTS_MAX {
-            let (accounts, topics) = (experiment.accounts as usize, experiment.topics.len());
+            let accounts = experiment.accounts as usize;
+            let topics = experiment.topics.len();
             let message = format!("{topics} topics are too many for {accounts} accounts");
             let help = format!(
                 "use at most {}: accounts times topics may be {INTERESTS_MAX}",

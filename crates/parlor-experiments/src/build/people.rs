@@ -163,7 +163,8 @@ impl Builder<'_> {
 
     /// Whether anybody is given a threshold.
     pub(super) fn names_thresholds(&self) -> bool {
-        let (behaviour, groups) = (&self.file.behaviour, &self.file.groups);
+        let behaviour = &self.file.behaviour;
+        let groups = &self.file.groups;
         let mut own = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
         behaviour.threshold > 0.0
             || behaviour.sources > 1

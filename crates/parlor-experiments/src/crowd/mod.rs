@@ -172,7 +172,8 @@ impl<'a> Crowd<'a> {
 
     /// Publishes a tracked post, which `seeds` repost immediately.
     pub(super) fn launch(&mut self, author: u32, seeds: &[u32], index: usize, at_ms: u64) {
-        let (tracked, plan) = (narrow(index), &self.plan.posts[index]);
+        let tracked = narrow(index);
+        let plan = &self.plan.posts[index];
         let number = u32::from(tracked);
         let outcome = &mut self.outcome.posts[index];
         (outcome.author, outcome.at_ms) = (Some(author), at_ms);

@@ -95,7 +95,8 @@ impl Iterator for RankTournament {
     fn next(&mut self) -> Option<usize> {
         let key = Some(self.keys[1]).filter(|key| *key > 0)?;
         let index = usize::try_from(!key & Self::INDEX).ok()?;
-        let (mut node, mut winner) = (self.leaves + index, 0);
+        let mut node = self.leaves + index;
+        let mut winner = 0;
         while node > 1 {
             self.keys[node] = winner;
             winner = winner.max(self.keys[node ^ 1]);
@@ -120,8 +121,10 @@ mod tests {
         ) {
             let [recency, interest, popularity, closeness] = weights;
             let weights = RankingWeights { recency, interest, popularity, closeness, half_life_minutes: 20.0 };
-            let (feed, scorer) = (Feed { weights, ..Feed::default() }, PostScorer::new(weights));
-            let (mut by_interest, mut by_time) = (RankTournament::new(), RankTournament::new());
+            let feed = Feed { weights, ..Feed::default() };
+            let scorer = PostScorer::new(weights);
+            let mut by_interest = RankTournament::new();
+            let mut by_time = RankTournament::new();
             let candidates: Vec<_> = posts.into_iter().map(|(age, interest, likes, followed)| {
                 CandidatePost { age_seconds: age.into(), interest, likes, followed, ..CandidatePost::default() }
             }).collect();

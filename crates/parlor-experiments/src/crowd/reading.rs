@@ -131,7 +131,8 @@ impl Crowd<'_> {
         if self.rules.by == By::Time {
             return order.enter(offered.acts.iter().map(|act| -age_ms(act)));
         }
-        let (interests, waiting) = (self.people.interests_of(reader), offered.slots.len());
+        let interests = self.people.interests_of(reader);
+        let waiting = offered.slots.len();
         order.enter(offered.acts.iter().enumerate().map(|(index, act)| {
             let post = &self.posts[act.post as usize];
             let is_plain = post.tracked.is_none() && self.opinions.is_none();

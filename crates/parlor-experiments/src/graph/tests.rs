@@ -39,7 +39,8 @@ fn clustering(graph: &Graph, accounts: u32) -> f64 {
 
 #[test]
 fn degrees_of_a_random_graph_are_binomial_erdos_renyi() {
-    let (accounts, degree) = (20_000, 10);
+    let accounts = 20_000;
+    let degree = 10;
     let graph = draw(GraphKind::Random, accounts, degree, |_| {});
     // Observed and expected counts of each degree up to 20, and of all higher ones. At this size the Poisson
     // distribution is indistinguishable from the binomial one.
@@ -65,7 +66,8 @@ fn degrees_of_a_random_graph_are_binomial_erdos_renyi() {
 
 #[test]
 fn degrees_of_a_scale_free_graph_follow_a_power_law_barabasi_albert() {
-    let (accounts, degree) = (50_000, 10);
+    let accounts = 50_000;
+    let degree = 10;
     let graph = draw(GraphKind::ScaleFree, accounts, degree, |_| {});
     assert!((mean_degree(&graph, accounts) - 10.0).abs() < 0.01);
     // The share with degree k is 2m(m+1) / (k(k+1)(k+2)), so the share with at least k is m(m+1) / (k(k+1)).
@@ -102,7 +104,9 @@ fn a_small_world_is_clustered_and_yet_small_watts_strogatz() {
         assert!((seen - law).abs() < 0.03, "{rewire}: {seen}, not {law}");
     }
     let steps = |graph: &Graph| {
-        let (mut reached, mut edge, mut steps) = (vec![false; accounts as usize], vec![0], 0);
+        let mut reached = vec![false; accounts as usize];
+        let mut edge = vec![0];
+        let mut steps = 0;
         reached[0] = true;
         while !edge.is_empty() {
             let next = edge.iter().flat_map(|one| graph.followed(*one)).copied();

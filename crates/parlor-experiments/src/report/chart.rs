@@ -158,7 +158,8 @@ pub(super) fn intervals(
         across.at(0.0)
     );
     for (row, (condition, one)) in (1..).zip(shown) {
-        let (y, colour) = (f64::from(row) * BAR_HEIGHT, colour(*condition));
+        let y = f64::from(row) * BAR_HEIGHT;
+        let colour = colour(*condition);
         let (low, high) = one.ends();
         drawing += &format!(
             r#"<text x="34" y="{}">{}</text><path d="M{:.1} {y}H{:.1}" stroke="{colour}" stroke-width="3"/><circle cx="{:.1}" cy="{y}" r="5" fill="{colour}"/>"#,

@@ -54,7 +54,8 @@ pub(super) fn figure(
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
     let file = Vec::from_iter(words.take(10)).join("-").to_lowercase();
-    let (title, about) = (escape(title), escape(about));
+    let title = escape(title);
+    let about = escape(about);
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{title}\" \
          font-family=\"Helvetica, Arial, sans-serif\" font-size=\"13\" fill=\"#14231d\">\

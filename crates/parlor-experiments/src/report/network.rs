@@ -28,7 +28,8 @@ struct DrawnAccount {
 
 /// Draws the initial follow graph; in a large crowd, only the most followed accounts.
 pub(super) fn follows(run: &FinishedRun<'_>) -> String {
-    let (graph, count) = (&run.outcome.graph, run.plan.accounts);
+    let graph = &run.outcome.graph;
+    let count = run.plan.accounts;
     let mut accounts: Vec<u32> = (0..count).collect();
     accounts.sort_by_cached_key(|account| std::cmp::Reverse(graph.followers(*account).len()));
     accounts.truncate(NODES_MAX);
@@ -169,7 +170,8 @@ fn draw(
         <[f64; 2]>::from(one.at).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
     };
     let lines = ties.iter().map(|(one, other)| {
-        let ([x, y], [to_x, to_y]) = (at(&drawn[*one]), at(&drawn[*other]));
+        let [x, y] = at(&drawn[*one]);
+        let [to_x, to_y] = at(&drawn[*other]);
         format!("M{x:.0} {y:.0}L{to_x:.0} {to_y:.0}")
     });
     let mut drawing = format!(
@@ -177,7 +179,8 @@ fn draw(
         lines.collect::<String>()
     );
     drawing.extend(drawn.iter().rev().map(|one| {
-        let ([x, y], colour) = (at(one), colour(run.outcome.groups[one.account as usize].into()));
+        let [x, y] = at(one);
+        let colour = colour(run.outcome.groups[one.account as usize].into());
         let name = run.plan.name_of(one.account);
         format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
     }));

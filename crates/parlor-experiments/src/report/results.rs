@@ -82,7 +82,8 @@ impl<'a> StudyResults<'a> {
                 )
             }
             None => {
-                let (mean, digits) = (base.mean, base.digits());
+                let mean = base.mean;
+                let digits = base.digits();
                 let with = if self.study.swept.is_empty() {
                     String::new()
                 } else {
@@ -227,7 +228,8 @@ fn interval_in_words(estimate: &MeanEstimate) -> String {
 }
 
 fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
-    let (mean, digits) = (estimate.mean, estimate.digits());
+    let mean = estimate.mean;
+    let digits = estimate.digits();
     let (low, high) = estimate.ends();
     if low <= 0.0 && high >= 0.0 {
         let mean = format!("{mean:+.digits$}").replace('-', "−");

@@ -75,7 +75,8 @@ impl RunAgenda {
     pub(super) fn release(&mut self, now_ms: u64, has_fired: impl Fn(&CrowdTrigger) -> bool) {
         self.armed.retain(|index| {
             let (when, item) = &self.conditional[*index];
-            let (is_due, at_ms) = (has_fired(when), now_ms + when.delay_ms);
+            let is_due = has_fired(when);
+            let at_ms = now_ms + when.delay_ms;
             if is_due && at_ms < self.length_ms {
                 self.timed.push(Reverse((at_ms, *item)));
             }

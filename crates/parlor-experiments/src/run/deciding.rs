@@ -210,7 +210,8 @@ impl Simulation<'_> {
             } else {
                 String::new()
             };
-            let (reader, at_ms) = (decision.account, self.now_ms);
+            let reader = decision.account;
+            let at_ms = self.now_ms;
             if self.crowd.carry_out(reader, *act, deed, &text, at_ms) {
                 let post = &self.crowd.posts[act.post as usize];
                 self.deliberation.records.push(DecisionRecord {

@@ -83,7 +83,8 @@ struct Simulation<'a> {
 
 impl<'a> Simulation<'a> {
     fn new(plan: &'a Experiment, seed: u64, respondents: &'a dyn Respondents) -> Self {
-        let (dice, crowd) = (Dice::new(seed, Uuid::nil()), Crowd::new(plan, seed));
+        let dice = Dice::new(seed, Uuid::nil());
+        let crowd = Crowd::new(plan, seed);
         let mut run = Self {
             plan,
             respondents,

@@ -56,7 +56,8 @@ impl Simulation<'_> {
     }
 
     fn read_state(&self, answer: &mut SurveyAnswer, state: AccountState, post: usize) {
-        let (crowd, account) = (&self.crowd, answer.account);
+        let crowd = &self.crowd;
+        let account = answer.account;
         let is_true = match state {
             AccountState::Opinion => {
                 answer.value = crowd.opinions.as_ref().map(|all| all.of(account));

@@ -110,7 +110,8 @@ fn a_post_comes_again_only_as_often_as_it_may_and_may_convince_then() {
     let study = study(&format!(
         "{RUMOUR}[behaviour]\nexposures = 2\n[sweep]\n\"behaviour.reinforcement\" = [0, 3]\n"
     ));
-    let (deaf, moved) = (run(&study, 0), run(&study, 1));
+    let deaf = run(&study, 0);
+    let moved = run(&study, 1);
     let again = events(&deaf, CrowdEventKind::SawAgain, 0);
     let accounts: BTreeSet<_> = again.iter().map(|event| event.account).collect();
     assert!(again.len() > 10 && accounts.len() == again.len());

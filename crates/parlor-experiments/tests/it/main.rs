@@ -80,9 +80,10 @@ appeal = 0.8
 "#;
 
 #[test]
-fn the_same_seed_gives_the_same_rows_and_another_one_others_rc9() {
+fn the_same_seed_gives_the_same_rows_and_another_one_others() {
     let study = study(RUMOUR);
-    let (one, again) = (run(&study, 0), run(&study, 0));
+    let one = run(&study, 0);
+    let again = run(&study, 0);
     let other = study.conditions[0]
         .experiment
         .run(study.seed_of(1), &NoRespondents);
@@ -98,7 +99,7 @@ fn the_same_seed_gives_the_same_rows_and_another_one_others_rc9() {
 }
 
 #[test]
-fn a_post_goes_from_follower_to_follower_rc9() {
+fn a_post_goes_from_follower_to_follower() {
     let study = study(RUMOUR);
     let outcome = run(&study, 0);
     let fate = &outcome.posts[0];
@@ -135,14 +136,15 @@ fn what_is_measured_never_shrinks_and_ends_with_what_is_known_at_the_end() {
         assert!(pair[0].reached <= pair[1].reached && pair[0].scale <= pair[1].scale);
         assert!(pair[0].depth <= pair[1].depth && pair[0].breadth <= pair[1].breadth);
     }
-    let (last, fate) = (outcome.spread.last().unwrap(), &outcome.posts[0]);
+    let last = outcome.spread.last().unwrap();
+    let fate = &outcome.posts[0];
     assert_eq!(last.reached, fate.reached);
     assert_eq!(last.scale, fate.cascade.scale());
     assert_eq!(last.levels.iter().sum::<u32>(), last.scale);
 }
 
 #[test]
-fn an_early_correction_stops_what_a_late_one_cannot_rc9() {
+fn an_early_correction_stops_what_a_late_one_cannot() {
     let source = format!(
         "{RUMOUR}\n[[interventions]]\nname = \"correction\"\nat = \"never\"\nwhat = \"correct\"\npost = \"rumour\"\n\
          who = \"most-followed\"\nappeal = 0.8\n\
@@ -248,7 +250,8 @@ fn interests_decide_who_reads_what() {
         let outcome = run(&study, condition);
         let topics = &study.conditions[condition].experiment.topics;
         assert_eq!(topics, &["boats", "trains"]);
-        let (boats, trains) = (outcome.exposure[0], outcome.exposure[1]);
+        let boats = outcome.exposure[0];
+        let trains = outcome.exposure[1];
         assert!(trains.liked > boats.liked);
         trains.seen as f64 / (boats.seen + trains.seen) as f64
     });

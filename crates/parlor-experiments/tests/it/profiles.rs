@@ -53,10 +53,8 @@ fn every_form_of_the_same_profiles_gives_the_same_results() {
         r#"{"age": NaN, "activity": 0, "name": "bo", "group": "new", "interests": ["sport"]}"#,
         r#"{"name": "zoë", "group": "new", "interests": "health=1", "activity": "0.5"}"#,
     ];
-    let (lines, list) = (
-        format!("# Our panel\n{}", objects.join("\n\n")),
-        format!("\u{feff}[\n{}\n]", objects.join(",\n")),
-    );
+    let lines = format!("# Our panel\n{}", objects.join("\n\n"));
+    let list = format!("\u{feff}[\n{}\n]", objects.join(",\n"));
     let spaced = PEOPLE.replace("ann,", "ann, ");
     for form in [
         excel.as_bytes(),
@@ -116,10 +114,8 @@ fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy()
 
 #[test]
 fn a_missing_persona_has_a_remedy_without_groups_and_is_usual_in_profiles_of_oasis() {
-    let (people, thinking) = (
-        b"name,persona\nann,Bakes.\nbo,\n",
-        "[follows]\ndegree = 1\nkind = \"random\"\n[thinking]\nshare = 1\n",
-    );
+    let people = b"name,persona\nann,Bakes.\nbo,\n";
+    let thinking = "[follows]\ndegree = 1\nkind = \"random\"\n[thinking]\nshare = 1\n";
     let told = loaded(people, "", thinking).unwrap_err();
     assert!(
         told.contains("'bo' has no persona (write one, or add [[groups]]"),

@@ -97,7 +97,8 @@ fn a_survey_asks_the_same_sample_each_time_and_changes_nothing() {
 
 #[test]
 fn a_run_that_is_stopped_has_what_happened_until_then() {
-    let (whole, part) = (run("", u32::MAX), run("", 20));
+    let whole = run("", u32::MAX);
+    let part = run("", 20);
     assert!(part.is_stopped && !whole.is_stopped && part.ended_ms < whole.ended_ms);
     assert!(!part.events.is_empty() && whole.events.starts_with(&part.events));
 }

@@ -12,13 +12,12 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_import::card::read_card;
+use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_model::card::{Card, Media, limits};
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
 use parlor_model::{Character, Origin, Slug, World};
-use parlor_ports::catalogue::{
-    CardImportError, CardImporter, CatalogueListing, ImportOptions, Requester, SlugChoice,
-};
+use parlor_ports::catalogue::{CatalogueListing, Requester};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;

@@ -2,7 +2,6 @@
 
 use crate::access::Viewer;
 use crate::extract::{Id, JsonBody, Path};
-use crate::hex::hex;
 use crate::json::{Conversation, Started};
 use crate::limits::RequestLimits;
 use crate::openapi::errors::{IdErrors, OperatorErrors, WorldErrors};
@@ -12,6 +11,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use parlor_model::hex::hex;
 use parlor_model::{self as model, ConversationId, Slug, World};
 use parlor_ports::director::StartRequest;
 use serde::{Deserialize, Serialize};
@@ -71,7 +71,15 @@ pub(crate) async fn start(
     // Validate before storing the key, so that a caller can fix a request and reuse its key.
     check(&viewer, app.limits, &world, &body)?;
     let key = match idempotency_key(&headers)? {
-        Some(key) => derived_key(&app, &world, key, &body).await?,
+        Some(key) => {
+            derived_key(
+                &app,
+                &world,
+                key,
+                &[&body.from, &body.to, &body.topic, &body.message],
+            )
+            .await?
+        }
         None => (app.ids)(),
     };
     let request = StartRequest {
@@ -185,17 +193,18 @@ pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Probl
     })
 }
 
-/// Derives a stable start key from the world and the caller's idempotency key. Fails if the caller has already used
+/// Derives a stable id from the world and the caller's idempotency key. Fails if the caller has already used
 /// that key for a different request.
-async fn derived_key(
+pub(crate) async fn derived_key(
     app: &AppState,
     world: &World,
     key: &str,
-    body: &StartConversation,
+    body: &(impl Serialize + Sync),
 ) -> Result<Uuid, Problem> {
     let name = format!("{}/{key}", world.name);
     let digest = digest(body);
-    let (store, now) = (&app.store, app.clock.now());
+    let store = &app.store;
+    let now = app.clock.now();
     let first = store.remember_key(&name, &digest, now).await?;
     if first != digest {
         return Err(Problem::refused(
@@ -207,9 +216,8 @@ async fn derived_key(
 }
 
 /// SHA-256 of the request's content, independent of its JSON formatting.
-fn digest(body: &StartConversation) -> String {
-    let said = [&body.from, &body.to, &body.topic, &body.message];
-    let said = serde_json::to_vec(&said).expect("texts are always JSON");
+fn digest(body: &impl Serialize) -> String {
+    let said = serde_json::to_vec(body).expect("texts are always JSON");
     hex(&Sha256::digest(&said))
 }
 
@@ -219,6 +227,7 @@ fn digest(body: &StartConversation) -> String {
     responses(
         (status = 200, body = Conversation),
         (status = 404, description = "`unknown_conversation`"),
+        (status = 410, description = "`archived`"),
         IdErrors,
     ))]
 pub(crate) async fn conversation(
@@ -237,6 +246,7 @@ pub(crate) async fn conversation(
     responses(
         (status = 200, body = Conversation),
         (status = 404, description = "`unknown_conversation`"),
+        (status = 410, description = "`archived`"),
         OperatorErrors, IdErrors,
     ))]
 pub(crate) async fn close(

@@ -67,6 +67,7 @@ pub(crate) struct EventsQuery {
             example = "id: 0-2a\nevent: world.paused\ndata: {\"world\":\"friends\",\"paused\":true}\n\n"),
         (status = 400, description = "`invalid_cursor`"),
         (status = 404, description = "`unknown_conversation`"),
+        (status = 410, description = "`archived`"),
         WorldErrors,
     ))]
 pub(crate) async fn events(

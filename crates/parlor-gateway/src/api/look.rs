@@ -83,7 +83,8 @@ async fn at_conversations(
     may_begin: bool,
     is_paused: bool,
 ) -> Result<Sight, Problem> {
-    let (store, now) = (&app.store, app.clock.now());
+    let store = &app.store;
+    let now = app.clock.now();
     let duets = ConversationFilter {
         world: Some(world.name.clone()),
         kind: Some(ConversationKind::Duet),

@@ -10,6 +10,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_model::{self as model, ConversationId, MessageId};
+use parlor_ports::archive::Month;
 use parlor_ports::store::MessageCursor;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -73,6 +74,7 @@ pub(crate) struct ConversationMessagesQuery {
         (status = 200, body = List<Message>, description = "One page of the list."),
         (status = 400, description = "`invalid_cursor`"),
         (status = 404, description = "`unknown_conversation`"),
+        (status = 410, description = "`archived`"),
         IdErrors,
     ))]
 pub(crate) async fn conversation_messages(
@@ -83,8 +85,22 @@ pub(crate) async fn conversation_messages(
 ) -> Result<Json<List<model::Message>>, Problem> {
     let after = after(query.after.as_deref())?;
     let limit = limit(query.limit)?;
-    app.conversation(&viewer, id).await?;
+    let conversation = app.conversation(&viewer, id).await?;
     let page = app.store.messages(id, after, limit).await?;
+    // An archive of the first form took the lines and left their conversation.
+    let had_lines = conversation.lines() > 0
+        && !conversation.is_active()
+        && conversation.kind != model::ConversationKind::Feed;
+    if had_lines
+        && page.items.is_empty()
+        && after == MessageCursor::Start
+        && app.store.keeps_lines()
+    {
+        return Err(crate::removed::archived(
+            id,
+            Month::of(conversation.created_at),
+        ));
+    }
     Ok(Json(List::of(page)))
 }
 

@@ -11,6 +11,7 @@ pub(crate) mod companions;
 pub(crate) mod compat;
 pub(crate) mod conversations;
 pub(crate) mod events;
+pub(crate) mod facts;
 pub(crate) mod feeds;
 pub(crate) mod knows;
 pub(crate) mod lists;

@@ -114,7 +114,8 @@ pub(crate) async fn character_profile(
         .find_named(&world, &slug)
         .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world));
     let me = me.ok_or_else(|| unknown_character(&world, &slug))?;
-    let (mut lines, mut moves) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut moves = Vec::new();
     if app.listened(&viewer, None)?.contains(&world.name) {
         let store = &app.store;
         lines = store.witnessed(&world.name, &me.name, LINES_READ).await?;

@@ -8,12 +8,12 @@ use super::chat::{self, check_ins, entries, memories, recalled, sessions, talk};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
 use super::operations::{
-    dead_letters, faults, inboxes, inspect, model, own_life, roles, stats, usage,
+    dead_letters, faults, inboxes, inspect, model, own_life, roles, stats, storage, usage,
 };
 use super::rooms::{self, members};
 use super::{
-    bonds, bundled_worlds, catalogue, characters, compat, conversations, events, feeds, knows,
-    lists, look, messages, profile, search, travel, worlds,
+    bonds, bundled_worlds, catalogue, characters, compat, conversations, events, facts, feeds,
+    knows, lists, look, messages, profile, search, travel, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -42,6 +42,11 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(catalogue::picture))
         .routes(routes!(bonds::world_bonds))
         .routes(routes!(knows::who_knows))
+        // Facts
+        .routes(routes!(facts::posted_facts, facts::post_fact))
+        .routes(routes!(facts::withdraw_fact))
+        .routes(routes!(facts::case::read_case))
+        .routes(routes!(facts::case::accuse))
         // Conversations and messages
         .routes(routes!(conversations::start))
         .routes(routes!(conversations::conversation))
@@ -123,6 +128,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(feeds::trending))
         // Operations
         .routes(routes!(stats::stats))
+        .routes(routes!(storage::storage))
         .routes(routes!(usage::model_usage))
         .routes(routes!(usage::my_usage))
         .routes(routes!(usage::usage_of_people))

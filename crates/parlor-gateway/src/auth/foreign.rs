@@ -6,9 +6,9 @@
 use super::issuer::IssuedClaims;
 use super::secret::GrantToken;
 use super::token::VerifiedToken;
-use super::{Auth, Person, new_account, signed_out};
+use super::{Auth, GRANT_LIFE, Person, new_account, signed_out};
 use crate::problem::Problem;
-use chrono::TimeDelta;
+use chrono::{DateTime, NaiveTime, TimeDelta, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::{Account, Username, is_person_name};
 use parlor_ports::accounts::{Grant, GrantKind, PasswordHash};
@@ -21,8 +21,27 @@ const SHOWN_CHARS_MAX: usize = 48;
 /// A request under way outlives its token, so the sign-in that can end it has to as well.
 const GRANT_OUTLASTS: TimeDelta = TimeDelta::hours(12);
 
+impl IssuedClaims {
+    fn sign_in(&self) -> Uuid {
+        self.session.unwrap_or(self.token_id)
+    }
+
+    /// The same for one token all day, so that only a renewed one writes to the store.
+    fn sign_in_ends_at(&self, now: DateTime<Utc>) -> DateTime<Utc> {
+        let today = now.date_naive().and_time(NaiveTime::MIN).and_utc();
+        // A sign-in that has run out may be ended, and a session must be able to rest without that.
+        let outlasts = if self.session.is_some() {
+            GRANT_LIFE
+        } else {
+            GRANT_OUTLASTS
+        };
+        self.ends_at.min(today + GRANT_LIFE) + outlasts
+    }
+}
+
 impl Auth {
-    /// Finds or creates the account for this subject of `source`, and sets its name if `name` is valid.
+    /// Finds or creates the account for this subject of `source`, and gives it `name` if that is valid and the person
+    /// has not chosen one.
     pub(super) async fn foreign_account(
         &self,
         source: &str,
@@ -36,8 +55,9 @@ impl Auth {
             Some(account) => account,
             None => self.create_foreign(id, subject, name).await?,
         };
-        if let Some(name) = name.filter(|name| *name != account.name) {
-            self.store.set_name(id, name).await?;
+        if let Some(name) = name.filter(|name| *name != account.name)
+            && self.store.suggest_name(id, name).await?
+        {
             name.clone_into(&mut account.name);
         }
         self.store.signed_in(id, None, self.clock.now()).await?;
@@ -60,18 +80,18 @@ impl Auth {
         found.ok_or_else(|| made.err().map_or_else(signed_out, Problem::from))
     }
 
-    /// Resolves an issuer's token to a person. Each token is a separate sign-in, which can end like any other.
+    /// Resolves an issuer's token to a person. Each session at the issuer is a sign-in, which can end like any other.
     pub(super) async fn admit(&self, claims: &IssuedClaims) -> Result<VerifiedToken, Problem> {
         let now = self.clock.now();
-        let account = match self.store.granted(claims.token_id, now).await? {
-            Some((_, _, account)) => account,
-            None => self.sign_in_foreign(claims).await?,
+        let account = match self.store.granted(claims.sign_in(), now).await? {
+            Some((grant, _, account)) if grant.expires_at >= claims.sign_in_ends_at(now) => account,
+            _ => self.sign_in_foreign(claims).await?,
         };
         let person = Person {
             account: account.id,
             username: account.username,
             role: account.role,
-            sign_in: claims.token_id,
+            sign_in: claims.sign_in(),
             expires_at: claims.ends_at,
             name: None,
         };
@@ -84,17 +104,25 @@ impl Auth {
     async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, Problem> {
         // A token for an account that was just deleted must not recreate it.
         self.ended.look().await;
-        self.refuse_if_ended(claims.token_id).await?;
+        self.refuse_if_ended(claims.sign_in()).await?;
         let account = self
             .foreign_account(&claims.issuer, &claims.subject, claims.name.as_deref())
             .await?;
         let now = self.clock.now();
+        let expires_at = claims.sign_in_ends_at(now);
+        if self
+            .store
+            .extend_grant(claims.sign_in(), expires_at)
+            .await?
+        {
+            return Ok(account);
+        }
         let grant = Grant {
-            id: claims.token_id,
+            id: claims.sign_in(),
             account: account.id,
             kind: GrantKind::Refresh,
             created_at: now,
-            expires_at: claims.ends_at.min(now + super::GRANT_LIFE) + GRANT_OUTLASTS,
+            expires_at,
             device: None,
         };
         // This secret is never handed out: only the issuer renews its tokens.

@@ -3,11 +3,12 @@
 //! Only the configured URLs, and the one named in the issuer's discovery document, are ever fetched: a token never
 //! determines where its key comes from.
 
-use super::jwk::{Jwk, decode};
+use super::jwk::IssuerKey;
+use super::jwt::UnverifiedToken;
 use crate::problem::Problem;
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
-use serde::Deserialize;
+use parlor_model::http::USER_AGENT;
 use serde_json::Value;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -21,6 +22,9 @@ const KEYS_CACHED_FOR: Duration = Duration::from_secs(600);
 const KEY_FETCH_INTERVAL: Duration = Duration::from_secs(2);
 /// How far ahead the issuer's clock may be.
 const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
+/// Claims that stay the same when a token is renewed, the most exact first: the standard's, Cognito's, that of older
+/// Keycloaks, and the time of signing in.
+const SESSION_CLAIMS: [&str; 4] = ["sid", "origin_jti", "session_state", "auth_time"];
 
 /// The operator's settings for an issuer.
 #[derive(Debug, Clone)]
@@ -29,8 +33,11 @@ pub struct IssuerOptions {
     pub url: String,
     /// The URL of its keys, which replaces discovery.
     pub jwks_url: Option<String>,
-    /// The `aud` claim of tokens meant for this server.
-    pub audience: String,
+    /// A token that is meant for this server has one of them in `audience_claim`.
+    pub audiences: Vec<String>,
+    pub audience_claim: String,
+    /// What the tokens of one sign-in share, if it is none of the usual claims.
+    pub session_claim: Option<String>,
     pub name_claim: String,
 }
 
@@ -41,7 +48,7 @@ pub struct Issuer(Arc<IssuerState>);
 struct IssuerState {
     options: IssuerOptions,
     client: reqwest::Client,
-    keys: Mutex<Option<(Instant, Arc<[Jwk]>)>>,
+    keys: Mutex<Option<(Instant, Arc<[IssuerKey]>)>>,
     /// Locked while keys are fetched; holds the time of the last attempt.
     fetched_at: tokio::sync::Mutex<Option<Instant>>,
 }
@@ -51,16 +58,47 @@ pub(super) struct IssuedClaims {
     pub(super) issuer: String,
     pub(super) subject: String,
     pub(super) name: Option<String>,
+    /// Derived from the issuer's session; `None` if the token names none.
+    pub(super) session: Option<Uuid>,
     /// Derived from the signed part of the token.
     pub(super) token_id: Uuid,
     pub(super) ends_at: DateTime<Utc>,
 }
 
-#[derive(Deserialize)]
-struct IssuedHeader {
-    alg: String,
-    kid: Option<String>,
-    crit: Option<Value>,
+impl IssuerOptions {
+    fn check_audience(&self, claims: &Value) -> Result<(), Problem> {
+        let has_ours = |name: &str| {
+            let is_ours = |named: &Value| self.audiences.iter().any(|ours| named == ours);
+            claim(claims, name).is_some_and(|named| match named {
+                Value::Array(several) => several.iter().any(is_ours),
+                one => is_ours(one),
+            })
+        };
+        if has_ours(&self.audience_claim) {
+            return Ok(());
+        }
+        let why = "is not for the audience in the setting 'issuer.audience'";
+        Err(
+            match ["aud", "azp", "client_id"]
+                .into_iter()
+                .find(|name| has_ours(name))
+            {
+                Some(name) => refused(&format!(
+                    "{why}, unless 'issuer.audience_claim' is set to '{name}'"
+                )),
+                None => refused(why),
+            },
+        )
+    }
+
+    fn session<'c>(&self, claims: &'c Value) -> Option<&'c Value> {
+        let mut names = self
+            .session_claim
+            .as_deref()
+            .into_iter()
+            .chain(SESSION_CLAIMS);
+        names.find_map(|name| claim(claims, name))
+    }
 }
 
 impl Issuer {
@@ -82,6 +120,7 @@ impl Issuer {
             );
         }
         let client = reqwest::Client::builder()
+            .user_agent(USER_AGENT)
             .timeout(FETCH_TIME_MAX)
             .redirect(reqwest::redirect::Policy::none());
         let client = client
@@ -101,33 +140,22 @@ impl Issuer {
         token: &str,
         now: DateTime<Utc>,
     ) -> Result<Option<IssuedClaims>, Problem> {
-        let Some((header, claims, signed, signature)) = parts(token) else {
+        let Ok(token) = UnverifiedToken::parse(token, TOKEN_BYTES_MAX) else {
             return Ok(None);
         };
+        let claims: Value = token.claims().unwrap_or_default();
         let options = &self.0.options;
         let issuer = options.url.trim_end_matches('/');
         let named_issuer = claims["iss"].as_str();
         if named_issuer.is_none_or(|named| named.trim_end_matches('/') != issuer) {
             return Ok(None);
         }
-        let id = header.kid.as_deref();
-        let keys = self.keys(id).await?;
-        let mut named = keys.iter().filter(|key| key.is_named(id));
-        if header.crit.is_some()
-            || !named.any(|key| key.has_signed(&header.alg, signed.as_bytes(), &signature))
-        {
+        let keys = self.keys(token.key_id()).await?;
+        if !keys.iter().any(|key| key.has_signed(&token)) {
             let why = "is not signed by a key of its issuer: sign in again";
             return Err(refused(why));
         }
-        let is_ours = |audience: &Value| *audience == options.audience;
-        let is_for_us = match &claims["aud"] {
-            Value::Array(audiences) => audiences.iter().any(is_ours),
-            audience => is_ours(audience),
-        };
-        if !is_for_us {
-            let why = "is not for the audience in the setting 'issuer.audience'";
-            return Err(refused(why));
-        }
+        options.check_audience(&claims)?;
         let ends_at =
             time(&claims["exp"]).ok_or_else(|| refused("has no 'exp': it must expire"))?;
         if ends_at <= now {
@@ -139,20 +167,22 @@ impl Issuer {
         }
         let subject = claims["sub"].as_str().filter(|subject| !subject.is_empty());
         let subject = subject.ok_or_else(|| refused("has no 'sub': it must name its user"))?;
-        let nested = || options.name_claim.split('.').try_fold(&claims, Value::get);
-        let name = claims.get(&options.name_claim).or_else(nested);
+        let name = claim(&claims, &options.name_claim);
+        let id_of = |text: &str| Uuid::new_v5(&Uuid::NAMESPACE_OID, text.as_bytes());
+        let session = options.session(&claims);
         Ok(Some(IssuedClaims {
             issuer: issuer.to_owned(),
             subject: subject.to_owned(),
             name: name.and_then(Value::as_str).map(str::to_owned),
-            token_id: Uuid::new_v5(&Uuid::NAMESPACE_OID, signed.as_bytes()),
+            session: session.map(|session| id_of(&format!("{issuer}\n{subject}\n{session}"))),
+            token_id: id_of(token.signed_part()),
             ends_at,
         }))
     }
 
     /// The issuer's keys, refetched if they are stale or lack this id. While the issuer is unavailable, the last
     /// known keys are used.
-    async fn keys(&self, id: Option<&str>) -> Result<Arc<[Jwk]>, Problem> {
+    async fn keys(&self, id: Option<&str>) -> Result<Arc<[IssuerKey]>, Problem> {
         let known = || self.0.keys.lock().clone();
         let usable = known().filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
         let mut fetched_at = match (usable, self.0.fetched_at.try_lock()) {
@@ -176,7 +206,7 @@ impl Issuer {
         Ok(keys)
     }
 
-    async fn fetch_keys(&self) -> Result<Arc<[Jwk]>, String> {
+    async fn fetch_keys(&self) -> Result<Arc<[IssuerKey]>, String> {
         let options = &self.0.options;
         let url = if let Some(url) = &options.jwks_url {
             url.clone()
@@ -191,7 +221,7 @@ impl Issuer {
         let set = self.fetch(&url).await?;
         let keys = set["keys"].as_array();
         let keys = keys.ok_or_else(|| format!("{url} has no 'keys'"))?;
-        let usable = keys.iter().filter_map(|key| Jwk::deserialize(key).ok());
+        let usable = keys.iter().cloned().filter_map(IssuerKey::of);
         Ok(usable.collect())
     }
 
@@ -212,15 +242,13 @@ impl Issuer {
     }
 }
 
-/// Splits a token into header, claims, signed part and signature, without verifying anything.
-fn parts(token: &str) -> Option<(IssuedHeader, Value, &str, Vec<u8>)> {
-    let (signed, signature) = token
-        .rsplit_once('.')
-        .filter(|_| token.len() <= TOKEN_BYTES_MAX)?;
-    let (header, claims) = signed.split_once('.')?;
-    let header = serde_json::from_slice(&decode(header)?).ok()?;
-    let claims = serde_json::from_slice(&decode(claims)?).ok()?;
-    Some((header, claims, signed, decode(signature)?))
+/// A claim by its name, or by a path with dots.
+fn claim<'c>(claims: &'c Value, name: &str) -> Option<&'c Value> {
+    let nested = || name.split('.').try_fold(claims, Value::get);
+    claims
+        .get(name)
+        .or_else(nested)
+        .filter(|value| !value.is_null())
 }
 
 #[expect(

@@ -2,8 +2,9 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use jsonwebtoken::EncodingKey;
+use parlor_model::private;
 use parlor_ports::accounts::PublicKey;
-use parlor_ports::private;
 use ring::pkcs8::Document;
 use ring::rand::SystemRandom;
 use ring::signature::{Ed25519KeyPair, KeyPair};
@@ -20,7 +21,10 @@ const BEGIN: &str = "-----BEGIN PRIVATE KEY-----";
 const END: &str = "-----END PRIVATE KEY-----";
 
 /// A private key (Ed25519). Never shown.
-pub struct SigningKey(Ed25519KeyPair);
+pub struct SigningKey {
+    pub(super) private: EncodingKey,
+    public: PublicKey,
+}
 
 impl SigningKey {
     /// Loads the key from this directory, generating one if it is missing, so that two servers only share a key if
@@ -52,36 +56,29 @@ impl SigningKey {
             .and_then(|rest| rest.strip_suffix(END))
             .map(|body| body.split_whitespace().collect());
         let der = body.and_then(|body| STANDARD.decode(body).ok());
-        der.and_then(|der| Ed25519KeyPair::from_pkcs8(&der).ok())
-            .map(Self)
-            .ok_or_else(|| {
-                let remedy = "it holds no Ed25519 key: remove it, and a new one is made (everybody has \
+        der.and_then(|der| Self::of_pkcs8(&der)).ok_or_else(|| {
+            let remedy = "it holds no Ed25519 key: remove it, and a new one is made (everybody has \
                             to renew their access token)";
-                refused(path, remedy)
-            })
+            refused(path, remedy)
+        })
     }
 
     /// A new key that is never stored: its signatures become invalid when the process exits.
     pub fn ephemeral() -> io::Result<Self> {
-        let key = Ed25519KeyPair::from_pkcs8(new_key()?.as_ref());
-        key.map(Self)
-            .map_err(|error| io::Error::other(error.to_string()))
+        Self::of_pkcs8(new_key()?.as_ref())
+            .ok_or_else(|| io::Error::other("a new key can't be read"))
     }
 
-    #[cfg(test)]
-    pub(crate) fn of_seed(seed: &[u8; 32]) -> Self {
-        Self(Ed25519KeyPair::from_seed_unchecked(seed).unwrap())
+    pub(super) fn of_pkcs8(der: &[u8]) -> Option<Self> {
+        let pair = Ed25519KeyPair::from_pkcs8_maybe_unchecked(der).ok()?;
+        Some(Self {
+            private: EncodingKey::from_ed_der(der),
+            public: PublicKey(pair.public_key().as_ref().try_into().ok()?),
+        })
     }
 
     pub fn public(&self) -> PublicKey {
-        let bytes = self.0.public_key().as_ref().try_into();
-        PublicKey(bytes.expect("a public key of Ed25519 has 32 bytes"))
-    }
-
-    pub(crate) fn sign(&self, text: &[u8]) -> [u8; 64] {
-        let signature = self.0.sign(text);
-        let bytes = signature.as_ref().try_into();
-        bytes.expect("a signature of Ed25519 has 64 bytes")
+        self.public
     }
 }
 

@@ -16,11 +16,13 @@
 //! a token was wrong; a secret has no `Display`.
 
 mod api_key;
+mod crypto;
 mod device;
 mod ended;
 mod foreign;
 mod issuer;
 mod jwk;
+mod jwt;
 mod key;
 mod memory;
 mod networks;
@@ -34,6 +36,7 @@ mod throttle;
 mod token;
 
 pub use issuer::{Issuer, IssuerOptions};
+pub use jwt::TokenError;
 pub use key::SigningKey;
 pub use password::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, Passwords, objection};
 pub use person::{Admin, COOKIE, CSRF_HEADER, Person};
@@ -41,7 +44,7 @@ pub use secret::GrantToken;
 pub use service::{ACCESS_LIFE, AuthService, GRANT_LIFE};
 pub use sign_up::SignUp;
 pub use submitted::Proxies;
-pub use token::{AUDIENCE, ISSUER, Signer, TokenError, VerifiedToken, Verifier, key_set};
+pub use token::{AUDIENCE, ISSUER, Signer, VerifiedToken, Verifier, key_set};
 
 pub(crate) use api_key::invalid_key;
 pub(crate) use ended::{SignInEnd, SignInWatch};

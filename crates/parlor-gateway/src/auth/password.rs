@@ -130,7 +130,8 @@ impl Passwords {
         hash: Option<PasswordHash>,
         may: impl FnOnce() -> Result<(), Problem>,
     ) -> Result<bool, Problem> {
-        let (argon2, decoy) = (self.argon2.clone(), self.decoy.clone());
+        let argon2 = self.argon2.clone();
+        let decoy = self.decoy.clone();
         let checked = move || {
             // The first caller creates the decoy, whether or not the account exists.
             let decoy = decoy.get_or_init(|| {

@@ -1,6 +1,6 @@
 //! The secret that keeps a person signed in: a refresh token, or the value of a cookie.
 
-use crate::hex::hex;
+use parlor_model::hex::hex;
 use parlor_ports::accounts::KeyDigest;
 use sha2::{Digest, Sha256};
 use std::fmt;
@@ -106,10 +106,8 @@ mod tests {
     #[test]
     fn no_two_are_the_same_and_none_is_shown() {
         let id = Uuid::from_u128(7);
-        let (one, other) = (
-            GrantToken::random(id).unwrap(),
-            GrantToken::random(id).unwrap(),
-        );
+        let one = GrantToken::random(id).unwrap();
+        let other = GrantToken::random(id).unwrap();
         assert!(!one.digest().matches(&other.digest()));
         assert!(!is_same(&one.csrf(), &other.csrf()) && is_same(&one.csrf(), &one.csrf()));
         assert_eq!(

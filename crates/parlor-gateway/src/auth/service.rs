@@ -134,7 +134,8 @@ impl AuthService {
 
     /// Creates an ordinary user account.
     pub(crate) async fn register(&self, request: SignUpRequest) -> Result<Account, Problem> {
-        let (password, invitation) = (request.password, &request.invitation);
+        let password = request.password;
+        let invitation = &request.invitation;
         self.sign_up.check(invitation)?;
         let username = Username::new(request.username)
             .map_err(|error| Problem::refused("invalid_username", error.to_string()))?;
@@ -203,7 +204,8 @@ impl AuthService {
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
         let (mut account, hash) = self.verify(credentials).await?;
-        let (store, now) = (&self.auth.store, self.auth.clock.now());
+        let store = &self.auth.store;
+        let now = self.auth.clock.now();
         let network = address.map(|address| digest(&account.username, address));
         let token = self
             .grant(account.id, kind, device::of(headers), now)
@@ -223,7 +225,8 @@ impl AuthService {
 
     /// Verifies credentials, and returns the account and the hash they were checked against.
     async fn verify(&self, credentials: Credentials) -> Result<(Account, PasswordHash), Problem> {
-        let (name, address) = (credentials.username, credentials.address);
+        let name = credentials.username;
+        let address = credentials.address;
         let username = Username::new(name.as_str()).ok();
         let store = &*self.auth.store;
         let is_known = match (&username, address) {
@@ -293,7 +296,8 @@ impl AuthService {
             return Err(Problem::refused("weak_password", why));
         }
         let hash = self.passwords.hash(new).await?;
-        let (store, keep) = (&self.auth.store, Some(person.sign_in));
+        let store = &self.auth.store;
+        let keep = Some(person.sign_in);
         if !store.set_password(person.account, &hash, keep).await? {
             return Err(signed_out());
         }
@@ -343,7 +347,8 @@ impl AuthService {
         let old = GrantToken::parse(token).ok_or_else(wrong_refresh)?;
         let new = GrantToken::random(old.id()).ok_or_else(Problem::internal)?;
         let now = self.auth.clock.now();
-        let (shown, next) = (old.digest(), new.digest());
+        let shown = old.digest();
+        let next = new.digest();
         let store = &self.auth.store;
         match store.rotate(old.id(), &shown, &next, now).await? {
             RotateResult::Rotated(account) => self.tokens(&account, new).await,

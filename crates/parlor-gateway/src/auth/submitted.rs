@@ -171,7 +171,8 @@ mod tests {
     #[tokio::test]
     async fn proxies_with_public_addresses_are_believed_once_they_are_named() {
         // As Google's load balancers do: the person's address, then the balancer's own.
-        let (front, balancer) = ([35, 191, 4, 2], "198.51.100.9");
+        let front = [35, 191, 4, 2];
+        let balancer = "198.51.100.9";
         let forwarded = ["1.1.1.1, 203.0.113.7, 198.51.100.9"];
         let named = ["35.191.0.0/16", "130.211.0.0/22", balancer];
         let person = Some(IpAddr::from([203, 0, 113, 7]));

@@ -1,14 +1,16 @@
 //! Access tokens: JSON Web Tokens (RFC 7519) signed with Ed25519 (RFC 8037), and nothing else.
 
+use super::crypto;
+use super::jwt::{TokenError, UnverifiedToken};
 use super::key::SigningKey;
 use super::person::Person;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chrono::{DateTime, TimeDelta, Utc};
+use jsonwebtoken::{Algorithm, DecodingKey, Header};
 use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_ports::accounts::PublicKey;
-use ring::signature::{ED25519, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -18,49 +20,15 @@ use uuid::Uuid;
 pub const ISSUER: &str = "parlor";
 pub const AUDIENCE: &str = "parlor";
 const TOKEN_BYTES_MAX: usize = 2_048;
-/// The signing algorithm, by the older name that every library knows.
-const ALGORITHM: &str = "EdDSA";
-/// The same algorithm by its exact name (RFC 9864), which other versions of this server may use.
-const ALGORITHM_BY_CURVE: &str = "Ed25519";
+const ALGORITHM: Algorithm = Algorithm::EdDSA;
 /// How far ahead another machine's clock may be.
 const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
-
-/// Why a token is invalid. For the log and for tests; a caller only learns whether it has expired.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum TokenError {
-    #[error("it is not a token")]
-    Malformed,
-    /// It names an algorithm other than `EdDSA` or `Ed25519`, or none.
-    #[error("it is signed with another algorithm")]
-    WrongAlgorithm,
-    #[error("its key is not known")]
-    UnknownKey,
-    #[error("its signature is wrong")]
-    WrongSignature,
-    /// It has the wrong issuer or audience, or is not valid yet.
-    #[error("it is not for this server")]
-    NotForUs,
-    #[error("it has expired")]
-    Expired,
-}
 
 /// The contents of a valid token.
 #[derive(Debug, PartialEq, Eq)]
 pub struct VerifiedToken {
     pub person: Person,
     pub ends_at: DateTime<Utc>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct JwtHeader {
-    alg: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    kid: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    typ: Option<String>,
-    /// Extensions that a verifier must understand. None are supported.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    crit: Option<Value>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -80,21 +48,19 @@ struct Claims {
 /// Issues access tokens. Holds the private key.
 pub struct Signer {
     key: SigningKey,
-    head: String,
+    header: Header,
     life: TimeDelta,
 }
 
 impl Signer {
     /// A signer that uses this key, for tokens that are valid for `life`.
     pub fn new(key: SigningKey, life: TimeDelta) -> Self {
-        let head = JwtHeader {
-            alg: ALGORITHM.to_owned(),
-            kid: Some(key_id(key.public())),
-            typ: Some("JWT".to_owned()),
-            crit: None,
-        };
+        crypto::install();
         Self {
-            head: part(&head),
+            header: Header {
+                kid: Some(key_id(key.public())),
+                ..Header::new(ALGORITHM)
+            },
             key,
             life,
         }
@@ -117,9 +83,8 @@ impl Signer {
             jti: id,
             sid: grant,
         };
-        let signed = format!("{}.{}", self.head, part(&claims));
-        let signature = URL_SAFE_NO_PAD.encode(self.key.sign(signed.as_bytes()));
-        format!("{signed}.{signature}")
+        jsonwebtoken::encode(&self.header, &claims, &self.key.private)
+            .expect("the key was checked when it was read")
     }
 }
 
@@ -140,23 +105,15 @@ impl Verifier {
 
     /// Verifies that a token is valid at `now`, and returns its contents.
     pub fn read(&self, token: &str, now: DateTime<Utc>) -> Result<VerifiedToken, TokenError> {
-        let (signed, signature) = token.rsplit_once('.').ok_or(TokenError::Malformed)?;
-        let (head, claims) = signed.split_once('.').ok_or(TokenError::Malformed)?;
-        if token.len() > TOKEN_BYTES_MAX || claims.contains('.') {
-            return Err(TokenError::Malformed);
-        }
-        let head: JwtHeader = decode(head)?;
-        let is_known = [ALGORITHM, ALGORITHM_BY_CURVE].contains(&head.alg.as_str());
-        if !is_known || head.crit.is_some() {
+        let token = UnverifiedToken::parse(token, TOKEN_BYTES_MAX)?;
+        if token.algorithm() != Some(ALGORITHM) {
             return Err(TokenError::WrongAlgorithm);
         }
-        let key = self.key(head.kid.as_deref())?;
-        let signature = URL_SAFE_NO_PAD.decode(signature);
-        let signature = signature.map_err(|_| TokenError::Malformed)?;
-        UnparsedPublicKey::new(&ED25519, key.0)
-            .verify(signed.as_bytes(), &signature)
-            .map_err(|_| TokenError::WrongSignature)?;
-        decode::<Claims>(claims)?.read(now)
+        let key = self.key(token.key_id())?;
+        if !token.is_signed_by(&DecodingKey::from_ed_der(&key.0)) {
+            return Err(TokenError::WrongSignature);
+        }
+        token.claims::<Claims>()?.read(now)
     }
 
     fn key(&self, id: Option<&str>) -> Result<PublicKey, TokenError> {
@@ -210,17 +167,6 @@ fn key_id(key: PublicKey) -> String {
     let x = URL_SAFE_NO_PAD.encode(key.0);
     let text = format!(r#"{{"crv":"Ed25519","kty":"OKP","x":"{x}"}}"#);
     URL_SAFE_NO_PAD.encode(Sha256::digest(text.as_bytes()))
-}
-
-fn part(value: &impl Serialize) -> String {
-    let json = serde_json::to_vec(value).expect("its fields are texts and numbers");
-    URL_SAFE_NO_PAD.encode(json)
-}
-
-fn decode<T: for<'a> Deserialize<'a>>(part: &str) -> Result<T, TokenError> {
-    let json = URL_SAFE_NO_PAD.decode(part);
-    let json = json.map_err(|_| TokenError::Malformed)?;
-    serde_json::from_slice(&json).map_err(|_| TokenError::Malformed)
 }
 
 #[cfg(test)]

@@ -68,8 +68,10 @@ impl FrameBatch {
             let Some(of) = worlds.iter().find(|world| world.name == change.world) else {
                 continue;
             };
-            let (cursor, world) = (change.cursor, change.world.clone());
-            let (conversation, begin) = (change.what.conversation(), buffer.len());
+            let cursor = change.cursor;
+            let world = change.world.clone();
+            let conversation = change.what.conversation();
+            let begin = buffer.len();
             write(&mut buffer, change);
             frames.push(EventFrame {
                 cursor,
@@ -110,7 +112,8 @@ fn write(buffer: &mut BytesMut, change: Change) {
         Happening::Opened(conversation) => ("conversation.opened", to_json(&conversation)),
         Happening::Closed(conversation) => ("conversation.closed", to_json(&conversation)),
         Happening::Paced(pace) => {
-            let (world, pace) = (change.world.to_string(), pace.to_string());
+            let world = change.world.to_string();
+            let pace = pace.to_string();
             let changed = json::WorldChanged { world, pace };
             ("world.changed", to_json(&changed))
         }

@@ -1,9 +1,9 @@
 //! Conditional responses: a client sends the `ETag` of its last response, to avoid downloading it again.
 
-use crate::hex::hex;
 use crate::problem::Problem;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use parlor_model::hex::hex;
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 

@@ -9,8 +9,8 @@ use axum::http::{StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use metrics::{counter, histogram};
-use parlor_ports::exemplar;
-use parlor_ports::metric::{HTTP_REQUESTS, HTTP_SECONDS};
+use parlor_telemetry::exemplar;
+use parlor_telemetry::metric::{HTTP_REQUESTS, HTTP_SECONDS};
 use std::any::Any;
 use std::time::Instant;
 

@@ -107,7 +107,8 @@ impl Preview {
         if let Some(title) = &self.title {
             replace(&mut page, ["<title", ">", "<"], |_| escaped(title));
         }
-        let (title, description) = (&self.title, &self.description);
+        let title = &self.title;
+        let description = &self.description;
         for (name, text) in [
             ("\"og:title\"", title),
             ("\"description\"", description),

@@ -1,6 +1,7 @@
 //! Webhook payloads. They are built at send time, so anything a person has deleted by then is never sent.
 
 use super::feelings::new_mood;
+use crate::ws::action::ActionShape;
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::session::character_id;
@@ -149,6 +150,7 @@ impl StoredTalk {
         let mut data = json!({
             "id": line.id, "order": line.order, "role": line.role, "content": line.text, "fallback": line.fallback,
         });
+        add_plot(&line, delivery, &mut data);
         if delivery.kind == WebhookKind::LineChanged {
             data["revision"] = json!(line.changes.revision);
         }
@@ -158,6 +160,28 @@ impl StoredTalk {
             name_witnesses(room, &line, &mut data);
         }
         Ok(Some(data))
+    }
+}
+
+/// The event of a new line has the actions that it was said with, and that of a change those that came later.
+fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
+    let is_change = delivery.kind == WebhookKind::LineChanged;
+    let taken_here = line
+        .changes
+        .plot
+        .actions()
+        .filter(|action| action.talk == delivery.talk);
+    let (mut standing, withdrawn): (Vec<_>, Vec<_>) =
+        taken_here.partition(|action| action.withdrawn_in.is_none());
+    standing.retain(|action| (action.revision > 0) == is_change);
+    if !standing.is_empty() {
+        data["actions"] = json!(Vec::from_iter(standing.into_iter().map(ActionShape::of)));
+    }
+    if is_change && !withdrawn.is_empty() {
+        data["withdrawn"] = json!(Vec::from_iter(withdrawn.iter().map(|action| action.id)));
+    }
+    if line.is_narration() {
+        data["narration"] = json!(true);
     }
 }
 

@@ -9,11 +9,13 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
-use parlor_model::Clock;
+use parking_lot::Mutex;
+use parlor_model::{Clock, http};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::{Webhook, WebhookDelivery};
 use parlor_ports::worlds::Worlds;
+use reqwest::{StatusCode, header};
 use ring::hmac;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -35,6 +37,28 @@ const TAKEN_FOR: TimeDelta = TimeDelta::seconds(20);
 /// The delay in seconds after each successive failure; the last applies to all further ones.
 const PAUSES: [i64; 8] = [1, 2, 5, 15, 60, 300, 1_800, 3_600];
 const GIVEN_UP_AFTER: TimeDelta = TimeDelta::days(3);
+/// The longest `Retry-After` that is obeyed in full.
+const WAIT_MAX: Duration = Duration::from_secs(24 * 60 * 60);
+
+/// A webhook, and what its receiver has asked for.
+struct WebhookEndpoint {
+    webhook: Webhook,
+    client: reqwest::Client,
+    /// Nothing is sent to it before then.
+    quiet_until: Mutex<DateTime<Utc>>,
+}
+
+impl WebhookEndpoint {
+    fn keep_quiet_until(&self, time: DateTime<Utc>) {
+        let mut until = self.quiet_until.lock();
+        *until = time.max(*until);
+    }
+
+    /// The end of the pause that is in force `now`.
+    fn pause_end(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
+        Some(*self.quiet_until.lock()).filter(|until| *until > now)
+    }
+}
 
 /// Formats a secret as receivers' libraries expect it.
 pub fn secret_text(secret: &[u8]) -> String {
@@ -75,6 +99,7 @@ impl WebhookSender {
 
     async fn serve(self: Arc<Self>, webhook: Webhook) {
         let client = reqwest::Client::builder()
+            .user_agent(http::USER_AGENT)
             .timeout(ANSWER_TIME_MAX)
             .redirect(reqwest::redirect::Policy::none());
         let client = match client.build() {
@@ -83,12 +108,17 @@ impl WebhookSender {
                 return tracing::error!(%error, webhook = %webhook.id, "no HTTP client for a webhook");
             }
         };
+        let endpoint = WebhookEndpoint {
+            webhook,
+            client,
+            quiet_until: Mutex::default(),
+        };
         loop {
-            match self.send_due(&client, &webhook).await {
+            match self.send_due(&endpoint).await {
                 Ok(0) => sleep(LOOK_EVERY).await,
                 Ok(_) => {}
                 Err(error) => {
-                    tracing::warn!(%error, webhook = %webhook.id, "a webhook is waiting for the store");
+                    tracing::warn!(%error, webhook = %endpoint.webhook.id, "a webhook is waiting for the store");
                     sleep(LIST_EVERY).await;
                 }
             }
@@ -96,11 +126,14 @@ impl WebhookSender {
     }
 
     /// Sends one batch: talks concurrently, each in order. Returns the number of deliveries claimed.
-    async fn send_due(&self, client: &reqwest::Client, webhook: &Webhook) -> PortResult<usize> {
+    async fn send_due(&self, endpoint: &WebhookEndpoint) -> PortResult<usize> {
         let now = self.clock.now();
+        if endpoint.pause_end(now).is_some() {
+            return Ok(0);
+        }
         let mut taken = self
             .store
-            .take_deliveries(webhook.id, now, now + TAKEN_FOR, AT_ONCE)
+            .take_deliveries(endpoint.webhook.id, now, now + TAKEN_FOR, AT_ONCE)
             .await?;
         taken.sort_by_key(|delivery| delivery.number);
         let mut talks: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -109,7 +142,7 @@ impl WebhookSender {
         }
         let sending = talks
             .values()
-            .map(|deliveries| self.send_in_order(client, webhook, deliveries));
+            .map(|deliveries| self.send_in_order(endpoint, deliveries));
         let ends = join_all(sending).await.concat();
         if !ends.is_empty() {
             self.store.settle_deliveries(&ends).await?;
@@ -120,20 +153,24 @@ impl WebhookSender {
     /// Returns each delivery's retry time, if it needs one. Deliveries after a failed one wait for its retry.
     async fn send_in_order(
         &self,
-        client: &reqwest::Client,
-        webhook: &Webhook,
+        endpoint: &WebhookEndpoint,
         deliveries: &[&WebhookDelivery],
     ) -> Vec<(i64, Option<DateTime<Utc>>)> {
-        let (began, mut due_again, mut ends) = (Instant::now(), None, Vec::new());
+        let webhook = &endpoint.webhook;
+        let began = Instant::now();
+        let mut due_again = None;
+        let mut ends = Vec::new();
         for delivery in deliveries {
+            due_again = due_again.or_else(|| endpoint.pause_end(self.clock.now()));
             if due_again.is_none() && began.elapsed() > BATCH_TIME_MAX {
                 due_again = Some(self.clock.now());
             }
             if due_again.is_none()
-                && let Err(error) = self.send(client, webhook, delivery).await
+                && let Err(error) = self.send(endpoint, delivery).await
             {
                 let failures = (delivery.tries as usize).clamp(1, PAUSES.len());
-                due_again = Some(self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]));
+                let usual = self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]);
+                due_again = Some(endpoint.pause_end(usual).unwrap_or(usual));
                 tracing::warn!(error, webhook = %webhook.id, tries = delivery.tries, "a webhook delivery failed");
             }
             let is_hopeless = due_again.is_some_and(|due| due - delivery.at > GIVEN_UP_AFTER);
@@ -147,10 +184,12 @@ impl WebhookSender {
 
     async fn send(
         &self,
-        client: &reqwest::Client,
-        webhook: &Webhook,
+        endpoint: &WebhookEndpoint,
         delivery: &WebhookDelivery,
     ) -> Result<(), String> {
+        let WebhookEndpoint {
+            webhook, client, ..
+        } = endpoint;
         let event = event::of(&*self.store, &self.worlds, delivery).await;
         let Some(event) = event.map_err(|error| error.to_string())? else {
             return Ok(());
@@ -158,7 +197,8 @@ impl WebhookSender {
         let cause = format!("{}/{}", delivery.talk, delivery.number);
         let id = Uuid::new_v5(&webhook.id, cause.as_bytes());
         let id = format!("msg_{}", id.simple());
-        let (time, body) = (self.clock.now().timestamp(), event.to_string());
+        let time = self.clock.now().timestamp();
+        let body = event.to_string();
         let key = hmac::Key::new(hmac::HMAC_SHA256, &webhook.secret);
         let signature = hmac::sign(&key, format!("{id}.{time}.{body}").as_bytes());
         let signature = format!("v1,{}", STANDARD.encode(signature));
@@ -172,9 +212,32 @@ impl WebhookSender {
         // The URL may contain a secret, so keep it out of the error.
         let response = request.send().await;
         let response = response.map_err(|error| error.without_url().to_string())?;
-        match response.status() {
-            status if status.is_success() => Ok(()),
-            status => Err(format!("it answers {status}")),
+        if response.status().is_success() {
+            return Ok(());
         }
+        self.obey(endpoint, &response)
+            .await
+            .map_err(|error| error.to_string())?;
+        Err(format!("it answers {}", response.status()))
+    }
+
+    /// Does what a refusal asks for: to wait, or to stop for good.
+    async fn obey(
+        &self,
+        endpoint: &WebhookEndpoint,
+        refusal: &reqwest::Response,
+    ) -> PortResult<()> {
+        let now = self.clock.now();
+        let asked = refusal.headers().get(header::RETRY_AFTER);
+        if let Some(wait) = asked.and_then(|value| http::retry_after(value.to_str().ok()?, now)) {
+            endpoint.keep_quiet_until(now + wait.min(WAIT_MAX));
+        }
+        if refusal.status() == StatusCode::GONE {
+            let id = endpoint.webhook.id;
+            endpoint.keep_quiet_until(now + TAKEN_FOR);
+            tracing::error!(webhook = %id, "a webhook answers 410 Gone, and is removed: `parlor webhook add` makes a new one");
+            self.store.remove_webhook(id).await?;
+        }
+        Ok(())
     }
 }

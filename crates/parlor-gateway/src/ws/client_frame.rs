@@ -11,6 +11,8 @@ pub(crate) enum ClientFrame {
     Line {
         content: String,
         id: Option<MessageId>,
+        /// The only actions that its answers may take.
+        actions: Option<Vec<String>>,
     },
     Command(TalkCommand),
 }
@@ -42,9 +44,20 @@ pub(crate) fn read(
     let mut sent = object(text)?;
     let kind = sent.remove("type").filter(|_| has_commands);
     match kind.as_ref().and_then(Value::as_str) {
-        None | Some("message") => typed(content(&mut sent)?, own_id(&sent)?, bytes_max),
+        None | Some("message") => line_in(&mut sent, bytes_max),
         kind => command(kind, sent, bytes_max).map(ClientFrame::Command),
     }
+}
+
+/// What a frame without a type means.
+pub(crate) fn line_in(
+    sent: &mut Map<String, Value>,
+    bytes_max: usize,
+) -> Result<ClientFrame, FrameMistake> {
+    let actions = serde_json::from_value(sent.remove("actions").unwrap_or_default());
+    let actions =
+        actions.map_err(|_| mistake("invalid_content", "'actions' must be a list of names"))?;
+    typed(content(sent)?, own_id(sent)?, actions, bytes_max)
 }
 
 /// The command in a frame of this type.
@@ -87,7 +100,7 @@ pub(crate) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
         .map_err(|_| mistake("invalid_json", "send a JSON object: {\"content\": \"..\"}"))
 }
 
-pub(crate) fn content(sent: &mut Map<String, Value>) -> Result<String, FrameMistake> {
+fn content(sent: &mut Map<String, Value>) -> Result<String, FrameMistake> {
     match sent.remove("content") {
         Some(Value::String(content)) => Ok(content),
         _ => Err(mistake("invalid_content", "'content' must be a string")),
@@ -98,17 +111,22 @@ pub(crate) fn content(sent: &mut Map<String, Value>) -> Result<String, FrameMist
 pub(crate) fn typed(
     content: String,
     id: Option<MessageId>,
+    actions: Option<Vec<String>>,
     bytes_max: usize,
 ) -> Result<ClientFrame, FrameMistake> {
     if content.trim().is_empty() {
         return Ok(ClientFrame::Command(TalkCommand::GoOn { id, to: None }));
     }
     let content = checked(content, bytes_max)?;
-    Ok(ClientFrame::Line { content, id })
+    Ok(ClientFrame::Line {
+        content,
+        id,
+        actions,
+    })
 }
 
 /// The id that the sender has given their line, if any.
-pub(crate) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
+fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
     let read = |id: &Value| {
         let id = id.as_str().and_then(|id| id.parse().ok());
         id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID that you generate"))
@@ -141,6 +159,7 @@ mod tests {
         let line = |content: &str, id| ClientFrame::Line {
             content: content.to_owned(),
             id,
+            actions: None,
         };
         let id = MessageId(Uuid::from_u128(7));
         assert_eq!(

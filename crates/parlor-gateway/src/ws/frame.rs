@@ -1,8 +1,10 @@
 //! The frames that the server sends: JSON objects, each with a `type`.
 
 use crate::problem::Problem;
+use crate::ws::action::ActionShape;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, SecondsFormat, Utc};
+use parlor_model::ActionId;
 use parlor_model::room::RoomLine;
 use parlor_model::{AnswerState, ConversationId, LineChanges, MessageId, SpeakerRole};
 use parlor_ports::chat::ChatError;
@@ -56,6 +58,19 @@ pub(crate) enum ServerFrame<'a> {
     Echo(LineFrame<'a>),
     /// What the character said.
     AiResponse(LineFrame<'a>),
+    /// Something that a character does with a line.
+    Action {
+        session_id: ConversationId,
+        line: MessageId,
+        #[serde(flatten)]
+        action: ActionShape,
+    },
+    /// The line has been regenerated.
+    ActionWithdrawn {
+        session_id: ConversationId,
+        line: MessageId,
+        id: ActionId,
+    },
     /// The character is writing an answer.
     Typing { session_id: ConversationId },
     /// A piece of the answer to the line `answers`. The whole line follows and is authoritative.
@@ -90,8 +105,33 @@ pub(crate) struct LineFrame<'a> {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     fallback: bool,
     timestamp: String,
-    #[serde(flatten, skip_serializing_if = "LineChanges::is_empty")]
-    changes: &'a LineChanges,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    narration: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    actions: Vec<ActionShape>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    withdrawn: Vec<Uuid>,
+    #[serde(flatten)]
+    changes: Option<ChangesFrame<'a>>,
+}
+
+#[derive(Debug, Serialize)]
+struct ChangesFrame<'a> {
+    revision: u32,
+    deleted: bool,
+    versions: &'a [String],
+    chosen: usize,
+}
+
+impl<'a> ChangesFrame<'a> {
+    fn of(changes: &'a LineChanges) -> Option<Self> {
+        (!changes.is_none() || !changes.versions.is_empty()).then_some(Self {
+            revision: changes.revision,
+            deleted: changes.deleted,
+            versions: &changes.versions,
+            chosen: changes.chosen,
+        })
+    }
 }
 
 impl<'a> LineFrame<'a> {
@@ -104,7 +144,10 @@ impl<'a> LineFrame<'a> {
             session_id,
             fallback: line.fallback,
             timestamp: time(line.at),
-            changes: &line.changes,
+            narration: line.changes.plot.is_narration(),
+            actions: ActionShape::standing(&line.changes.plot),
+            withdrawn: ActionShape::withdrawn(&line.changes.plot),
+            changes: ChangesFrame::of(&line.changes),
         }
     }
 }
@@ -209,7 +252,7 @@ mod tests {
     use serde_json::{Value, json};
 
     #[test]
-    fn frames_have_the_fields_of_the_brief_cc43_cc44() {
+    fn frames_have_the_fields_of_the_brief() {
         let line = SessionLine {
             id: MessageId(Uuid::from_u128(7)),
             order: 2,

@@ -309,7 +309,8 @@ mod tests {
             for chunk in [1, 2, 3, 7, 2_048] {
                 let mut frames = FrameBoundaries::default();
                 let bytes = [frame(length), frame(5)].concat();
-                let (mut passed, mut between) = (0, Vec::new());
+                let mut passed = 0;
+                let mut between = Vec::new();
                 for bytes in bytes.chunks(chunk) {
                     frames.pass(bytes);
                     passed += bytes.len();

@@ -13,8 +13,12 @@ use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 /// This many consecutive malformed frames close a connection.
 const MALFORMED_MAX: u32 = 20;
 
-/// Why a connection ends; `None` if the client is gone.
-pub(crate) type Ending = Option<CloseReason>;
+/// Why a connection ends.
+pub(crate) enum Ending {
+    ClientGone,
+    /// The server closes it.
+    Close(CloseReason),
+}
 
 /// Why the server closes a connection: the close code and a human-readable reason.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -122,9 +126,11 @@ impl TimedSocket {
             };
             self.silence = Duration::ZERO;
             match message {
-                None | Some(Ok(Message::Close(_))) => return Err(None),
-                Some(Err(error)) => return Err(close_reason_for(&error)),
-                Some(Ok(Message::Binary(_))) => return Err(Some(CloseReason::BINARY)),
+                None | Some(Ok(Message::Close(_))) => return Err(Ending::ClientGone),
+                Some(Err(error)) => {
+                    return Err(close_reason_for(&error).map_or(Ending::ClientGone, Ending::Close));
+                }
+                Some(Ok(Message::Binary(_))) => return Err(Ending::Close(CloseReason::BINARY)),
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
                 Some(Ok(Message::Text(text))) => {
                     self.keep_open();
@@ -142,16 +148,16 @@ impl TimedSocket {
     pub(crate) async fn ping(&mut self) -> Result<(), Ending> {
         self.silence += self.limits.ping_every;
         if self.silence > self.limits.silence_max {
-            return Err(None);
+            return Err(Ending::ClientGone);
         }
         if self.active_at.elapsed() > self.limits.idle_max {
-            return Err(Some(CloseReason::IDLE));
+            return Err(Ending::Close(CloseReason::IDLE));
         }
         self.send_message(Message::Ping(bytes::Bytes::new())).await
     }
 
     /// Records that the last frame was valid.
-    pub(crate) fn understood(&mut self) {
+    pub(crate) fn reset_failures(&mut self) {
         self.malformed = 0;
     }
 
@@ -160,7 +166,7 @@ impl TimedSocket {
         self.malformed += 1;
         self.send(frame).await?;
         if self.malformed >= MALFORMED_MAX {
-            return Err(Some(CloseReason::MALFORMED));
+            return Err(Ending::Close(CloseReason::MALFORMED));
         }
         Ok(())
     }
@@ -172,13 +178,13 @@ impl TimedSocket {
     async fn send_message(&mut self, message: Message) -> Result<(), Ending> {
         match timeout(self.limits.send_time_max, self.socket.send(message)).await {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(None),
-            Err(_) => Err(Some(CloseReason::SLOW)),
+            Ok(Err(_)) => Err(Ending::ClientGone),
+            Err(_) => Err(Ending::Close(CloseReason::SLOW)),
         }
     }
 
     pub(crate) async fn end(self, ended: Result<(), Ending>) {
-        if let Err(Some(reason)) = ended {
+        if let Err(Ending::Close(reason)) = ended {
             close(self.socket, reason, self.limits.send_time_max).await;
         }
     }

@@ -56,7 +56,8 @@ impl<'a> Marla<'a> {
 #[tokio::test]
 async fn an_access_token_is_worth_nothing_after_signing_out() {
     let (_, app) = app();
-    let (here, there) = (Marla::at(&app).await, Marla::at(&app).await);
+    let here = Marla::at(&app).await;
+    let there = Marla::at(&app).await;
     for _ in 0..2 {
         let out = here.ask("POST", "/logout", json!({})).await;
         assert_eq!(out.status, StatusCode::NO_CONTENT, "again is no error");
@@ -78,7 +79,8 @@ async fn an_access_token_is_worth_nothing_after_signing_out() {
 #[tokio::test]
 async fn people_change_their_password_and_stay_where_they_did() {
     let (_, app) = app();
-    let (here, there) = (Marla::at(&app).await, Marla::at(&app).await);
+    let here = Marla::at(&app).await;
+    let there = Marla::at(&app).await;
     let change = async |password: &str, new: &str| {
         let body = json!({"password": password, "new": new});
         here.ask("PUT", "/me/password", body).await
@@ -108,7 +110,8 @@ async fn people_change_their_password_and_stay_where_they_did() {
 #[tokio::test]
 async fn people_see_where_they_are_signed_in_and_end_it() {
     let (_, app) = app();
-    let (first, second) = (Marla::at(&app).await, Marla::at(&app).await);
+    let first = Marla::at(&app).await;
+    let second = Marla::at(&app).await;
     let third = Marla::at(&app).await;
     let list = async || {
         let list = first.ask("GET", "/me/sign-ins", json!({})).await.json();
@@ -159,7 +162,8 @@ async fn who_guesses_waits_and_the_person_does_not() {
     let (house, options) = house();
     let router = Gateway::new(options).router();
     let at = |address| called_from(router.clone(), address);
-    let (home, abroad) = (at([203, 0, 113, 7]), at([198, 51, 100, 7]));
+    let home = at([203, 0, 113, 7]);
+    let abroad = at([198, 51, 100, 7]);
     Marla::at(&home).await;
     let sign_in = async |app: &Router, password: &str| {
         let wish = json!({"username": "marla", "password": password});

@@ -6,7 +6,7 @@ use axum::http::{Request, StatusCode};
 use metrics_util::debugging::{DebugValue, DebuggingRecorder};
 use parlor_gateway::{Gateway, json};
 use parlor_model::{Conversation, ConversationKind};
-use parlor_ports::metric::HTTP_REQUESTS;
+use parlor_telemetry::metric::HTTP_REQUESTS;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::registry::Registry;
 use serde_json::json;
@@ -124,7 +124,7 @@ async fn a_mistake_does_not_use_up_its_key() {
 }
 
 #[tokio::test]
-async fn the_alias_starts_a_conversation_fr5() {
+async fn the_alias_starts_a_conversation() {
     let (house, app) = app();
     let answer = get(&app, "/start-convo-bro").await;
     assert_eq!(answer.status, StatusCode::ACCEPTED);

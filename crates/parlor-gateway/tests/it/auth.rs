@@ -13,6 +13,7 @@ use parlor_gateway::{Admin, Auth, Person};
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_model::{AccountId, ManualClock};
 use parlor_ports::accounts::{AccountStore, Grant, GrantKind, PasswordHash};
+use parlor_store_sqlite::SqliteOptions;
 use serde_json::Value;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,7 +33,7 @@ struct Fixture {
 }
 
 async fn fixture(role: AccountRole) -> Fixture {
-    let house = Arc::new(House::default());
+    let house = Arc::new(House::empty(SqliteOptions::memory()));
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
     let signer = Signer::new(key, LIFE);

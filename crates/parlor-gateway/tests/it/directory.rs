@@ -1,114 +1,47 @@
-//! The fake store's directory, which lists two bots.
+//! The directory of bots.
 
+use crate::house::conversation;
 use crate::house::{House, called_from, get, house, noon, post, slug, world};
+use crate::store::wait;
 use async_trait::async_trait;
 use axum::Router;
 use axum::http::StatusCode;
 use chrono::{DateTime, TimeDelta, Utc};
-use foldhash::HashMap;
 use parlor_gateway::Gateway;
-use parlor_model::Name;
+use parlor_model::Conversation;
 use parlor_model::world::Access;
-use parlor_model::{ConversationId, EventId, Slug};
-use parlor_ports::PortResult;
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::bots::{BotApi, BotError, BotReply, BotRequest, KeyHolder};
-use parlor_ports::directory::{BotRecord, Directory, Lease, NewBot};
+use parlor_ports::directory::{Directory, Lease, NewBot};
 use serde_json::json;
 use uuid::Uuid;
 
-fn record(name: &str, dialect: Option<&str>, key: Option<u8>) -> BotRecord {
-    BotRecord {
+/// Three bots, of which `parrot` is a program from outside and in two conversations.
+pub(crate) fn register_bots(house: &House, world: &str) {
+    let bot = |name, dialect: Option<&str>, key_digest| NewBot {
         name: slug(name),
-        host: Uuid::from_u128(9),
-        since: noon() - TimeDelta::minutes(5),
-        last_seen: noon() - TimeDelta::seconds(2),
         dialect: dialect.map(str::to_owned),
-        key_digest: key.map(|byte| vec![byte; 32]),
-    }
-}
-
-#[async_trait]
-impl Directory for House {
-    async fn take_in(&self, _: &Slug, _: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
-        self.ask()?;
-        Ok(bots.iter().map(|bot| bot.name != slug("abc123")).collect())
-    }
-
-    async fn renew_lease(&self, _: Lease) -> PortResult<bool> {
-        self.ask()?;
-        Ok(true)
-    }
-
-    async fn let_go(&self, _: &Slug, _: Uuid, names: &[Slug]) -> PortResult<u64> {
-        self.ask()?;
-        Ok(names.len() as u64)
-    }
-
-    async fn sweep_directory(&self, _: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
-        self.ask()?;
-        Ok(Vec::new())
-    }
-
-    async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        self.ask()?;
-        Ok(Vec::new())
-    }
-
-    async fn bots(
-        &self,
-        _: &Slug,
-        _: DateTime<Utc>,
-        after: Option<&Slug>,
-        limit: u32,
-    ) -> PortResult<Vec<BotRecord>> {
-        self.ask()?;
-        let all = [
-            record("abc123", None, None),
-            record("parrot", None, Some(1)),
-            record("zoe999", Some("banter"), None),
-        ];
-        let wanted = all
-            .into_iter()
-            .filter(|bot| after.is_none_or(|after| bot.name > *after));
-        Ok(wanted.take(usize::try_from(limit).unwrap()).collect())
-    }
-
-    async fn bot(&self, _: &Slug, name: &Slug, _: DateTime<Utc>) -> PortResult<Option<BotRecord>> {
-        self.ask()?;
-        Ok((*name == slug("parrot")).then(|| record("parrot", None, Some(1))))
-    }
-
-    async fn bots_count(&self, _: &Slug, _: DateTime<Utc>) -> PortResult<u64> {
-        self.ask()?;
-        Ok(3)
-    }
-
-    async fn busy(&self, _: &Slug) -> PortResult<HashMap<Name, u32>> {
-        self.ask()?;
-        Ok(HashMap::from_iter([("parrot".into(), 2)]))
-    }
-
-    async fn silent(&self, _: &Slug, _: DateTime<Utc>, _: u32) -> PortResult<Vec<ConversationId>> {
-        self.ask()?;
-        Ok(Vec::new())
-    }
-
-    async fn record_in_flight(&self, _: &Slug, _: Uuid, _: &[EventId]) -> PortResult<()> {
-        self.ask()
-    }
-
-    async fn clear_in_flight(&self, _: &[EventId]) -> PortResult<()> {
-        self.ask()
-    }
-
-    async fn count_lost(&self, _: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
-        self.ask()?;
-        Ok(Vec::new())
-    }
-
-    async fn lost(&self, _: &[Slug]) -> PortResult<u64> {
-        self.ask()?;
-        Ok(3)
+        key_digest,
+    };
+    let lease = |seconds_ago| Lease {
+        host: Uuid::from_u128(9),
+        now: noon() - TimeDelta::seconds(seconds_ago),
+        until: noon() + TimeDelta::minutes(1),
+        expired_before: noon(),
+    };
+    let bots = [
+        bot("abc123", None, None),
+        bot("parrot", None, Some(vec![1; 32])),
+        bot("zoe999", Some("banter"), None),
+    ];
+    wait(house.register_bots(&slug(world), lease(300), &bots));
+    wait(house.renew_lease(lease(2)));
+    for id in [1, 2].map(Uuid::from_u128).map(ConversationId) {
+        house.open(Conversation {
+            world: slug(world),
+            participants: vec!["parrot".into(), "Ross".into()],
+            ..conversation(id)
+        });
     }
 }
 
@@ -176,7 +109,8 @@ async fn the_desk_replies_over_http() {
 
 /// The router of a gateway whose world admits `bots`.
 pub(crate) fn app() -> Router {
-    let (_, options) = house();
+    let (house, options) = house();
+    register_bots(&house, "bots");
     let options = parlor_gateway::GatewayOptions {
         worlds: vec![
             world("quiet", Access::Open, &[]),
@@ -189,7 +123,7 @@ pub(crate) fn app() -> Router {
 }
 
 #[tokio::test]
-async fn the_directory_tells_who_is_there_rc24() {
+async fn the_directory_tells_who_is_there() {
     let app = app();
     let answer = get(&app, "/api/directory?limit=2").await;
     assert_eq!(answer.status, StatusCode::OK, "{}", answer.text);

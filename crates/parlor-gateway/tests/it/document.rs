@@ -1,10 +1,18 @@
 //! The OpenAPI document says what the server does.
 
+use crate::directory::register_bots;
 use crate::house::{Answer, House, TALK, app, get, house, post, send};
+use crate::house::{message, noon, slug};
+use crate::store::{in_private, wait};
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use jsonschema::Validator;
+use parlor_model::room::TalkOptions;
+use parlor_model::{AccountId, ConversationStatus, Message, MessageId, Session, SpeakerRole};
+use parlor_ports::accounts::AccountStore;
+use parlor_ports::sessions::NewLine;
+use parlor_ports::sessions::{SessionAppends, Sessions};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -21,7 +29,8 @@ pub(crate) fn operations(document: &Value) -> Vec<Operation> {
     let mut operations = Vec::new();
     for (path, item) in document["paths"].as_object().unwrap() {
         for (method, says) in item.as_object().unwrap() {
-            let (method, path) = (method.to_uppercase(), path.clone());
+            let method = method.to_uppercase();
+            let path = path.clone();
             operations.push(Operation {
                 method,
                 path,
@@ -230,6 +239,7 @@ async fn every_route_of_the_api_is_documented() {
             "DELETE /api/faults/{kind}",
             "DELETE /api/model",
             "DELETE /api/worlds/{world}/characters/{slug}",
+            "DELETE /api/worlds/{world}/facts/{id}",
             "DELETE /me",
             "DELETE /me/check-ins/{id}",
             "DELETE /me/memories/{id}",
@@ -277,6 +287,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/search",
             "GET /api/sessions/{id}/messages",
             "GET /api/stats",
+            "GET /api/storage",
             "GET /api/sync",
             "GET /api/timeline/{name}",
             "GET /api/trends",
@@ -290,6 +301,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/worlds/{world}/characters/{slug}/picture",
             "GET /api/worlds/{world}/characters/{slug}/profile",
             "GET /api/worlds/{world}/conversations",
+            "GET /api/worlds/{world}/facts",
             "GET /api/worlds/{world}/knows",
             "GET /api/worlds/{world}/messages",
             "GET /api/worlds/{world}/moods",
@@ -300,6 +312,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /health",
             "GET /knock",
             "GET /me",
+            "GET /me/cases/{world}",
             "GET /me/check-ins",
             "GET /me/export",
             "GET /me/memories/{id}",
@@ -352,6 +365,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/roles/{id}/stop",
             "POST /api/tokens",
             "POST /api/worlds/{world}/conversations",
+            "POST /api/worlds/{world}/facts",
             "POST /api/worlds/{world}/look",
             "POST /api/worlds/{world}/moves",
             "POST /api/worlds/{world}/pause",
@@ -360,6 +374,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /guests",
             "POST /login",
             "POST /logout",
+            "POST /me/cases/{world}/accusation",
             "POST /me/memories/{id}/entries",
             "POST /me/password/check",
             "POST /me/rooms",
@@ -401,11 +416,19 @@ async fn every_route_of_the_api_is_documented() {
 async fn every_operation_answers_as_documented() {
     let (house, app): (Arc<House>, Router) = app();
     let document = document(&app).await;
+    register_bots(&house, "friends");
+    // Whatever a path names has the id of the conversation.
+    house.say_all([in_private(Message {
+        id: MessageId(TALK.0),
+        ..message(TALK, 4)
+    })]);
     let mut token = String::new();
-    let (talk, nobody) = (TALK.to_string(), uuid::Uuid::from_u128(9).to_string());
+    let talk = TALK.to_string();
+    let nobody = uuid::Uuid::from_u128(9).to_string();
     for operation in operations(&document) {
         if operation.path.starts_with("/me") || token.is_empty() {
             token = signed_in(&app).await;
+            begin_chat(&house);
         }
         let token = Some(token.as_str());
         let call = async |holes: [&str; 3]| call(&app, &document, &operation, holes, token).await;
@@ -460,9 +483,47 @@ async fn every_operation_answers_as_documented() {
         check(&document, &operation, &away);
         if operation.path == "/me/password" {
             // Marla has another password now.
-            house.people.lock().clear();
+            wait(house.delete_account(marla(&house)));
         }
     }
+}
+
+fn marla(house: &House) -> AccountId {
+    let (account, _) = wait(house.account_named(&"marla".parse().unwrap())).unwrap();
+    account.id
+}
+
+/// Gives Marla a chat with one line, unless she has it.
+fn begin_chat(house: &House) {
+    let chat = Session {
+        id: TALK,
+        world: slug("friends"),
+        character: slug("ross"),
+        address: slug("ross"),
+        owner: marla(house).0,
+        username: "marla".to_owned(),
+        title: None,
+        status: ConversationStatus::Active,
+        lines: 0,
+        created_at: noon(),
+        updated_at: noon(),
+        ended_at: None,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
+    };
+    wait(house.begin_session(&chat, noon()));
+    wait(house.append_lines(vec![NewLine {
+        session: TALK,
+        id: MessageId(TALK.0),
+        role: SpeakerRole::User,
+        text: "Hi.".to_owned(),
+        fallback: false,
+        at: noon(),
+        title: None,
+        care: None,
+        plot: Default::default(),
+        event: None,
+    }]));
 }
 
 /// The access token of an existing account.

@@ -1,94 +1,11 @@
 //! Feeds, on which `parrot` has posted once.
 
 use crate::directory::app;
-use crate::house::{House, get, noon, post};
-use async_trait::async_trait;
-use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind};
-use parlor_model::{MessageId, Slug};
-use parlor_ports::PortResult;
+use crate::house::{get, noon, post};
+use parlor_model::feed::PostKind;
 use parlor_ports::bots::{BotError, BotProfile, BotReply, BotRequest, ListedPost, ListedTrend};
-use parlor_ports::feeds::{FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
-use parlor_ports::page::{Cursor, Page};
 use serde_json::json;
 use uuid::Uuid;
-
-/// The gateway asks the bot API; the store has nothing.
-#[async_trait]
-impl Feeds for House {
-    async fn put_post(&self, _: NewPost) -> PortResult<PostResult> {
-        self.ask()?;
-        Ok(PostResult::Now)
-    }
-
-    async fn find_post(&self, _: &Slug, _: MessageId) -> PortResult<Option<Post>> {
-        self.ask()?;
-        Ok(None)
-    }
-
-    async fn posts(
-        &self,
-        _: &Slug,
-        _: &PostFilter,
-        _: Option<Cursor>,
-        _: u32,
-    ) -> PortResult<Page<Post>> {
-        self.ask()?;
-        Ok(Page {
-            items: Vec::new(),
-            next: None,
-        })
-    }
-
-    async fn posted_words(
-        &self,
-        _: &Slug,
-        _: DateTime<Utc>,
-        _: DateTime<Utc>,
-        _: u32,
-    ) -> PortResult<Vec<Words>> {
-        self.ask()?;
-        Ok(Vec::new())
-    }
-
-    async fn like_post(
-        &self,
-        _: &Slug,
-        _: &Slug,
-        _: MessageId,
-        _: DateTime<Utc>,
-    ) -> PortResult<bool> {
-        self.ask()?;
-        Ok(false)
-    }
-
-    async fn set_follows(
-        &self,
-        _: &Slug,
-        _: &Slug,
-        _: &Slug,
-        _: bool,
-        _: DateTime<Utc>,
-    ) -> PortResult<bool> {
-        self.ask()?;
-        Ok(false)
-    }
-
-    async fn follows(&self, _: &Slug, _: &Slug, _: &[Slug]) -> PortResult<Vec<Slug>> {
-        self.ask()?;
-        Ok(Vec::new())
-    }
-
-    async fn standing(&self, _: &Slug, _: &Slug) -> PortResult<FeedCounts> {
-        self.ask()?;
-        Ok(FeedCounts::default())
-    }
-
-    async fn ties(&self, _: &Slug, _: &Slug, _: u32) -> PortResult<Ties> {
-        self.ask()?;
-        Ok(Ties::default())
-    }
-}
 
 /// The fake bot API's replies to questions about feeds.
 pub(crate) fn reply(request: BotRequest) -> Result<BotReply, BotError> {
@@ -134,7 +51,7 @@ pub(crate) fn reply(request: BotRequest) -> Result<BotReply, BotError> {
 }
 
 #[tokio::test]
-async fn feeds_timelines_and_trends_are_shown_rc9() {
+async fn feeds_timelines_and_trends_are_shown() {
     let app = app();
     let expected = json!({
         "items": [{

@@ -1,6 +1,7 @@
 //! Characters that people make for themselves.
 
 use crate::house::{Answer, House, house, post, send, slug, world};
+use crate::store::wait;
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
@@ -8,6 +9,8 @@ use parlor_gateway::Gateway;
 use parlor_model::World;
 use parlor_model::card::Card;
 use parlor_model::world::Access;
+use parlor_ports::catalogue::Catalogue;
+use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::worlds::Worlds;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -19,14 +22,23 @@ pub(crate) fn lounge() -> Arc<World> {
     Arc::new(lounge)
 }
 
+fn cards(house: &House) -> Vec<(CatalogueListing, Card)> {
+    let lounge = slug("lounge");
+    let with_card = |listed: CatalogueListing| {
+        let kept = wait(house.kept_card(&lounge, &listed.slug)).unwrap();
+        (listed, Card::from_json(kept.card.as_bytes()).unwrap())
+    };
+    wait(house.catalogue(&lounge))
+        .into_iter()
+        .map(with_card)
+        .collect()
+}
+
 /// Adds the catalogue's characters to the lounge, as every server does periodically.
 pub(crate) fn look(house: &House, worlds: &Worlds) {
     let lounge = worlds.get(&slug("lounge")).unwrap();
-    let catalogue = house.catalogue.lock();
-    let newcomers = catalogue.iter().map(|kept| {
-        let card = Card::from_json(kept.card.as_bytes()).unwrap();
-        let (slug, address) = (kept.slug.clone(), kept.address.clone());
-        Arc::new(lounge.newcomer(slug, address, &Arc::new(card)))
+    let newcomers = cards(house).into_iter().map(|(listed, card)| {
+        Arc::new(lounge.newcomer(listed.slug, listed.address, &Arc::new(card)))
     });
     worlds.replace(Arc::new(lounge.with_newcomers(newcomers).0));
 }
@@ -80,9 +92,9 @@ impl Lounge {
 
     /// What the store has of the only character.
     fn kept(&self) -> Card {
-        let catalogue = self.house.catalogue.lock();
-        assert_eq!(catalogue.len(), 1);
-        Card::from_json(catalogue[0].card.as_bytes()).unwrap()
+        let mut cards = cards(&self.house);
+        assert_eq!(cards.len(), 1);
+        cards.remove(0).1
     }
 }
 
@@ -127,7 +139,8 @@ async fn what_a_change_leaves_out_stays_as_the_store_has_it() {
 #[tokio::test]
 async fn nobody_takes_the_name_of_a_public_character() {
     let lounge = Lounge::new();
-    let (ann, ben) = (lounge.sign_up("ann").await, lounge.sign_up("ben").await);
+    let ann = lounge.sign_up("ann").await;
+    let ben = lounge.sign_up("ben").await;
     let public = async |token, name| lounge.make_for(token, name, "public").await;
     assert_eq!(public(&ann, "Наташа").await.status, 201);
     // Also before this server knows of her.
@@ -142,12 +155,12 @@ async fn nobody_takes_the_name_of_a_public_character() {
 #[tokio::test]
 async fn two_people_keep_a_character_of_one_name_to_themselves() {
     let lounge = Lounge::new();
-    let (ann, ben) = (lounge.sign_up("ann").await, lounge.sign_up("ben").await);
-    let (anns, bens) = (
-        lounge.make(&ann, "Rachel").await,
-        lounge.make(&ben, "Rachel").await,
-    );
-    let (anns, bens) = (anns.json(), bens.json());
+    let ann = lounge.sign_up("ann").await;
+    let ben = lounge.sign_up("ben").await;
+    let anns = lounge.make(&ann, "Rachel").await;
+    let bens = lounge.make(&ben, "Rachel").await;
+    let anns = anns.json();
+    let bens = bens.json();
     assert_ne!(anns["id"], bens["id"]);
     assert_eq!(lounge.make(&ben, "RACHEL").await.code(), "name_taken");
     look(&lounge.house, &lounge.worlds);
@@ -177,7 +190,8 @@ async fn two_people_keep_a_character_of_one_name_to_themselves() {
 #[tokio::test]
 async fn names_that_differ_by_an_accent_are_two_characters() {
     let lounge = Lounge::new();
-    let (ann, ben) = (lounge.sign_up("ann").await, lounge.sign_up("ben").await);
+    let ann = lounge.sign_up("ann").await;
+    let ben = lounge.sign_up("ben").await;
     let zoe = lounge.make_for(&ann, "Zoé", "public").await.json();
     let other = lounge.make_for(&ben, "Zoë", "public").await.json();
     assert_eq!(zoe["slug"], "zoe");
@@ -190,7 +204,8 @@ async fn names_that_differ_by_an_accent_are_two_characters() {
 #[tokio::test]
 async fn an_export_has_the_characters_that_somebody_made() {
     let lounge = Lounge::new();
-    let (ann, ben) = (lounge.sign_up("ann").await, lounge.sign_up("ben").await);
+    let ann = lounge.sign_up("ann").await;
+    let ben = lounge.sign_up("ben").await;
     let made = lounge.make(&ann, "Ada").await.json();
     let export = async |token| lounge.ask(token, "GET", "/me/export", json!({})).await;
     let characters = &export(&ann).await.json()["characters"];

@@ -1,7 +1,7 @@
-//! The shared fixture: a world, fake ports that keep everything in vectors, and a client.
+//! The shared fixture: a world, what stands behind the gateway, and a client.
 
-use crate::ops_data::OpsData;
-use crate::people::People;
+use crate::ops_data::{OpsData, RACHEL, role};
+use crate::store::wait;
 use async_trait::async_trait;
 use axum::Router;
 use axum::body::Body;
@@ -15,37 +15,32 @@ use parlor_gateway::auth::{Proxies, SigningKey};
 use parlor_gateway::{
     Auth, AuthMode, AuthService, Gateway, GatewayOptions, Ids, Ops, RequestLimits, Upstreams,
 };
-use parlor_model::recall::Reminder;
-use parlor_model::words;
 use parlor_model::world::{
     Access, ExchangeKind, InboxKind, Llm, Memory, Pace, Routing, Template, Topology, Trigger,
 };
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Effects,
-    EventId, Incident, ManualClock, Message, MessageId, MessageKind, Move, MoveState, MovedBy,
-    NameAndSlug, OutboxRow, RunId, Slug, SpeakerRole, World,
+    Character, Conversation, ConversationId, ConversationKind, ConversationStatus, EventId,
+    Incident, ManualClock, Message, MessageId, MessageKind, Move, MoveState, MovedBy, NameAndSlug,
+    RunId, Slug, SpeakerRole, World,
 };
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, SubscribeOptions, Subscription,
 };
-use parlor_ports::catalogue::CatalogueEntry;
+use parlor_ports::chat::ChatError;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
-use parlor_ports::keys::{KeyDigest, KeyRecord};
 use parlor_ports::pacing::Pacing;
-use parlor_ports::page::{Cursor, Page};
-use parlor_ports::recall::{Recall, SearchRequest, SearchResult, Sort};
-use parlor_ports::store::{
-    AbandonedFilter, Change, Changes, CommitOutcome, ConversationFilter, Happening, Library,
-    MessageCursor, OutboxStore, SceneRecord, SceneRequest, StepStore, StoreIdentity, Upkeep,
-};
+use parlor_ports::presence::Presence;
+use parlor_ports::quota::RequestQuota;
+use parlor_ports::recall::Recall;
+use parlor_ports::store::{Library, Upkeep};
 use parlor_ports::{PortError, PortResult};
+use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use serde_json::Value;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
-use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 use uuid::Uuid;
@@ -111,6 +106,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         dialects: BTreeMap::new(),
         llm: Llm::default(),
         crisis: Some(Arc::default()),
+        retention: Default::default(),
         crisis_phrases: Arc::default(),
         cast: ["Ross", "Rachel", "Joey"]
             .into_iter()
@@ -120,6 +116,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         places: Vec::new(),
         topics: Vec::new(),
         index: Default::default(),
+        plot: Arc::default(),
         setting: Arc::default(),
     };
     Arc::new(world.indexed())
@@ -160,73 +157,33 @@ pub(crate) fn message(conversation: ConversationId, order: u32) -> Message {
     }
 }
 
-/// Everything in vectors.
-#[derive(Default)]
-struct Data {
-    conversations: Vec<Conversation>,
-    messages: Vec<Message>,
-    changes: Vec<Change>,
-    paused: HashMap<Slug, bool>,
-    keys: HashMap<String, String>,
-}
-
-/// A fake store, bus and director that can be made unavailable.
-#[derive(Default)]
+/// A store, with stand-ins for the bus and the workers. All of it can be made unavailable.
 pub(crate) struct House {
-    data: Mutex<Data>,
+    pub(crate) store: SqliteStore,
     away: AtomicBool,
-    reads: AtomicU64,
-    commits: watch::Sender<u64>,
+    pub(crate) log_reads: AtomicU64,
     pub(crate) started: Mutex<Vec<StartRequest>>,
     pub(crate) ops_data: OpsData,
-    pub(crate) keys: Mutex<Vec<(KeyRecord, KeyDigest)>>,
-    pub(crate) catalogue: Mutex<Vec<CatalogueEntry>>,
-    pub(crate) people: Mutex<People>,
 }
 
 impl House {
+    pub(crate) fn empty(options: SqliteOptions) -> Self {
+        let store = wait(SqliteStore::open(
+            options,
+            Arc::new(ManualClock::new(noon())),
+        ));
+        wait(store.migrate());
+        Self {
+            store,
+            away: AtomicBool::new(false),
+            log_reads: AtomicU64::new(0),
+            started: Mutex::default(),
+            ops_data: OpsData::default(),
+        }
+    }
+
     pub(crate) fn set_away(&self, away: bool) {
         self.away.store(away, Ordering::SeqCst);
-    }
-
-    /// How often the log of changes was read.
-    pub(crate) fn reads(&self) -> u64 {
-        self.reads.load(Ordering::SeqCst)
-    }
-
-    /// Writes to the log as another process does: without a notification.
-    pub(crate) fn happen_elsewhere(&self, world: &str, what: Happening) -> Cursor {
-        let mut data = self.data.lock();
-        let cursor = Cursor {
-            major: 0,
-            minor: data.changes.len() as i64 + 1,
-        };
-        data.changes.push(Change {
-            cursor,
-            world: slug(world),
-            what,
-        });
-        cursor
-    }
-
-    pub(crate) fn happen(&self, world: &str, what: Happening) -> Cursor {
-        let cursor = self.happen_elsewhere(world, what);
-        self.commits.send_modify(|count| *count += 1);
-        cursor
-    }
-
-    pub(crate) fn say(&self, conversation: ConversationId, order: u32) -> Cursor {
-        let message = message(conversation, order);
-        self.data.lock().messages.push(message.clone());
-        self.happen("friends", Happening::Message(message))
-    }
-
-    pub(crate) fn open(&self, conversation: Conversation) {
-        self.data.lock().conversations.push(conversation);
-    }
-
-    pub(crate) fn messages(&self) -> Vec<Message> {
-        self.data.lock().messages.clone()
     }
 
     pub(crate) fn ask(&self) -> PortResult<()> {
@@ -237,257 +194,10 @@ impl House {
     }
 }
 
-fn page<T: Clone>(all: Vec<T>, after: usize, limit: u32) -> Page<T> {
-    let end = (after + limit as usize).min(all.len());
-    let items = all.get(after..end).unwrap_or_default().to_vec();
-    let next = (end < all.len()).then_some(Cursor {
-        major: 0,
-        minor: end as i64,
-    });
-    Page { items, next }
-}
-
-fn place(after: Option<Cursor>) -> usize {
-    after.map_or(0, |cursor| cursor.minor as usize)
-}
-
 #[async_trait]
-impl Library for House {
-    async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>> {
-        self.ask()?;
-        Ok(self
-            .data
-            .lock()
-            .conversations
-            .iter()
-            .find(|c| c.id == id)
-            .cloned())
-    }
-
-    async fn conversations(
-        &self,
-        filter: &ConversationFilter,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Conversation>> {
-        self.ask()?;
-        let data = self.data.lock();
-        let fits = |c: &&Conversation| {
-            filter.world.as_ref().is_none_or(|world| *world == c.world)
-                && filter.status.is_none_or(|status| status == c.status)
-                && filter.kind.is_none_or(|kind| kind == c.kind)
-                && filter
-                    .parent
-                    .is_none_or(|parent| Some(parent) == c.parent_id)
-                && filter
-                    .among
-                    .as_ref()
-                    .is_none_or(|all| all.contains(&c.world))
-                && filter.participant.as_ref().is_none_or(|name| c.has(name))
-        };
-        let all = data
-            .conversations
-            .iter()
-            .rev()
-            .filter(fits)
-            .cloned()
-            .collect();
-        Ok(page(all, place(after), limit))
-    }
-
-    async fn messages(
-        &self,
-        conversation: ConversationId,
-        after: MessageCursor,
-        limit: u32,
-    ) -> PortResult<Page<Message>> {
-        self.ask()?;
-        let data = self.data.lock();
-        let all: Vec<_> = data
-            .messages
-            .iter()
-            .filter(|m| m.conversation_id == conversation)
-            .cloned()
-            .collect();
-        let after = match after {
-            MessageCursor::Start => 0,
-            MessageCursor::Cursor(cursor) => cursor.minor as usize,
-            MessageCursor::Order(order) => order as usize,
-            MessageCursor::Message(id) => all.iter().position(|m| m.id == id).map_or(0, |i| i + 1),
-        };
-        Ok(page(all, after, limit))
-    }
-
-    async fn world_messages(
-        &self,
-        _: &Slug,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Message>> {
-        self.ask()?;
-        let all = self.data.lock().messages.iter().rev().cloned().collect();
-        Ok(page(all, place(after), limit))
-    }
-}
-
-#[async_trait]
-impl Changes for House {
-    async fn changes(&self, after: Cursor, limit: u32) -> PortResult<Vec<Change>> {
-        self.ask()?;
-        self.reads.fetch_add(1, Ordering::SeqCst);
-        let data = self.data.lock();
-        let after = (after.minor as usize).min(data.changes.len());
-        Ok(data.changes[after..]
-            .iter()
-            .take(limit as usize)
-            .cloned()
-            .collect())
-    }
-
-    async fn latest_change(&self) -> PortResult<Cursor> {
-        self.ask()?;
-        Ok(self
-            .data
-            .lock()
-            .changes
-            .last()
-            .map_or(Cursor::START, |change| change.cursor))
-    }
-
-    fn commits(&self) -> watch::Receiver<u64> {
-        self.commits.subscribe()
-    }
-}
-
-#[async_trait]
-impl Upkeep for House {
-    fn name(&self) -> &'static str {
-        "vectors"
-    }
-
-    fn is_shared(&self) -> bool {
-        false
-    }
-
-    async fn identity(&self) -> PortResult<StoreIdentity> {
-        Ok(StoreIdentity {
-            id: Uuid::nil(),
-            passing: true,
-        })
-    }
-
-    async fn pending_migrations(&self) -> PortResult<Vec<String>> {
-        Ok(Vec::new())
-    }
-
-    async fn migrate(&self) -> PortResult<()> {
+impl RequestQuota for House {
+    async fn count_request(&self, _: Uuid, _: &str) -> Result<(), ChatError> {
         Ok(())
-    }
-
-    async fn ping(&self) -> PortResult<()> {
-        self.ask()
-    }
-
-    async fn close_conversation(
-        &self,
-        id: ConversationId,
-        now: DateTime<Utc>,
-    ) -> PortResult<Option<Conversation>> {
-        self.ask()?;
-        let mut data = self.data.lock();
-        Ok(data
-            .conversations
-            .iter_mut()
-            .find(|c| c.id == id)
-            .map(|conversation| {
-                conversation.status = ConversationStatus::Closed;
-                conversation.ended_at.get_or_insert(now);
-                conversation.clone()
-            }))
-    }
-
-    async fn set_paused(&self, world: &Slug, paused: bool, _: DateTime<Utc>) -> PortResult<()> {
-        self.ask()?;
-        self.data.lock().paused.insert(world.clone(), paused);
-        self.happen(world.as_str(), Happening::Paused(paused));
-        Ok(())
-    }
-
-    async fn is_paused(&self, world: &Slug) -> PortResult<bool> {
-        self.ask()?;
-        Ok(self
-            .data
-            .lock()
-            .paused
-            .get(world)
-            .copied()
-            .unwrap_or_default())
-    }
-
-    async fn remember_key(&self, key: &str, digest: &str, _: DateTime<Utc>) -> PortResult<String> {
-        self.ask()?;
-        let mut data = self.data.lock();
-        Ok(data
-            .keys
-            .entry(key.to_owned())
-            .or_insert_with(|| digest.to_owned())
-            .clone())
-    }
-
-    async fn close(&self) {}
-}
-
-#[async_trait]
-impl Recall for House {
-    async fn index_words(&self, _: u32) -> PortResult<u32> {
-        self.ask().map(|()| 0)
-    }
-
-    async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
-        self.ask().map(|()| None)
-    }
-
-    async fn search(
-        &self,
-        question: &SearchRequest,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<SearchResult>> {
-        self.ask()?;
-        let data = self.data.lock();
-        let mut found: Vec<_> = data
-            .messages
-            .iter()
-            .filter_map(|message| {
-                let known = words::query(&message.text);
-                let conversation = data
-                    .conversations
-                    .iter()
-                    .find(|c| c.id == message.conversation_id)?;
-                let fits = question.words.iter().all(|word| known.contains(word))
-                    && question.worlds.contains(&conversation.world);
-                fits.then(|| SearchResult {
-                    message: message.clone(),
-                    conversation: conversation.clone(),
-                })
-            })
-            .collect();
-        if question.sort == Sort::Newest {
-            found.reverse();
-        }
-        Ok(page(found, place(after), limit))
-    }
-
-    async fn remind(&self, _: &Reminder) -> PortResult<Vec<Message>> {
-        not_here()
-    }
-
-    async fn witnessed(&self, _: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {
-        self.ask()?;
-        let data = self.data.lock();
-        let knows = |m: &&Message| m.from == name || m.to.iter().any(|to| to == name);
-        let newest_first = data.messages.iter().rev().filter(knows);
-        Ok(newest_first.take(limit as usize).cloned().collect())
     }
 }
 
@@ -496,59 +206,6 @@ fn not_here<T>() -> PortResult<T> {
         "the house",
         "the gateway does not need this",
     ))
-}
-
-impl parlor_ports::store::Store for House {}
-
-#[async_trait]
-impl StepStore for House {
-    async fn scenes(&self, _: &[SceneRequest]) -> PortResult<Vec<Option<SceneRecord>>> {
-        not_here()
-    }
-
-    async fn commit(&self, _: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
-        not_here()
-    }
-}
-
-#[async_trait]
-impl OutboxStore for House {
-    async fn take_outbox(
-        &self,
-        _: &[Slug],
-        _: DateTime<Utc>,
-        _: Option<AbandonedFilter>,
-        _: u32,
-    ) -> PortResult<Vec<OutboxRow>> {
-        not_here()
-    }
-
-    async fn clear_outbox(&self, _: &[EventId]) -> PortResult<()> {
-        not_here()
-    }
-
-    async fn outbox_depth(&self, _: &[Slug]) -> PortResult<u64> {
-        self.ask()?;
-        Ok(3)
-    }
-
-    async fn keep_dead_letter(&self, _: DeadLetter, _: Option<OutboxRow>) -> PortResult<()> {
-        not_here()
-    }
-
-    async fn dead_letters(&self, _: &Slug, _: u32) -> PortResult<Vec<DeadLetter>> {
-        not_here()
-    }
-
-    async fn take_dead_letters(
-        &self,
-        _: &Slug,
-        _: &[String],
-        _: bool,
-        _: DateTime<Utc>,
-    ) -> PortResult<u64> {
-        not_here()
-    }
 }
 
 #[async_trait]
@@ -629,7 +286,7 @@ impl Director for House {
             world: world.clone(),
             ..conversation(id)
         };
-        if self.data.lock().conversations.iter().all(|c| c.id != id) {
+        if self.conversation(id).await?.is_none() {
             self.open(opened.clone());
             self.started.lock().push(request);
         }
@@ -692,11 +349,19 @@ impl Director for House {
 
 /// A house with a conversation of three lines, and options of a gateway in front of it.
 pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
-    let house = Arc::new(House::default());
+    house_on(SqliteOptions::memory())
+}
+
+pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
+    let house = Arc::new(House::empty(store));
+    let rachel = role("character");
+    wait(house.heartbeat(RACHEL, &rachel, noon()));
+    wait(house.supervise_roles(&[(RACHEL, rachel)], noon()));
     house.open(conversation(TALK));
     for order in 1..=3 {
         house.say(TALK, order);
     }
+    wait(house.index_words(10));
     let options = GatewayOptions {
         worlds: vec![
             world("friends", Access::Open, &["/start-convo-bro"]),

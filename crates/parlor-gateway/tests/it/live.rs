@@ -1,9 +1,12 @@
 //! Live events over a real connection.
 
 use crate::house::{House, TALK, conversation, house, message};
+use crate::house::{house_on, noon};
+use crate::store::{in_private, wait};
 use parlor_gateway::{Gateway, GatewayOptions, serve};
 use parlor_model::{ConversationId, Message};
-use parlor_ports::store::Happening;
+use parlor_ports::store::Upkeep;
+use parlor_store_sqlite::SqliteOptions;
 use serde_json::Value;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -57,7 +60,8 @@ impl Client {
 
     /// The next event, or `None` at the end of the stream.
     async fn event(&mut self) -> Option<Event> {
-        let (mut name, mut data) = (String::new(), String::new());
+        let mut name = String::new();
+        let mut data = String::new();
         loop {
             let line = self.line().await?;
             if let Some(id) = line.strip_prefix("id: ") {
@@ -116,11 +120,11 @@ async fn a_reader_sees_what_happens_after_it_came() {
             .head
             .contains(&"content-type: text/event-stream".to_owned())
     );
-    house.happen("friends", Happening::Opened(conversation(TALK)));
+    house.open(conversation(ConversationId(Uuid::from_u128(5))));
     let cursor = house.say(TALK, 4);
-    house.happen("friends", Happening::Closed(conversation(TALK)));
-    house.happen("friends", Happening::Paused(true));
-    house.happen("friends", Happening::Paused(false));
+    wait(house.close_conversation(TALK, noon()));
+    house.pause("friends", true);
+    house.pause("friends", false);
     let mut names = Vec::new();
     for _ in 0..5 {
         let event = client.event().await.unwrap();
@@ -142,9 +146,12 @@ async fn a_reader_sees_what_happens_after_it_came() {
 
 #[tokio::test]
 async fn commits_of_other_processes_are_seen() {
-    let (house, address) = start().await;
+    let directory = tempfile::tempdir().unwrap();
+    let file = SqliteOptions::file(directory.path().join("parlor.db"));
+    let (_, options) = house_on(file.clone());
+    let address = listen(options).await;
     let mut client = Client::connect(address, "/api/events", None).await;
-    house.happen_elsewhere("friends", Happening::Message(message(TALK, 4)));
+    House::empty(file).say(TALK, 4);
     assert_eq!(client.orders(1).await, [4]);
 }
 
@@ -183,7 +190,7 @@ async fn a_reader_cut_before_its_first_event_misses_nothing() {
 #[tokio::test]
 async fn a_cursor_of_another_database_begins_now() {
     let (house, address) = start().await;
-    let mut client = Client::connect(address, "/api/events", Some("0-ffff")).await;
+    let mut client = Client::connect(address, "/api/events", Some("ffff-0")).await;
     house.say(TALK, 4);
     assert_eq!(client.orders(1).await, [4]);
 }
@@ -197,13 +204,13 @@ async fn a_reader_hears_only_what_it_asked_for_and_may_hear() {
     let mut one = Client::connect(address, &path, None).await;
     let mut world = Client::connect(address, "/api/events?world=friends", None).await;
     let mut all = Client::connect(address, "/api/events", None).await;
-    house.happen("club", Happening::Paused(true));
-    house.happen("a-world-of-another-server", Happening::Paused(true));
-    house.say(TALK, 7);
-    house.say(other, 8);
-    assert_eq!(one.orders(1).await, [8]);
-    assert_eq!(world.orders(2).await, [7, 8]);
-    assert_eq!(all.orders(2).await, [7, 8]);
+    house.pause("club", true);
+    house.pause("a-world-of-another-server", true);
+    house.say(TALK, 4);
+    house.say(other, 1);
+    assert_eq!(one.orders(1).await, [1]);
+    assert_eq!(world.orders(2).await, [4, 1]);
+    assert_eq!(all.orders(2).await, [4, 1]);
 }
 
 #[tokio::test]
@@ -275,7 +282,8 @@ async fn nobody_reads_the_log_while_nobody_listens() {
         window.tick().await;
         loop {
             let before = house.reads();
-            house.happen("friends", Happening::Paused(true));
+            house.pause("friends", true);
+            house.pause("friends", false);
             // Wait for more than two polls of the log, to see that nothing happens.
             window.tick().await;
             if house.reads() == before {
@@ -295,16 +303,11 @@ async fn a_slow_reader_holds_up_nobody_and_misses_nothing() {
     let (house, address) = start().await;
     let mut slow = Client::connect(address, "/api/events", None).await;
     let mut fast = Client::connect(address, "/api/events", None).await;
-    for order in 4..EVENTS + 4 {
-        let text = "la ".repeat(150);
-        house.happen(
-            "friends",
-            Happening::Message(Message {
-                text,
-                ..message(TALK, order)
-            }),
-        );
-    }
+    let long = |order| Message {
+        text: "la ".repeat(150),
+        ..message(TALK, order)
+    };
+    house.say_all((4..EVENTS + 4).map(long).map(in_private));
     let all = 4..u64::from(EVENTS) + 4;
     assert!(
         fast.orders(EVENTS as usize)
@@ -331,11 +334,9 @@ async fn a_hundred_readers_keep_up_with_2000_events_a_second() {
     }
     let begun = Instant::now();
     let mut tick = tokio::time::interval(Duration::from_millis(5));
-    for order in 4..EVENTS + 4 {
-        if order % 10 == 0 {
-            tick.tick().await;
-        }
-        house.say(TALK, order);
+    for first in (4..EVENTS + 4).step_by(10) {
+        tick.tick().await;
+        house.say_all((first..first + 10).map(|order| in_private(message(TALK, order))));
     }
     let sent = Instant::now();
     let mut last = sent;

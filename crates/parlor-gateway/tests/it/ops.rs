@@ -4,14 +4,22 @@ use crate::house::{
     TALK, app, called_from, conversation, get, house, message, noon, post, send, slug,
 };
 use crate::ops_data::{RACHEL, role};
+use crate::store::wait;
 use axum::Router;
 use axum::body::Body;
 use axum::http::{Request, StatusCode};
 use chrono::TimeDelta;
 use parlor_gateway::{Gateway, Ops};
+use parlor_model::trace::SpanContext;
 use parlor_model::{Conversation, ConversationId, ConversationKind};
-use parlor_ports::presence::{DesiredState, RoleRecord};
+use parlor_model::{Effects, EventId, LatencyBreakdown, Message, NewMessage, OutboxRow};
+use parlor_model::{Envelope, EventBody};
+use parlor_ports::directory::Directory;
+use parlor_ports::pacing::Pacing;
+use parlor_ports::presence::{DesiredState, Presence};
+use parlor_ports::store::Upkeep;
 use serde_json::{Value, json};
+use std::sync::Arc;
 use uuid::Uuid;
 
 async fn patch(app: &Router, path: &str, body: &Value) -> crate::house::Answer {
@@ -29,7 +37,7 @@ async fn the_pace_is_set_shown_and_told_live() {
         get(&app, "/api/worlds/friends").await.json()["pace"],
         "250ms"
     );
-    let changed = house.ops_data.paces.lock().get(&slug("friends")).copied();
+    let changed = wait(house.pace(&slug("friends")));
     assert_eq!(changed, Some("250ms".parse().unwrap()));
 
     let both = json!({"pace": "0", "paused": true});
@@ -53,7 +61,8 @@ async fn only_who_operates_the_server_closes_conversations() {
         let app = called_from(router.clone(), address);
         post(&app, &format!("/api/conversations/{id}/close"), "").await
     };
-    let (near, far) = ([127, 0, 0, 1], [203, 0, 113, 9]);
+    let near = [127, 0, 0, 1];
+    let far = [203, 0, 113, 9];
     for id in [feed, TALK] {
         let refused = close(far, id).await;
         assert_eq!(
@@ -75,11 +84,11 @@ async fn a_pace_that_is_none_is_refused() {
             "{pace}"
         );
     }
-    assert!(house.ops_data.paces.lock().is_empty());
+    assert_eq!(wait(house.pace(&slug("friends"))), None);
 }
 
 #[tokio::test]
-async fn conversations_of_all_worlds_are_filtered_by_who_takes_part_rc20c() {
+async fn conversations_of_all_worlds_are_filtered_by_who_takes_part() {
     let (house, app) = app();
     let other = ConversationId(Uuid::from_u128(8));
     house.open(parlor_model::Conversation {
@@ -100,7 +109,8 @@ async fn conversations_of_all_worlds_are_filtered_by_who_takes_part_rc20c() {
             .map(|item| item["id"].clone())
             .collect::<Vec<_>>()
     };
-    let (talk, other) = (json!(TALK), json!(other));
+    let talk = json!(TALK);
+    let other = json!(other);
     assert_eq!(
         ids("").await,
         [other.clone(), talk.clone()],
@@ -120,18 +130,13 @@ async fn conversations_of_all_worlds_are_filtered_by_who_takes_part_rc20c() {
 }
 
 #[tokio::test]
-async fn roles_are_shown_with_how_they_are_rc20b() {
+async fn roles_are_shown_with_how_they_are() {
     let (house, app) = app();
-    let old = |seconds, supervised: bool| RoleRecord {
-        seen_at: Some(noon() - TimeDelta::seconds(seconds)),
-        supervised_at: supervised.then(noon),
-        ..role("jobs", Uuid::from_u128(seconds.unsigned_abs().into()))
-    };
-    house
-        .ops_data
-        .roles
-        .lock()
-        .extend([old(6, true), old(60, false)]);
+    let late = Uuid::from_u128(RACHEL.as_u128() + 1);
+    let gone = Uuid::from_u128(RACHEL.as_u128() + 2);
+    wait(house.heartbeat(late, &role("jobs"), noon() - TimeDelta::seconds(6)));
+    wait(house.supervise_roles(&[(late, role("jobs"))], noon()));
+    wait(house.heartbeat(gone, &role("jobs"), noon() - TimeDelta::seconds(60)));
     let list = get(&app, "/api/roles").await.json();
     let items = list["items"].as_array().unwrap();
     let statuses: Vec<_> = items.iter().map(|item| &item["status"]).collect();
@@ -148,7 +153,7 @@ async fn roles_are_shown_with_how_they_are_rc20b() {
 #[tokio::test]
 async fn a_supervised_role_is_stopped_and_started() {
     let (house, app) = app();
-    let wanted = || house.ops_data.roles.lock()[0].wanted;
+    let wanted = || wait(house.roles(1))[0].wanted;
     let stopped = post(&app, &format!("/api/roles/{RACHEL}/stop"), "").await;
     assert_eq!(stopped.status, StatusCode::ACCEPTED, "{}", stopped.text);
     assert_eq!(
@@ -165,14 +170,10 @@ async fn a_supervised_role_is_stopped_and_started() {
 #[tokio::test]
 async fn a_role_that_can_not_be_stopped_says_why() {
     let (house, app) = app();
-    let (alone, gateway) = (Uuid::from_u128(2), Uuid::from_u128(3));
-    house.ops_data.roles.lock().extend([
-        RoleRecord {
-            supervised_at: None,
-            ..role("all", alone)
-        },
-        role("gateway", gateway),
-    ]);
+    let alone = Uuid::from_u128(2);
+    let gateway = Uuid::from_u128(3);
+    wait(house.heartbeat(alone, &role("all"), noon()));
+    wait(house.supervise_roles(&[(gateway, role("gateway"))], noon()));
     for (id, status, code) in [
         (Uuid::from_u128(1), StatusCode::NOT_FOUND, "unknown_role"),
         (alone, StatusCode::CONFLICT, "not_supervised"),
@@ -259,7 +260,7 @@ async fn no_page_of_another_origin_and_no_caller_behind_a_proxy_operates() {
             "{name}: {value}"
         );
     }
-    assert_eq!(house.ops_data.roles.lock()[0].wanted, DesiredState::Running);
+    assert_eq!(wait(house.roles(1))[0].wanted, DesiredState::Running);
     let own = Request::post(format!("/api/roles/{RACHEL}/stop"))
         .header("host", "localhost:8000")
         .header("origin", "http://localhost:8000");
@@ -268,7 +269,7 @@ async fn no_page_of_another_origin_and_no_caller_behind_a_proxy_operates() {
 }
 
 #[tokio::test]
-async fn inboxes_tell_what_the_bus_and_the_roles_know_rc20a() {
+async fn inboxes_tell_what_the_bus_and_the_roles_know() {
     let (_, app) = app();
     let list = get(&app, "/api/bus/inboxes").await.json();
     let items = list["items"].as_array().unwrap();
@@ -341,7 +342,25 @@ async fn nobody_drops_all_dead_letters_by_leaving_something_out() {
 #[tokio::test]
 async fn the_inspector_shows_the_envelopes_and_the_legs_of_the_way() {
     let (house, app) = app();
-    let line = house.messages().remove(0);
+    let line = message(TALK, 4);
+    let answer = Message {
+        created_at: noon() + TimeDelta::milliseconds(1_500),
+        ..message(TALK, 5)
+    };
+    let timed = |message, [waited, loaded, decided, spoke]: [_; 4]| NewMessage {
+        message: Arc::new(message),
+        audience: vec!["Ross".into(), "Rachel".into(), "Joey".into()].into(),
+        latency: Some(LatencyBreakdown {
+            waited,
+            loaded,
+            decided,
+            spoke,
+        }),
+    };
+    house.say_all([
+        timed(line.clone(), [1_000_000, 400, 10, 90]),
+        timed(answer, [1_499_000, 900, 0, 100]),
+    ]);
     let seen = get(&app, &format!("/api/messages/{}", line.id))
         .await
         .json();
@@ -352,7 +371,8 @@ async fn the_inspector_shows_the_envelopes_and_the_legs_of_the_way() {
         .iter()
         .map(|d| (&d["recipient"], &d["envelope"]["type"]))
         .collect();
-    let (said, overheard) = ("parlor.message.said", "parlor.message.overheard");
+    let said = "parlor.message.said";
+    let overheard = "parlor.message.overheard";
     assert_eq!(
         to,
         [
@@ -406,9 +426,38 @@ async fn a_message_that_is_not_found_says_where_was_looked() {
     drop(house);
 }
 
+fn unsent(id: EventId) -> OutboxRow {
+    let envelope = Envelope {
+        id,
+        world: slug("friends"),
+        conversation: TALK,
+        recipient: slug("rachel"),
+        time: noon(),
+        traceparent: SpanContext::made(TALK.0, id),
+        body: EventBody::Said(Arc::new(message(TALK, 1))),
+    };
+    OutboxRow {
+        inbox: "q-Rachel".to_owned(),
+        envelope: Arc::new(envelope),
+        due_at: noon(),
+        parked: true,
+    }
+}
+
 #[tokio::test]
 async fn figures_come_from_the_roles_and_are_kept_for_a_second() {
     let (house, app) = app();
+    for id in (1..=4).map(Uuid::from_u128).map(ConversationId) {
+        house.open(conversation(id));
+        wait(house.close_conversation(id, noon()));
+    }
+    let events = [1, 2, 3].map(Uuid::from_u128).map(EventId);
+    wait(house.record_in_flight(&slug("friends"), Uuid::nil(), &events));
+    wait(house.count_lost(noon()));
+    house.apply(&[Effects {
+        sends: events.map(unsent).into(),
+        ..Effects::none(events[0])
+    }]);
     let stats = get(&app, "/api/stats").await.json();
     assert_eq!(
         stats,
@@ -443,6 +492,6 @@ async fn a_character_is_present_while_a_role_acts_for_it() {
             .collect::<Vec<_>>()
     };
     assert_eq!(present().await, [false, true, false]);
-    house.ops_data.roles.lock()[0].ended = true;
+    wait(house.leave(RACHEL));
     assert_eq!(present().await, [false, false, false]);
 }

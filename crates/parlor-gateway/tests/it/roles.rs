@@ -28,7 +28,7 @@ fn listener(trigger: bool) -> (std::sync::Arc<crate::house::House>, axum::Router
 }
 
 #[tokio::test]
-async fn a_character_starts_a_conversation_itself_fr5() {
+async fn a_character_starts_a_conversation_itself() {
     let (house, app) = listener(true);
     let answer = get(&app, "/start-convo-bro").await;
     assert_eq!(answer.status, StatusCode::ACCEPTED);
@@ -37,7 +37,7 @@ async fn a_character_starts_a_conversation_itself_fr5() {
 }
 
 #[tokio::test]
-async fn a_role_tells_of_its_health_and_nothing_else_fr3() {
+async fn a_role_tells_of_its_health_and_nothing_else() {
     let (house, app) = listener(false);
     assert_eq!(get(&app, "/health").await.json()["role"], "character");
     assert_eq!(get(&app, "/metrics").await.status, StatusCode::OK);

@@ -49,7 +49,7 @@ async fn refresh(app: &Router, tokens: &Value) -> Answer {
 }
 
 #[tokio::test]
-async fn somebody_signs_up_and_in_and_asks_who_they_are_cc36_cc39() {
+async fn somebody_signs_up_and_in_and_asks_who_they_are() {
     let (_, app) = app();
     let account = registered(&app, "Marla").await;
     assert_eq!(account["username"], "Marla");
@@ -154,8 +154,10 @@ async fn guessing_has_to_wait_whether_there_is_an_account_or_not() {
 async fn very_many_newcomers_from_one_address_have_to_wait_and_others_sign_in() {
     let (_, options) = house();
     let router = Gateway::new(options).router();
-    let (near, far) = ([127, 0, 0, 1], [203, 0, 113, 9]);
-    let (near, far) = (called_from(router.clone(), near), called_from(router, far));
+    let near = [127, 0, 0, 1];
+    let far = [203, 0, 113, 9];
+    let near = called_from(router.clone(), near);
+    let far = called_from(router, far);
     registered(&near, "marla").await;
     let wish = json!({"username": "joey", "password": PASSWORD}).to_string();
     for _ in 0..500 {
@@ -194,7 +196,8 @@ async fn the_password_grant_is_read_as_clients_send_it() {
 async fn a_refresh_token_is_good_once_and_an_old_one_ends_it_for_both() {
     let (_, app) = app();
     registered(&app, "marla").await;
-    let (first, other) = (tokens(&app, "marla").await, tokens(&app, "marla").await);
+    let first = tokens(&app, "marla").await;
+    let other = tokens(&app, "marla").await;
     let second = refresh(&app, &first).await;
     assert_eq!(second.status, StatusCode::OK);
     let second = second.json();

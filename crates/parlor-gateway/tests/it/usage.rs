@@ -1,19 +1,16 @@
 //! Language model usage, over HTTP.
 
 use crate::house::{House, app, called_from, get, house, noon, slug};
-use async_trait::async_trait;
+use crate::store::wait;
 use axum::http::StatusCode;
-use chrono::{DateTime, NaiveDate, Utc};
 use parlor_gateway::Gateway;
-use parlor_model::{Slug, TokenCount};
+use parlor_model::TokenCount;
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, ModelFailure, Usage, UsageAmount, UsageCorrection, UsageEntry,
-    UsageStore,
+    BudgetDay, ModelFailure, Usage, UsageCorrection, UsageEntry, UsageStore,
 };
-use parlor_ports::{PortError, PortResult};
 use std::time::Duration;
 
-/// The fake store has two calls to one model at noon, and one failure.
+/// Two calls to one model at noon, and one failure.
 fn asked() -> UsageEntry {
     let mut usage = Usage {
         calls: 3,
@@ -51,62 +48,28 @@ fn helped() -> UsageEntry {
     }
 }
 
-pub(crate) fn not_here<T>() -> PortResult<T> {
-    Err(PortError::terminal(
-        "the house",
-        "the gateway does not need this",
-    ))
-}
-
-#[async_trait]
-impl UsageStore for House {
-    async fn reserve(&self, _: &BudgetDay, _: UsageAmount, _: DailyLimits) -> PortResult<bool> {
-        not_here()
-    }
-
-    async fn correct(&self, _: &BudgetDay, _: UsageCorrection) -> PortResult<()> {
-        not_here()
-    }
-
-    async fn spent(&self, _: &BudgetDay) -> PortResult<UsageAmount> {
-        Ok(UsageAmount {
+fn record_usage(house: &House) {
+    wait(house.add_usage(&[helped(), asked()]));
+    wait(house.correct(
+        &asked().of,
+        UsageCorrection {
             calls: 3,
             tokens: 460,
-        })
-    }
-
-    async fn add_usage(&self, _: &[UsageEntry]) -> PortResult<()> {
-        not_here()
-    }
-
-    async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>> {
-        let asked = asked();
-        let wanted = world.is_none_or(|world| *world == asked.of.world) && asked.of.day >= from;
-        Ok(if wanted {
-            vec![helped(), asked]
-        } else {
-            Vec::new()
-        })
-    }
-
-    async fn note_failure(&self, _: &ModelFailure) -> PortResult<()> {
-        not_here()
-    }
-
-    async fn latest_failures(&self, _: DateTime<Utc>) -> PortResult<Vec<ModelFailure>> {
-        Ok(vec![ModelFailure {
-            model: asked().model,
-            at: noon(),
-            kind: "timeout".to_owned(),
-            message: "it did not answer in time".to_owned(),
-            provider_said: Some("Deadline exceeded.".to_owned()),
-        }])
-    }
+        },
+    ));
+    wait(house.note_failure(&ModelFailure {
+        model: asked().model,
+        at: noon(),
+        kind: "timeout".to_owned(),
+        message: "it did not answer in time".to_owned(),
+        provider_said: Some("Deadline exceeded.".to_owned()),
+    }));
 }
 
 #[tokio::test]
 async fn usage_shows_calls_tokens_latency_failures_fallbacks_and_what_is_left() {
-    let (_, app) = app();
+    let (house, app) = app();
+    record_usage(&house);
     let answer = get(&app, "/api/usage").await;
     assert_eq!(answer.status, StatusCode::OK);
     insta::assert_json_snapshot!("usage", answer.json());
@@ -114,7 +77,9 @@ async fn usage_shows_calls_tokens_latency_failures_fallbacks_and_what_is_left() 
 
 #[tokio::test]
 async fn usage_is_shown_of_one_world_and_of_open_worlds_only() {
-    let app = called_from(Gateway::new(house().1).router(), [203, 0, 113, 9]);
+    let (house, options) = house();
+    record_usage(&house);
+    let app = called_from(Gateway::new(options).router(), [203, 0, 113, 9]);
     let one = get(&app, "/api/usage?world=friends&days=1").await.json();
     assert_eq!(one["items"].as_array().unwrap().len(), 1);
     assert_eq!(one["budgets"].as_array().unwrap().len(), 1);

@@ -1,17 +1,20 @@
 //! The OpenAI-compatible API, as its clients see it.
 
 use crate::house::{Answer, House, called_from, get, house, noon, post, send, slug};
+use crate::store::wait;
 use async_trait::async_trait;
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use chrono::TimeDelta;
+use chrono::{DateTime, Utc};
 use parlor_gateway::{Gateway, GatewayOptions};
 use parlor_ports::PortError;
 use parlor_ports::completion::{
     AnswerEnding, CharacterAnswer as Said, CharacterCompletion, CompletionError,
     CompletionListener, CompletionRequest, HistorySpeaker,
 };
+use parlor_ports::keys::ApiKeys;
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KeyRecord};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -178,18 +181,27 @@ async fn with_key(app: &Router, path: &str, key: &str, body: Option<&str>) -> An
 
 /// An API key for these worlds.
 fn add_key(house: &House, n: u8, worlds: &[&str]) -> ApiKey {
+    add_expiring_key(house, n, worlds, None)
+}
+
+fn add_expiring_key(
+    house: &House,
+    n: u8,
+    worlds: &[&str],
+    expires_at: Option<DateTime<Utc>>,
+) -> ApiKey {
     let key = ApiKey::of_random([n; KEY_BYTES]);
     let record = KeyRecord {
         prefix: key.prefix().to_owned(),
         name: String::new(),
         worlds: worlds.iter().map(|world| slug(world)).collect(),
         created_at: noon() - TimeDelta::days(1),
-        expires_at: None,
+        expires_at,
         revoked_at: None,
         last_used_at: None,
         signs_in: false,
     };
-    house.keys.lock().push((record, key.digest()));
+    wait(house.add_key(&record, &key.digest()));
     key
 }
 
@@ -609,9 +621,8 @@ async fn a_world_with_access_control_takes_a_key() {
 async fn a_key_that_is_not_good_is_refused_everywhere() {
     let (house, app) = app();
     let revoked = add_key(&house, 1, &[]);
-    house.keys.lock()[0].0.revoked_at = Some(noon());
-    let expired = add_key(&house, 2, &[]);
-    house.keys.lock()[1].0.expires_at = Some(noon());
+    wait(house.revoke_key(revoked.prefix(), noon()));
+    let expired = add_expiring_key(&house, 2, &[], Some(noon()));
     let good = add_key(&house, 3, &[]);
     let (head, tail) = good.reveal().split_at(good.reveal().len() - 1);
     let guessed = format!("{head}{}", if tail == "0" { "1" } else { "0" });
@@ -645,11 +656,18 @@ async fn the_use_of_a_key_is_kept_to_the_minute() {
     let (house, app) = app();
     let key = add_key(&house, 1, &[]);
     with_key(&app, "/v1/models", key.reveal(), None).await;
-    assert_eq!(house.keys.lock()[0].0.last_used_at, Some(noon()));
-    let lately = noon() - TimeDelta::seconds(59);
-    house.keys.lock()[0].0.last_used_at = Some(lately);
+    assert_eq!(
+        wait(house.key(key.prefix())).unwrap().0.last_used_at,
+        Some(noon())
+    );
+    let recent = noon() - TimeDelta::seconds(59);
+    let key = add_key(&house, 2, &[]);
+    wait(house.use_key(key.prefix(), recent));
     with_key(&app, "/v1/models", key.reveal(), None).await;
-    assert_eq!(house.keys.lock()[0].0.last_used_at, Some(lately));
+    assert_eq!(
+        wait(house.key(key.prefix())).unwrap().0.last_used_at,
+        Some(recent)
+    );
 }
 
 /// A person's lines alternating with the answers; the last one is the question.

@@ -112,7 +112,7 @@ async fn a_file_that_is_not_there_is_no_page() {
 }
 
 #[tokio::test]
-async fn without_the_page_there_is_the_api_alone_fr2() {
+async fn without_the_page_there_is_the_api_alone() {
     let (_, mut options) = house();
     options.web = false;
     let app = called_from(Gateway::new(options).router(), [127, 0, 0, 1]);

@@ -99,8 +99,13 @@ impl Chat for FakeChat {
         _: &Visitor,
         id: MessageId,
         text: String,
+        _: Option<Vec<String>>,
     ) -> Result<SessionLine, ChatError> {
         Ok(said(id, text))
+    }
+
+    async fn narrate(&self, _: ConversationId, _: RoomLine) -> Result<(), ChatError> {
+        Ok(())
     }
 
     async fn leave(&self, _: TalkSlot) {

@@ -16,7 +16,9 @@ pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
     }
     limits::check("the character's YAML", text.len(), limits::JSON_BYTES_MAX)?;
     let mut parser = Parser::new_from_str(&text);
-    let (mut fields, mut key, mut depth) = (Map::new(), None::<Value>, 0_usize);
+    let mut fields = Map::new();
+    let mut key = None::<Value>;
+    let mut depth = 0_usize;
     loop {
         let (event, _) = parser
             .next_token()

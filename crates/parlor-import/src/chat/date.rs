@@ -89,7 +89,8 @@ impl Stamp {
         };
         let mut numbers = [0u32; 6];
         let mut gaps = [""; 6];
-        let (mut count, mut end) = (0, 0);
+        let mut count = 0;
+        let mut end = 0;
         let bytes = text.as_bytes();
         let add_digit = |number: u32, digit: &u8| 10 * number + u32::from(digit - b'0');
         while let Some(gap) = bytes[end..].iter().position(u8::is_ascii_digit) {
@@ -182,7 +183,8 @@ fn is_between_times(gap: &str) -> bool {
 fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
     // Strip the date's suffix ("2023. 12. 31.", "31.12.2023 г."), which comes before those words.
     let before = before.trim_start_matches(['.', '日', '일', 'г']);
-    let (mut from, mut clock) = (None, DayPeriod::Plain);
+    let mut from = None;
+    let mut clock = DayPeriod::Plain;
     for (words, is_behind) in [(before, false), (behind, true)] {
         let words = bare(words);
         if words.is_empty() {

@@ -57,7 +57,8 @@ impl<R: Read> LineReader<R> {
 
     fn read_any(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
         line.clear();
-        let (mut is_cut, mut is_there) = (false, false);
+        let mut is_cut = false;
+        let mut is_there = false;
         loop {
             let text = self.input.fill_str()?;
             if text.is_empty() {
@@ -158,7 +159,8 @@ pub(super) fn markup_reader<R: Read>(
 impl<R: Read> BoundedReader<R> {
     /// An error in the line that is being read.
     pub(super) fn fault(&self, what: impl Into<String>) -> ImportError {
-        let (line, what) = (self.line, what.into());
+        let line = self.line;
+        let what = what.into();
         ImportError::Malformed { line, what }
     }
 

@@ -122,7 +122,8 @@ impl<R: Read> Scanner<R> {
     }
 
     fn fault(&self, what: impl Into<String>) -> ImportError {
-        let (line, what) = (self.input.line, what.into());
+        let line = self.input.line;
+        let what = what.into();
         ImportError::Malformed { line, what }
     }
 
@@ -171,7 +172,9 @@ impl<R: Read> Scanner<R> {
     fn capture(&mut self) -> Result<bool, ImportError> {
         self.object.clear();
         self.object.push(b'{');
-        let (mut depth, mut in_string, mut escaped) = (1usize, false, false);
+        let mut depth = 1usize;
+        let mut in_string = false;
+        let mut escaped = false;
         let mut is_whole = true;
         while depth > 0 {
             let byte = self.inner_byte()?;

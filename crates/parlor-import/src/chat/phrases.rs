@@ -128,7 +128,8 @@ fn without_remark(text: &str) -> &str {
     let Some(at) = text.strip_suffix('>').and_then(|rest| rest.rfind('<')) else {
         return text;
     };
-    let (before, remark) = (&text[..at], &text[at + 1..text.len() - 1]);
+    let before = &text[..at];
+    let remark = &text[at + 1..text.len() - 1];
     let is_marked = before.ends_with(MARK);
     let is_sentence = remark.contains(' ') || !remark.is_ascii() && remark.chars().nth(3).is_some();
     let is_like_it = remark.len() < REMARK_BYTES_MAX

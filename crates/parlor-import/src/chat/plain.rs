@@ -197,7 +197,8 @@ pub(super) fn looks_plain(head: &str) -> bool {
     let all = lines().count();
     let messages = lines().filter_map(|line| split(line, &unusual));
     let names: Vec<&str> = messages.map(|(name, _)| name).collect();
-    let (fitting, people) = (names.len(), HashSet::<&str>::from_iter(names).len());
+    let fitting = names.len();
+    let people = HashSet::<&str>::from_iter(names).len();
     fitting > 0 && fitting * 3 >= all * 2 && (people < 5 || people * 2 <= fitting)
 }
 

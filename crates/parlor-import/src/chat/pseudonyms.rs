@@ -42,7 +42,8 @@ impl Pseudonyms {
             .map(made_up)
             .filter(|name| !taken.contains(&name.to_lowercase()));
         let mut by_part = HashMap::new();
-        let (mut patterns, mut by_pattern) = (Vec::new(), Vec::new());
+        let mut patterns = Vec::new();
+        let mut by_pattern = Vec::new();
         for part in names.filter(|name| *name != me).flat_map(parts) {
             let lower = part.to_lowercase();
             if by_part.contains_key(&lower) {
@@ -173,7 +174,8 @@ mod tests {
     #[test]
     fn a_name_has_the_same_stand_in_everywhere() {
         let names = some();
-        let (ross, monica) = (names.name("Ross Geller"), names.name("Monica Geller"));
+        let ross = names.name("Ross Geller");
+        let monica = names.name("Monica Geller");
         let part = |name: &str, at: usize| name.split(' ').nth(at).unwrap().to_owned();
         assert_eq!(part(&ross, 1), part(&monica, 1), "they are siblings still");
         assert_eq!(

@@ -38,7 +38,8 @@ struct GmlItem {
 }
 
 pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
-    let (mut nodes, mut edges) = (Nodes::default(), Vec::new());
+    let mut nodes = Nodes::default();
+    let mut edges = Vec::new();
     // The keys of the lists that are open.
     let mut open: Vec<&str> = Vec::new();
     let mut item = GmlItem::default();

@@ -12,12 +12,14 @@ const LABELS: [&str; 5] = ["label", "name", "screen_name", "username", "title"];
 /// Reads the first graph of a document.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut reader = Reader::from_str(text);
-    let (mut nodes, mut edges) = (Nodes::default(), Vec::new());
+    let mut nodes = Nodes::default();
+    let mut edges = Vec::new();
     // Maps each label attribute's key to its rank in `LABELS`, where the preferred ones come first.
     let mut labels: HashMap<String, usize> = HashMap::new();
     let mut node: Option<(String, Option<(usize, String)>)> = None;
     let mut data: Option<usize> = None;
-    let (mut is_graph, mut is_mutual) = (false, false);
+    let mut is_graph = false;
+    let mut is_mutual = false;
     let mut is_gexf = false;
     loop {
         let event = reader.read_event().map_err(|error| {

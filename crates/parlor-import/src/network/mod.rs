@@ -135,7 +135,8 @@ impl EdgeList {
     /// A one-line summary: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
     pub fn summary(&self) -> String {
         let [from, to] = &self.ends;
-        let (accounts, follows) = (grouped(self.names.len()), grouped(self.follows.len()));
+        let accounts = grouped(self.names.len());
+        let follows = grouped(self.follows.len());
         format!("{accounts} accounts, {follows} follows, from {from} to {to}")
     }
 }

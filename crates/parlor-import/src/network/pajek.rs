@@ -26,7 +26,8 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let end = if text.contains('\n') { '\n' } else { '\r' };
     let mut part = PajekSection::Others;
     // The vertices as they are listed, until the first ties; and the number that their heading gives.
-    let (mut nodes, mut count) = (Some(Nodes::default()), 0);
+    let mut nodes = Some(Nodes::default());
+    let mut count = 0;
     let mut places: HashMap<String, u32> = HashMap::new();
     for (number, line) in (1..).zip(text.split(end)) {
         let line = line.trim();

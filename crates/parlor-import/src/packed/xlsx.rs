@@ -53,7 +53,8 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
 
 fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
     let mut csv = String::new();
-    let (mut column, mut width) = (0, 0);
+    let mut column = 0;
+    let mut width = 0;
     each(sheet, &["row", "c"], |cell, text| {
         if cell.local_name().as_ref() == "row" {
             // Empty cells are not in the file.

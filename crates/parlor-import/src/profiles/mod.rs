@@ -139,7 +139,8 @@ impl Profiles {
 
     /// A one-line summary: `120 profiles with name, persona, group; not used: email`.
     pub fn summary(&self) -> String {
-        let (count, used) = (grouped(self.accounts.len()), self.used.join(", "));
+        let count = grouped(self.accounts.len());
+        let used = self.used.join(", ");
         let mut line = format!("{count} profiles with {used}");
         if !self.unused.is_empty() {
             line += &format!("; not used: {}", shorten(&self.unused.join(", "), 200));

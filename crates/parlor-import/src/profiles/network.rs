@@ -20,7 +20,8 @@ impl Profiles {
                 naming = by_ids;
             }
         }
-        let (mut places, mut unknown_names) = (Vec::new(), Vec::new());
+        let mut places = Vec::new();
+        let mut unknown_names = Vec::new();
         for name in names {
             let place = naming.accounts.get(&name_key(name)).copied();
             places.push(place);
@@ -58,7 +59,8 @@ impl Profiles {
         let naming = self.naming(following.iter().flatten(), are_numbers);
         let mut ties = TieSample::default();
         let mut gone = Vec::new();
-        let (mut follows, mut unknown_names) = (Vec::new(), Vec::new());
+        let mut follows = Vec::new();
+        let mut unknown_names = Vec::new();
         for ((follower, own), names) in (0..).zip(&self.accounts).zip(following) {
             for name in names {
                 if let Some(followed) = naming.accounts.get(&name_key(name)) {
@@ -124,7 +126,9 @@ impl Profiles {
             .zip(is_tied)
             .filter(|(_, is_tied)| !is_tied);
         let note = alone.next().map(|(first, _)| {
-            let (name, line, count) = (&first.name, first.line, alone.count() + 1);
+            let name = &first.name;
+            let line = first.line;
+            let count = alone.count() + 1;
             format!("{count} of the profiles follow nobody and have no follower, the first '{name}' (line {line})")
         });
         EdgeList {

@@ -73,7 +73,8 @@ fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
 
 /// Removes spaces between a separator and a quote, which would make the quote part of the cell.
 fn closed_up(text: &str, separator: u8) -> String {
-    let (mut closed, mut is_quoted) = (String::with_capacity(text.len()), false);
+    let mut closed = String::with_capacity(text.len());
+    let mut is_quoted = false;
     for c in text.chars() {
         if c == '"' {
             let before = closed.trim_end_matches(' ');
@@ -113,7 +114,8 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         if is_note || row.cells == heading.cells {
             continue;
         }
-        let (count, columns) = (row.cells.len(), heading.cells.len());
+        let count = row.cells.len();
+        let columns = heading.cells.len();
         if row.cells.iter().skip(columns).any(|cell| !cell.is_empty()) {
             let separator = char::from(separator);
             let message = format!("this line has {count} cells under {columns} headings");
@@ -183,7 +185,8 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
 fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'t str)> {
     let entries = if text.trim_start().starts_with('[') {
         serde_json::from_str::<Vec<&RawValue>>(text).unwrap_or_else(|error| {
-            let (line, column) = (error.line(), error.column());
+            let line = error.line();
+            let column = error.column();
             let message = format!("the JSON list can't be read at character {column}");
             let help = "look for an extra or missing comma, or a missing quote";
             problems.push(LineFinding::new(line, message, help));
@@ -203,7 +206,8 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
         }));
         return lines.filter(|(_, line)| !is_remark(line)).collect();
     };
-    let (mut line, mut counted) = (1, 0);
+    let mut line = 1;
+    let mut counted = 0;
     let placed = entries.into_iter().map(|entry| {
         let start = entry.get().as_ptr().addr() - text.as_ptr().addr();
         line += memchr::memchr_iter(b'\n', &text.as_bytes()[counted..start]).count();

@@ -17,7 +17,8 @@ struct Read {
 
 fn read_with(text: &str, options: &ReadOptions) -> Read {
     let mut messages = Messages::open(text.as_bytes(), options).unwrap();
-    let (mut said, mut moments) = (Vec::new(), Vec::new());
+    let mut said = Vec::new();
+    let mut moments = Vec::new();
     for message in &mut messages {
         let message = message.unwrap();
         said.push((message.thread, message.from, message.text));

@@ -1,4 +1,4 @@
-//! Exports in the forms that their programs write, and in forms that nobody should write (RC-19).
+//! Exports in the forms that their programs write, and in forms that nobody should write.
 
 use parlor_import::chat::{
     ChatFormat, Collection, ExportMessage, ImportError, Messages, Pseudonyms, ReadOptions, Skips,
@@ -58,7 +58,7 @@ const SMS: &str = r#"<?xml version='1.0' encoding='UTF-8' standalone='yes' ?>
 </smses>"#;
 
 #[test]
-fn sms_backups_are_read_rc19() {
+fn sms_backups_are_read() {
     let (messages, skips, format) = read(SMS);
     assert_eq!(format, ChatFormat::Sms);
     let lines: Vec<_> = messages
@@ -81,7 +81,7 @@ fn sms_backups_are_read_rc19() {
 }
 
 #[test]
-fn whatsapp_chats_of_android_are_read_rc19() {
+fn whatsapp_chats_of_android_are_read() {
     let chat = "\u{feff}12/31/23, 11:58\u{202f}PM - Messages and calls are end-to-end encrypted.\n\
         12/31/23, 11:59\u{202f}PM - Ann Lee: Happy new year\nto all of you!\n\
         1/1/24, 12:00\u{202f}AM - Ben: <Media omitted>\n\
@@ -104,7 +104,7 @@ fn whatsapp_chats_of_android_are_read_rc19() {
 }
 
 #[test]
-fn whatsapp_chats_of_ios_are_read_rc19() {
+fn whatsapp_chats_of_ios_are_read() {
     let chat = "[31/12/2023, 23:59:58] Family: \u{200e}Messages and calls are end-to-end encrypted.\r\n\
         [31/12/2023, 23:59:58] ~\u{202f}Ann: Frohes neues Jahr\r\n\
         \u{200e}[01/01/2024, 00:00:01] Ben: \u{200e}image omitted\r\n\
@@ -125,7 +125,7 @@ fn whatsapp_chats_of_ios_are_read_rc19() {
 }
 
 #[test]
-fn whatsapp_dates_are_understood_from_the_data_rc19() {
+fn whatsapp_dates_are_understood_from_the_data() {
     let day_first =
         "03.02.23, 10:00 - Ann: a\n04.02.23, 10:00 - Ben: b\n05.02.23, 10:00 - Ann: c\n";
     assert_eq!(
@@ -140,7 +140,7 @@ fn whatsapp_dates_are_understood_from_the_data_rc19() {
 }
 
 #[test]
-fn telegram_chats_are_read_rc19() {
+fn telegram_chats_are_read() {
     let chat = r#"{
  "name": "Ann", "type": "personal_chat", "id": 1,
  "messages": [
@@ -169,7 +169,7 @@ fn telegram_chats_are_read_rc19() {
 }
 
 #[test]
-fn a_whole_telegram_account_keeps_its_chats_apart_rc19() {
+fn a_whole_telegram_account_keeps_its_chats_apart() {
     let all = r#"{"about": "x", "contacts": {"list": [{"first_name": "A"}]}, "chats": {"about": "y", "list": [
         {"name": "Ann", "type": "personal_chat", "id": 1, "messages": [{"type": "message", "from": "Ann", "text": "a"}]},
         {"name": "Ben", "type": "personal_chat", "id": 2, "messages": [{"type": "message", "from": "Ben", "text": "b"}]}
@@ -179,7 +179,7 @@ fn a_whole_telegram_account_keeps_its_chats_apart_rc19() {
 }
 
 #[test]
-fn plain_lines_are_read_rc19() {
+fn plain_lines_are_read() {
     let plain = "Ann: hello\nBen: hello, Ann\n  how are you?\n\n小明：你好\nAnn: hm\n";
     let (messages, _, format) = read(plain);
     assert_eq!(format, ChatFormat::Plain);

@@ -150,7 +150,9 @@ pub(super) fn cut(text: &str, max: usize) -> &str {
 /// The offsets of each `{{` and its matching `}}`, sorted by start; one pass over the text.
 fn ends(text: &str) -> Vec<(usize, usize)> {
     let bytes = text.as_bytes();
-    let (mut open, mut pairs, mut at) = (Vec::new(), Vec::new(), 0);
+    let mut open = Vec::new();
+    let mut pairs = Vec::new();
+    let mut at = 0;
     while at + 1 < bytes.len() {
         match &bytes[at..at + 2] {
             b"{{" => {
@@ -241,7 +243,8 @@ impl<'a> Filler<'a> {
     /// Expands the macro between `start` and `end` (without its braces). Returns false if the name is unknown or the
     /// argument is invalid.
     fn macro_at(&mut self, start: usize, end: usize, depth: usize) -> bool {
-        let (filling, inner) = (self.filling, &self.text[start..end]);
+        let filling = self.filling;
+        let inner = &self.text[start..end];
         if inner.trim_start().starts_with("//") {
             return true;
         }
@@ -323,7 +326,9 @@ impl<'a> Filler<'a> {
         let text = &self.text.as_bytes()[..end];
         let from = from + usize::from(text.get(from) == Some(&b':'));
         let parts_by_colons = self.text[from..end].contains("::");
-        let (mut parts, mut start, mut at) = (Vec::new(), from, from);
+        let mut parts = Vec::new();
+        let mut start = from;
+        let mut at = from;
         while at < end {
             match text[at] {
                 b'{' if let Some(close) = self.close(at).filter(|close| close + 2 <= end) => {

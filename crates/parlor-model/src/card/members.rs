@@ -211,7 +211,9 @@ pub(super) fn count(text: &str) -> Option<u32> {
 
 /// Rejects JSON that is nested too deeply, before anything recurses into it.
 fn check_depth(text: &str) -> Result<(), CardError> {
-    let (mut depth, mut in_text, mut escaped) = (0_usize, false, false);
+    let mut depth = 0_usize;
+    let mut in_text = false;
+    let mut escaped = false;
     for byte in text.bytes() {
         match byte {
             _ if escaped => escaped = false,

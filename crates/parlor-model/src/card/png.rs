@@ -54,7 +54,9 @@ pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
 
 /// A solid-colour picture to carry a card that has no picture of its own.
 pub fn plain_picture() -> Vec<u8> {
-    let (width, height, colour) = (400_u32, 600_u32, [0x6f_u8, 0x4e, 0x37]);
+    let width = 400_u32;
+    let height = 600_u32;
+    let colour = [0x6f_u8, 0x4e, 0x37];
     let mut header = Vec::with_capacity(13);
     header.extend(width.to_be_bytes());
     header.extend(height.to_be_bytes());

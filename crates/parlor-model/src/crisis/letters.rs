@@ -265,7 +265,8 @@ mod tests {
     #[test]
     fn an_accent_may_be_missing_but_not_be_another() {
         let may_be = |typed: &str, meant: &str| {
-            let (typed, meant) = (Letters::of(typed), Letters::of(meant));
+            let typed = Letters::of(typed);
+            let meant = Letters::of(meant);
             typed.letters[0].may_be(meant.letters[0])
         };
         assert!(may_be("u", "ự") && may_be("ự", "ự") && may_be("ư", "ự") && may_be("ü", "u"));

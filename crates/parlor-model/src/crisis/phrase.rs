@@ -586,7 +586,8 @@ fn is_slip(typed: &[Letter], meant: &[Letter]) -> bool {
     if same == 0 {
         return false;
     }
-    let (typed, meant) = (&typed[same..], &meant[same..]);
+    let typed = &typed[same..];
+    let meant = &meant[same..];
     let is_rest = |typed: Option<&[Letter]>, meant: Option<&[Letter]>| match (typed, meant) {
         (Some(typed), Some(meant)) => {
             typed.len() == meant.len() && typed.iter().zip(meant).all(is_same)

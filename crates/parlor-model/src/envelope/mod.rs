@@ -413,6 +413,7 @@ mod tests {
     #[test]
     fn the_order_of_a_line_goes_beside_it() {
         let event = SessionEvent {
+            plot: Default::default(),
             username: "ann".into(),
             character_id: Uuid::from_u128(3),
             session_id: ConversationId(Uuid::from_u128(1)),

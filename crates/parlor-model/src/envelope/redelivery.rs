@@ -126,7 +126,8 @@ mod tests {
     use uuid::Uuid;
 
     fn event() -> Arc<Envelope> {
-        let (conversation, id) = (Uuid::from_u128(1), EventId(Uuid::from_u128(2)));
+        let conversation = Uuid::from_u128(1);
+        let id = EventId(Uuid::from_u128(2));
         Arc::new(Envelope {
             id,
             world: Slug::new("friends").unwrap(),

@@ -18,9 +18,11 @@ mod terms;
 #[cfg(test)]
 mod tests;
 mod vector;
+mod wording;
 
 pub use self::cue::RecallCue;
 pub use self::index::{IndexedLine, IndexedTalk, LineIndex};
 pub use self::passages::{passages, text_to_embed};
 pub use self::past::{FoundLine, Past, RecallScope};
 pub use self::vector::Embedding;
+pub use self::wording::{TermRun, TermSet, asks_something, is_in_first_person};

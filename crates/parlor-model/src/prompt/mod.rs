@@ -2,9 +2,11 @@
 
 mod card;
 mod memories;
+mod plot;
 
 pub use card::lore_for;
 pub use memories::{MemorySource, PromptMemories, RecalledLine};
+pub use plot::{PromptFact, PromptFactKind, PromptPlot};
 
 use crate::card::lore::Lore;
 use crate::chat_task::ChatTask;
@@ -16,6 +18,7 @@ use crate::id::ConversationId;
 use crate::name::Name;
 use crate::recallable::is_recallable;
 use crate::sampling::Sampling;
+use crate::world::plot::WorldAction;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
 use std::collections::BTreeMap;
@@ -145,6 +148,8 @@ pub struct Prompt {
     pub recalled: Vec<Recollection>,
     /// The active lore from the speaker's lorebook, in prompt order.
     pub lore: Vec<Lore>,
+    /// `None` in a world without facts and actions.
+    pub plot: Option<Box<PromptPlot>>,
     /// The time of the event that causes the line; `None` if there is no event (a trial).
     pub at: Option<DateTime<Utc>>,
     /// The order that the line will have in its conversation.
@@ -178,6 +183,7 @@ impl Prompt {
             memory: Vec::new(),
             recalled: Vec::new(),
             lore: Vec::new(),
+            plot: None,
             at: None,
             order: 1,
             last: false,
@@ -194,6 +200,11 @@ impl Prompt {
     /// What a program has sent along with the lines, if one asks.
     pub fn client(&self) -> Option<&ClientParts> {
         self.chat.as_ref()?.client.as_deref()
+    }
+
+    /// What the speaker may do with this line.
+    pub fn actions(&self) -> &[Arc<WorldAction>] {
+        self.plot.as_ref().map_or(&[], |plot| &plot.actions)
     }
 
     /// The tools and the format that a program asks for; `None` if it asks for speech alone.

@@ -1,7 +1,8 @@
 //! A chat is a talk with two seats, both of which hear every line. Its tables leave that unsaid.
 
 use super::{
-    MemberStanding, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState, SeatNumber,
+    MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
+    SeatNumber,
 };
 use crate::conversation::SpeakerRole;
 use crate::name::Name;
@@ -71,6 +72,7 @@ impl RoomLine {
     /// A line of the chat that `owner` has.
     pub fn of_chat(line: SessionLine, owner: Uuid) -> Self {
         let (seat, to) = match line.role {
+            _ if line.changes.plot.is_narration() => (NARRATOR_SEAT, PERSON_SEAT),
             SpeakerRole::Ai => (CHARACTER_SEAT, PERSON_SEAT),
             SpeakerRole::User => (PERSON_SEAT, CHARACTER_SEAT),
         };

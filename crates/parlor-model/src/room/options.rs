@@ -1,19 +1,10 @@
 //! How a room follows its owner's choices.
 
-use super::{Room, RoomMember, SeatNumber};
+use super::{Room, RoomMember};
 use crate::talk_options::{TalkChange, TalkOptions};
-use crate::world::{Character, World};
 use uuid::Uuid;
 
 impl Room {
-    /// The character whose greeting opens the talk: the first. Somebody who joins in is not greeted.
-    pub fn greeter<'a>(&self, world: &'a World) -> Option<(SeatNumber, &'a Character)> {
-        let first = self.members.iter().find(|member| !member.is_person());
-        let first = first.filter(|_| !self.state.joined_in)?;
-        let character = world.character(&first.character.as_ref()?.slug)?;
-        Some((first.seat, character))
-    }
-
     /// The options of a branch that this person makes. The note and the story are the owner's alone.
     pub fn options_for(&self, account: Uuid) -> TalkOptions {
         let mut options = self.state.options.clone();

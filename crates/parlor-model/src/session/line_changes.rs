@@ -2,12 +2,13 @@
 
 use super::SessionLine;
 use super::continuation::joined;
+use crate::session::line_plot::{LinePlot, PlotMark};
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of versions kept of a line; the oldest are dropped.
 pub const VERSIONS_MAX: usize = 20;
 
-/// What has been done to a line.
+/// What has been done to a line, and by it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LineChanges {
@@ -19,17 +20,61 @@ pub struct LineChanges {
     pub versions: Vec<String>,
     /// The index of the version that is the line's current text.
     pub chosen: usize,
+    /// That of all its versions.
+    #[serde(skip_serializing_if = "LinePlot::is_empty")]
+    pub plot: LinePlot,
 }
 
 impl LineChanges {
+    /// Those of a new line.
+    pub fn of_plot(plot: LinePlot) -> Self {
+        Self {
+            plot,
+            ..Self::default()
+        }
+    }
+
+    /// Adds what the latest words do. Call it after the edit that brought them.
+    pub fn add_plot(&mut self, mut plot: LinePlot) {
+        plot.actions_mut()
+            .for_each(|action| action.revision = self.revision);
+        self.plot.0.extend(plot.0);
+    }
+
+    /// A new version withdraws the actions of the others, but what those told has been heard. Words that are taken
+    /// back have told nothing.
+    fn revise_plot(&mut self, edit: &LineEdit) {
+        match edit {
+            LineEdit::Add(_) => {
+                let oldest = self.revision.saturating_sub(VERSIONS_MAX as u32);
+                self.plot.0.retain(|mark| match mark {
+                    PlotMark::Action(action) => {
+                        action.withdrawn_in.is_none_or(|revision| revision > oldest)
+                    }
+                    _ => true,
+                });
+                for action in self.plot.actions_mut() {
+                    action.withdrawn_in.get_or_insert(self.revision);
+                }
+            }
+            LineEdit::Replace(_) | LineEdit::Follow { .. } => {
+                self.plot
+                    .0
+                    .retain(|mark| !matches!(mark, PlotMark::Telling(_)));
+            }
+            LineEdit::Delete => self.plot.0.retain(|mark| *mark == PlotMark::Narration),
+            LineEdit::Extend(_) | LineEdit::Choose(_) => {}
+        }
+    }
+
     /// True if the line has never been changed.
     pub fn is_none(&self) -> bool {
         self.revision == 0
     }
 
-    /// False also for an unchanged copy that has brought versions along.
+    /// False also for an unchanged line with a plot, or a copy that has brought versions along.
     pub fn is_empty(&self) -> bool {
-        self.is_none() && self.versions.is_empty()
+        self.is_none() && self.versions.is_empty() && self.plot.is_empty()
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
@@ -45,6 +90,7 @@ impl LineChanges {
         }
         let was_fallback = std::mem::take(fallback);
         self.revision += 1;
+        self.revise_plot(edit);
         match edit {
             LineEdit::Replace(new) => text.clone_from(new),
             LineEdit::Add(new) if was_fallback => text.clone_from(new),

@@ -2,6 +2,7 @@
 
 mod continuation;
 mod line_changes;
+pub(crate) mod line_plot;
 
 pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};
 
@@ -10,6 +11,7 @@ use crate::care::LineCare;
 use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::name::Slug;
+use crate::session::line_plot::LinePlot;
 use crate::talk_options::TalkOptions;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
@@ -122,6 +124,9 @@ pub struct SessionEvent {
     /// The mark that an answer gets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
+    /// What an answer tells and does.
+    #[serde(default, skip_serializing_if = "LinePlot::is_empty")]
+    pub plot: LinePlot,
 }
 
 /// A task for a character concerning the line of a [`SessionEvent`]. `stops` is how many times the session had been
@@ -235,7 +240,8 @@ mod tests {
 
     #[test]
     fn an_id_is_given_or_follows_from_the_names() {
-        let (world, given) = (Slug::new("companions").unwrap(), Uuid::from_u128(7));
+        let world = Slug::new("companions").unwrap();
+        let given = Uuid::from_u128(7);
         assert_eq!(character_id(&world, &Slug::from(given)), given);
         // As clients know them.
         let tony = character_id(&world, &Slug::new("tony-stark").unwrap());

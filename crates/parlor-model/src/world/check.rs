@@ -12,6 +12,7 @@ mod findings;
 mod located_file;
 mod meaning;
 mod places;
+mod plot;
 mod routes;
 mod schema;
 mod shape;

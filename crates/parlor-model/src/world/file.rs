@@ -16,6 +16,8 @@ use super::{
 use crate::card::Style;
 use crate::name::NAME_CHARS_MAX;
 use crate::sampling::Sampling;
+use crate::world::plot::FACTS_MAX;
+use crate::world::plot::tables::{FactTable, MysteryTable, WorldActionTable};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::Value;
@@ -65,6 +67,15 @@ pub struct WorldFile {
     /// Where characters can be.
     #[schemars(length(max = PLACES_MAX))]
     pub places: Vec<PlaceTable>,
+    /// What is so, and who knows it.
+    #[schemars(length(max = FACTS_MAX))]
+    pub facts: Vec<FactTable>,
+    /// What characters can do besides speaking.
+    #[schemars(length(max = 64))]
+    pub actions: Vec<WorldActionTable>,
+    /// A case for people to solve.
+    #[schemars(with = "MysteryTable")]
+    pub mystery: Option<MysteryTable>,
     /// Things to talk about.
     #[schemars(with = "Vec<Topic>")]
     pub topics: Vec<Value>,
@@ -103,8 +114,8 @@ pub struct WorldTable {
     pub access: Access,
     /// Whether somebody without an account may say their first ten lines to the characters.
     pub guests: bool,
-    /// How the page draws the world: "table", "map", "nest", "street" (of posts) or "wall" (of portraits). Default:
-    /// whichever suits its mechanics.
+    /// How the page draws the world: "table", "map", "nest", "street" (of posts), "wall" (of portraits) or "case".
+    /// Default: whichever suits its mechanics.
     #[schemars(with = "WorldStage")]
     pub stage: Option<WorldStage>,
     /// A directory with pictures of the cast, each named after a slug (ross.svg; or .png, .jpg, .webp) and at most
@@ -115,6 +126,10 @@ pub struct WorldTable {
     /// Pause between lines: "0", "30ms", "1s", "2.5s" or "1m", at most a day. Default: the server's setting.
     #[schemars(with = "String")]
     pub pace: Option<String>,
+    /// How long a server keeps the world's own life (ended conversations, posts, moves): "36h", "7d", "8w" or "1y", at
+    /// least a day. People's talks are not affected. Default: "keep".
+    #[schemars(with = "String")]
+    pub retention: Option<String>,
 }
 
 /// [trigger]: what starts a conversation.
@@ -261,6 +276,12 @@ pub struct CharacterTable {
     /// Who they are, for visitors. Default: the persona, if everybody may read it (access = "open").
     #[schemars(length(max = 2000))]
     pub about: String,
+    /// What they are after, in a sentence. Only their language model is told.
+    #[schemars(length(max = 1000))]
+    pub wants: String,
+    /// Names of your choice, by which facts and actions can mean several characters.
+    #[schemars(length(max = 100))]
+    pub groups: Vec<String>,
     /// What they say first, instead of their card's greeting.
     #[schemars(length(max = 20_000))]
     pub greeting: String,

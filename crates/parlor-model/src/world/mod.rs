@@ -6,10 +6,12 @@ mod bots;
 mod cards;
 pub mod check;
 pub mod file;
+mod greeting;
 mod index;
 mod llm;
 mod newcomers;
 mod place;
+pub mod plot;
 mod remarks;
 mod route;
 mod schedule;
@@ -31,7 +33,9 @@ use crate::card::{Card, Visibility};
 use crate::crisis::{CrisisHelp, Pain, Tact};
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
+use crate::retention::Retention;
 use crate::sampling::Sampling;
+use crate::world::plot::WorldPlot;
 use chrono::{DateTime, Utc};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -52,6 +56,8 @@ pub struct World {
     pub visiting: Visiting,
     /// Pause between lines; `None` = the server's default.
     pub pace: Option<Pace>,
+    /// What its file asks for; a server may overrule it.
+    pub retention: Retention,
     pub trigger: Trigger,
     /// The times at which it starts, if its trigger uses a schedule.
     pub schedule: Option<Schedule>,
@@ -74,6 +80,7 @@ pub struct World {
     /// Where they can be, in the file's order.
     pub places: Vec<Arc<Place>>,
     pub topics: Vec<Topic>,
+    pub plot: Arc<WorldPlot>,
     /// Filled by [`World::indexed`], as is `setting`.
     pub index: CastIndex,
     pub setting: Arc<Setting>,
@@ -95,6 +102,12 @@ pub struct Character {
     /// Who they are, for visitors; may be empty.
     #[serde(skip)]
     pub about: String,
+    /// What they are after, for a language model alone; may be empty.
+    #[serde(skip)]
+    pub wants: String,
+    /// In lower case.
+    #[serde(skip)]
+    pub groups: Vec<String>,
     /// Big Five traits, each 0..=1, by their usual names.
     pub traits: BTreeMap<String, f64>,
     pub likes: Vec<String>,
@@ -146,6 +159,8 @@ impl Character {
             name: name.into(),
             persona: String::new(),
             about: String::new(),
+            wants: String::new(),
+            groups: Vec::new(),
             traits: BTreeMap::new(),
             likes: Vec::new(),
             dislikes: Vec::new(),

@@ -298,7 +298,8 @@ fn values<'a>(world: &'a Slug, character: &'a Character) -> [(&'static str, &'a 
 /// but a card can have any name, and Kafka allows no spaces or accents. A card's name must also not be another
 /// character's slug.
 fn name_on_bus(character: &Character) -> &str {
-    let (name, slug) = (character.name.as_str(), character.slug.as_str());
+    let name = character.name.as_str();
+    let slug = character.slug.as_str();
     let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
     let is_other_slug = || name != slug && Slug::is_valid(name);
     if character.origin == Origin::Catalogue && (!name.chars().all(fits) || is_other_slug()) {
@@ -313,7 +314,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_template_names_the_queue_of_a_character_fr7() {
+    fn a_template_names_the_queue_of_a_character() {
         let template = Template::new("q-{Name}").unwrap();
         assert_eq!(template.fill(&[("Name", "Ross")]), "q-Ross");
         let gives = |text| template.gives(&[("Name", "Ross")], text);
@@ -408,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn work_is_spread_over_the_shards_and_a_character_stays_in_one_rc22() {
+    fn work_is_spread_over_the_shards_and_a_character_stays_in_one() {
         let world = Slug::new("chatter").unwrap();
         let inbox = |routing: &Routing, n: usize| {
             let slug = Slug::new(format!("bot{n:03}")).unwrap();

@@ -24,6 +24,13 @@ pub struct Schedule {
     pub batch: u32,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ScheduleError {
+    /// The time at this index is invalid.
+    Time(usize),
+    Zone,
+}
+
 impl Schedule {
     /// True for a valid cron expression: minute, hour, day of month, month, day of week.
     pub fn is_time(time: &str) -> bool {
@@ -33,13 +40,13 @@ impl Schedule {
     /// Parses the times and the zone.
     ///
     /// # Errors
-    /// The index of the invalid time, or `None` if the zone is invalid.
-    pub fn new(times: &[String], zone: &str, batch: u32) -> Result<Self, Option<usize>> {
+    /// If one of them is invalid.
+    pub fn new(times: &[String], zone: &str, batch: u32) -> Result<Self, ScheduleError> {
         let times = times.iter().enumerate();
-        let times = times.map(|(index, time)| parse(time).ok_or(Some(index)));
+        let times = times.map(|(index, time)| parse(time).ok_or(ScheduleError::Time(index)));
         Ok(Self {
             times: times.collect::<Result<_, _>>()?,
-            zone: zone.parse().map_err(|_| None)?,
+            zone: zone.parse().map_err(|_| ScheduleError::Zone)?,
             batch,
         })
     }
@@ -98,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn six_and_eighteen_come_twice_a_day_cl9() {
+    fn six_and_eighteen_come_twice_a_day() {
         let schedule = schedule(&["0 6 * * *", "0 18 * * *"], "UTC");
         let mut now = utc("2026-03-01T05:59:59Z");
         let mut seen = Vec::new();
@@ -165,8 +172,11 @@ mod tests {
             let times: Vec<String> = times.iter().map(|time| (*time).to_owned()).collect();
             Schedule::new(&times, zone, 100).unwrap_err()
         };
-        assert_eq!(wrong(&["0 6 * * *", "0 25 * * *"], "UTC"), Some(1));
-        assert_eq!(wrong(&["0 0 6 * * *"], "UTC"), Some(0));
-        assert_eq!(wrong(&["0 6 * * *"], "Mars/Olympus"), None);
+        assert_eq!(
+            wrong(&["0 6 * * *", "0 25 * * *"], "UTC"),
+            ScheduleError::Time(1)
+        );
+        assert_eq!(wrong(&["0 0 6 * * *"], "UTC"), ScheduleError::Time(0));
+        assert_eq!(wrong(&["0 6 * * *"], "Mars/Olympus"), ScheduleError::Zone);
     }
 }

@@ -62,7 +62,8 @@ impl TakenNames {
 
     /// Why the newcomer's names keep it from joining; `None` if it can join.
     pub fn objection(&self, world: &World, newcomer: &Character) -> Option<Objection> {
-        let (name, address) = (&newcomer.name, newcomer.address());
+        let name = &newcomer.name;
+        let address = newcomer.address();
         let has_slug = self.slugs.contains(&newcomer.slug);
         let clash = || Objection::Slug {
             world: world.name.clone(),

@@ -36,6 +36,8 @@ pub enum WorldStage {
     Street,
     /// A wall of portraits.
     Wall,
+    /// The suspects of a mystery, and the player's notebook.
+    Case,
 }
 
 /// What happens while somebody is watching a world in which nobody talks.

@@ -87,7 +87,8 @@ fn every_language_has_answers_and_says_where_help_is() {
 fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
     let help = CrisisHelp::default();
     let need = (true, "I want to die.");
-    let (mine, theirs) = ((false, "I see."), (true, "ok"));
+    let mine = (false, "I see.");
+    let theirs = (true, "ok");
     assert!(matches!(help.look_back([need]), Crisis::Spoken(_)));
     assert!(matches!(help.look_back([theirs, need]), Crisis::Spoken(_)));
     assert!(matches!(
@@ -110,7 +111,8 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
 
 #[test]
 fn help_is_shown_again_only_after_a_while() {
-    let (help, mut shown) = (CrisisHelp::default(), HelpThrottle::default());
+    let help = CrisisHelp::default();
+    let mut shown = HelpThrottle::default();
     let mut is_shown = |order, role, text: &str| {
         let line = SessionLine {
             id: MessageId(Uuid::nil()),
@@ -125,7 +127,8 @@ fn help_is_shown_again_only_after_a_while() {
         let line = RoomLine::of_chat(line, Uuid::nil());
         shown.with_line(Some(&help), PERSON_SEAT, &line).is_some()
     };
-    let (person, character) = (SpeakerRole::User, SpeakerRole::Ai);
+    let person = SpeakerRole::User;
+    let character = SpeakerRole::Ai;
     assert!(!is_shown(1, person, "Hi!"));
     assert!(!is_shown(2, character, "I want to die."));
     assert!(is_shown(3, person, "I want to die."));

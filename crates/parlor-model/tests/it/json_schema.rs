@@ -79,7 +79,8 @@ proptest! {
 
 #[test]
 fn missing_and_unknown_keys_are_named() {
-    let (schema, value) = (schema(), json!({ "a": 1, "x": 1 }));
+    let schema = schema();
+    let value = json!({ "a": 1, "x": 1 });
     let validator = Validator::new(&schema).unwrap();
     let details = validator.violations(&value).into_iter().map(|v| v.detail);
     assert_eq!(

@@ -162,7 +162,7 @@ kind = "gramar"
 }
 
 #[test]
-fn routes_must_lead_to_one_character_each_fr7_fr8() {
+fn routes_must_lead_to_one_character_each() {
     assert_snapshot!(with(
         "[routing]\nqueue = \"chat\"\nkey = \"{place}\"\nexchange = { name = \"amq.direct\" }\n"
     ));
@@ -201,7 +201,7 @@ fn a_program_without_mechanics_and_dialects_says_so() {
 }
 
 #[test]
-fn inboxes_that_nobody_has_and_a_fanout_to_everyone_are_refused_fr8() {
+fn inboxes_that_nobody_has_and_a_fanout_to_everyone_are_refused() {
     for (routing, part) in [
         (
             "inbox = \"place\"",
@@ -371,7 +371,7 @@ fn names_on_the_bus_must_tell_places_apart() {
 }
 
 #[test]
-fn names_on_the_bus_must_tell_pairs_apart_rc22() {
+fn names_on_the_bus_must_tell_pairs_apart() {
     for (routing, part) in [
         ("", "only bots listen to the inboxes of conversations"),
         (

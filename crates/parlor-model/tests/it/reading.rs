@@ -179,7 +179,7 @@ fn every_key_of_a_world_file_is_read() {
 }
 
 #[test]
-fn routes_are_named_by_the_world_file_fr6_fr7_fr8() {
+fn routes_are_named_by_the_world_file() {
     let world = read(FULL).unwrap();
     let topology = world.topology();
     assert_eq!(topology.exchange, "friends-exchange");
@@ -210,7 +210,8 @@ fn who_goes_far_comes_first_to_what_is_passed_on_the_way() {
     let world = read(&format!("{SMALL}{}", places.concat())).unwrap();
     let way = |from: &str, to: &str| {
         let at = |name| world.find_place(name).unwrap();
-        let (mut here, to) = (at(from), at(to));
+        let mut here = at(from);
+        let to = at(to);
         let mut stops = Vec::new();
         while here.slug != to.slug {
             here = world.next_stop(here, to);
@@ -237,7 +238,8 @@ fn who_goes_far_comes_first_to_what_is_passed_on_the_way() {
 
 #[test]
 fn a_name_is_taken_however_its_letters_are_encoded() {
-    let (composed, decomposed) = ("Zo\u{eb}", "Zoe\u{308}");
+    let composed = "Zo\u{eb}";
+    let decomposed = "Zoe\u{308}";
     for (first, second) in [(composed, decomposed), (decomposed, composed)] {
         let world = read(&SMALL.replace("Ada", first)).unwrap();
         let newcomer = Character::new(Slug::new("newcomer").unwrap(), second);

@@ -130,7 +130,8 @@ async fn spent(store: &Arc<dyn Store>, world: &World, clock: &ManualClock) -> Us
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn processes_on_one_store_together_make_no_call_more_than_the_limit() {
     let dir = tempfile::tempdir().unwrap();
-    let (path, clock) = (dir.path().join("parlor.db"), morning());
+    let path = dir.path().join("parlor.db");
+    let clock = morning();
     let world = world(Some(1_000), None);
     let provider = Arc::new(Provider {
         fails_each: 7,
@@ -169,7 +170,8 @@ async fn processes_on_one_store_together_make_no_call_more_than_the_limit() {
 #[tokio::test]
 async fn a_budget_survives_restarts_and_kills_and_begins_anew_at_midnight() {
     let dir = tempfile::tempdir().unwrap();
-    let (path, clock) = (dir.path().join("parlor.db"), morning());
+    let path = dir.path().join("parlor.db");
+    let clock = morning();
     let world = world(Some(50), None);
     let provider = Arc::new(Provider::default());
     // Each process makes some calls and is killed: nobody tells the store that it ended.
@@ -203,7 +205,8 @@ async fn a_small_budget_is_spent_to_the_last_call() {
     let store = open(&dir.path().join("parlor.db"), &clock).await;
     for (calls, tokens) in [(Some(3), None), (Some(3), Some(100_000))] {
         clock.advance(Duration::from_secs(24 * 3_600));
-        let (world, provider) = (world(calls, tokens), Arc::new(Provider::default()));
+        let world = world(calls, tokens);
+        let provider = Arc::new(Provider::default());
         let model = meter(&store, &clock).metered(provider.clone(), &world);
         while ask(&model).await.is_ok() {}
         assert_eq!(provider.requests(), 3, "{tokens:?}");

@@ -29,7 +29,8 @@ impl Cafe {
         let world = scenario.world().unwrap();
         let runtime = scenario::runtime(&world, pace).unwrap();
         let open = |n| {
-            let (opening, key) = (OpeningRequest::default(), Uuid::from_u128(n));
+            let opening = OpeningRequest::default();
+            let key = Uuid::from_u128(n);
             runtime
                 .engine
                 .open(opening, key, clock.now())

@@ -18,6 +18,7 @@ use parlor_ports::store::{Store, Upkeep};
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
+use parlor_server::process::steps::StepParts;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::chat::{
     ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
@@ -25,7 +26,6 @@ use parlor_workers::chat::{
 };
 use parlor_workers::talk::hub::ConnectionCounter;
 use parlor_workers::worker::character::Concurrency;
-use parlor_workers::{Relay, StepRunner};
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -87,8 +87,12 @@ impl Place {
         runtimes[0]
             .dialects
             .extend(self.voice.clone().map(|voice| ("voice".to_owned(), voice)));
-        let runner = Arc::new(StepRunner::new(runtimes, store.clone(), clock, false));
-        let (service, relay) = Relay::new(runner.clone(), bus.clone(), true);
+        let StepParts {
+            runner,
+            relay: service,
+            relay_handle: relay,
+            ..
+        } = StepParts::new(runtimes, store.clone(), bus.clone(), clock, true);
         let hub = Arc::new(ChatHub::new(ConnectionCounter::default()));
         let here = SessionHolder {
             instance: Uuid::from_u128(1),
@@ -110,7 +114,8 @@ impl Place {
             courier: Arc::new(courier),
         };
         let (room, writing) = ChatService::new(parts.clone(), options);
-        let (world, load) = (self.world.name.clone(), Concurrency::default());
+        let world = self.world.name.clone();
+        let load = Concurrency::default();
         let never = CancellationToken::new();
         let mut tasks = JoinSet::new();
         tasks.spawn(service.run(never.clone()));
@@ -186,7 +191,7 @@ async fn say(
     let ann = ann();
     let said = server
         .room
-        .say(tab.connection.slot, &ann, line(n), text.to_owned());
+        .say(tab.connection.slot, &ann, line(n), text.to_owned(), None);
     said.await
 }
 
@@ -210,7 +215,7 @@ fn orders(lines: &[SessionLine]) -> Vec<u32> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_person_is_answered_in_every_tab_cc16_cc32() {
+async fn a_person_is_answered_in_every_tab() {
     let place = Place::new();
     let cache: Arc<dyn Cache> = Arc::new(MemoryCache::default());
     let server = place.start(cache.clone(), ChatOptions::default()).await;

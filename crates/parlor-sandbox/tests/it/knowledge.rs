@@ -122,7 +122,10 @@ async fn every_line_of_a_long_run_is_spoken_from_what_its_speaker_knows() {
     the_partner_learns_of_a_side_thread_only_by_being_told(prompts.clone(), messages.clone());
     let knowers = knowers(&prompts, &messages);
     let by_text: HashMap<_, _> = messages.iter().map(|m| (m.text.as_str(), m)).collect();
-    let (mut remembered, mut gossip, mut asides, mut recalled) = (0, 0, 0, 0);
+    let mut remembered = 0;
+    let mut gossip = 0;
+    let mut asides = 0;
+    let mut recalled = 0;
     for (prompt, said) in &prompts {
         let speaker = &prompt.speaker.name;
         // An aside that came too late for its conversation was spoken and not stored.

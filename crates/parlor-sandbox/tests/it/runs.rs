@@ -120,7 +120,8 @@ async fn a_run_is_begun_though_who_led_was_killed_just_before() {
     house.role.look(at(-1), at(1)).await.unwrap();
     assert!(house.runs().await.is_empty());
     for seconds in [11, 12] {
-        let (after, now) = (at(seconds - 1), at(seconds));
+        let after = at(seconds - 1);
+        let now = at(seconds);
         house.role.look(after, now).await.unwrap();
         assert_eq!(house.runs().await, [RunStatus::Done]);
     }

@@ -184,7 +184,8 @@ async fn what_waits_and_is_delivered_twice_is_said_once() {
         .with(everybody_is_overheard)
         .through_a_model(&["Chandler"], toml::Table::new());
     let house = House::new(scenario, Moody::new(&gate, 1)).await;
-    let (store, clock) = (house.store.clone(), house.clock().clone());
+    let store = house.store.clone();
+    let clock = house.clock().clone();
     let runner = StepRunner::new(vec![house.runtime()], store, clock, true);
     let opening = OpeningRequest {
         from: house.world.find("ross").cloned(),

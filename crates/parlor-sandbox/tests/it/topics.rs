@@ -6,7 +6,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
 use parlor_model::world::Topic;
 use parlor_model::{Clock, ManualClock};
-use parlor_ports::companions::Generation;
+use parlor_ports::companions::TopicStore;
 use parlor_ports::store::Upkeep;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
@@ -113,7 +113,7 @@ impl House {
 }
 
 #[tokio::test]
-async fn topics_are_refreshed_once_a_week_and_expire_cl2() {
+async fn topics_are_refreshed_once_a_week_and_expire() {
     let house = House::open().await;
     for hours in [0, 1, 24, 167] {
         house.look(TimeDelta::hours(hours)).await;
@@ -149,7 +149,7 @@ async fn a_broken_source_keeps_the_pool_is_told_of_and_asked_again_soon() {
 }
 
 #[tokio::test]
-async fn the_pool_is_read_from_memory_for_six_hours_cl65() {
+async fn the_pool_is_read_from_memory_for_six_hours() {
     let house = House::open().await;
     let world = house.producer.world().name.clone();
     let expires = house.begun + TimeDelta::hours(1);
@@ -166,12 +166,13 @@ async fn the_pool_is_read_from_memory_for_six_hours_cl65() {
 }
 
 #[tokio::test]
-async fn a_pool_that_somebody_refreshed_is_read_at_once_cl65() {
+async fn a_pool_that_somebody_refreshed_is_read_at_once() {
     let house = House::open().await;
     house.look(TimeDelta::zero()).await;
     assert_eq!(house.pool(TimeDelta::minutes(1)).await, ["news 1"]);
     // Another process does so.
-    let (world, topics) = (&house.producer.world().name, [topic("a moon")]);
+    let world = &house.producer.world().name;
+    let topics = [topic("a moon")];
     let now = house.begun + TimeDelta::minutes(2);
     let expires = now + TimeDelta::days(1);
     let filled = house.store.refresh_pool(world, &topics, now, expires);

@@ -189,7 +189,8 @@ async fn insert_post(
     connection: &mut TimedConnection,
     post: &NewPost,
 ) -> Result<Result<Option<u32>, PostResult>, Error> {
-    let (id, feed) = (post.message.id.0, post.feed.id.0);
+    let id = post.message.id.0;
+    let feed = post.feed.id.0;
     connection.run(query!(LOCK_SQL, feed.to_string())).await?;
     let is_there: bool = connection.one_row(query!(IS_THERE_SQL, id), first).await?;
     if is_there {

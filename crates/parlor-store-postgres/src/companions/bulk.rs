@@ -245,7 +245,8 @@ async fn copy_talks(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<(), Error> {
-    let (mut conversations, mut messages) = (Copy::new(), Copy::new());
+    let mut conversations = Copy::new();
+    let mut messages = Copy::new();
     let mut participants = Copy::new();
     let base: i64 = sqlx::query_scalar(PLACES_SQL)
         .fetch_one(&mut *connection)

@@ -38,7 +38,8 @@ impl<'a> Arrivals<'a> {
     /// the same arrival or departure twice.
     pub(crate) fn of(steps: impl Iterator<Item = &'a Effects>) -> Option<Self> {
         let mut all: Option<Self> = None;
-        let (mut seen, mut left) = (HashSet::new(), HashSet::new());
+        let mut seen = HashSet::new();
+        let mut left = HashSet::new();
         let mut place = 0;
         for step in steps {
             let Guard::Travel {

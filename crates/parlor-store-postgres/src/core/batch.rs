@@ -153,7 +153,8 @@ pub(crate) async fn write(
 ) -> Result<Option<WriteResult>, Error> {
     let sends = ledger.sends.values().copied();
     let parked: Vec<&OutboxRow> = sends.filter(|row| row.parked).collect();
-    let (opened, changed) = (ledger.opened(), ledger.changed());
+    let opened = ledger.opened();
+    let changed = ledger.changed();
     let only_lines = opened.is_empty()
         && parked.is_empty()
         && ledger.happened.is_empty()

@@ -70,7 +70,8 @@ impl PostgresStore {
 
 async fn make(connection: &mut PgConnection, month: Month) -> Result<(), Error> {
     let name = name_of(month);
-    let (from, to) = (first_day(month), first_day(month.next()));
+    let from = first_day(month);
+    let to = first_day(month.next());
     // Take the lock first: competing processes wait on it, and only lookups made after it are sure to see their
     // changes.
     sqlx::raw_sql(

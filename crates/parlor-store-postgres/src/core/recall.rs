@@ -98,7 +98,8 @@ pub(crate) async fn recall(
     requests: &[SceneRequest],
     records: &mut [Option<SceneRecord>],
 ) -> Result<(), Error> {
-    let (mut places, mut reminders) = (Vec::new(), Vec::new());
+    let mut places = Vec::new();
+    let mut reminders = Vec::new();
     for (place, (request, record)) in requests.iter().zip(&*records).enumerate() {
         if let Some(reminder) = record.as_ref().and_then(|record| reminder(request, record)) {
             places.push(place);
@@ -221,7 +222,8 @@ async fn find_hits(
     }
     let count = i64::try_from(question.worlds.len()).unwrap_or(i64::MAX);
     let walk = (WALK_MAX / count.max(1)).max(WALK_MIN);
-    let (mut hits, mut floor) = (Hits::new(), 0);
+    let mut hits = Hits::new();
+    let mut floor = 0;
     for world in &question.worlds {
         let bounds = (most, walk);
         let (more, down_to) =

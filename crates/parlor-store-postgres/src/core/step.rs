@@ -430,7 +430,8 @@ async fn present(
     connection: &mut TimedConnection,
     steps: &[Effects],
 ) -> Result<HashSet<MessageId>, Error> {
-    let (mut asides, mut unguarded) = (Vec::new(), Vec::new());
+    let mut asides = Vec::new();
+    let mut unguarded = Vec::new();
     for step in steps {
         let messages = step.messages.iter().map(|new| &*new.message);
         match step.guard {

@@ -12,10 +12,12 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::server::ServerReport;
+use parlor_ports::housekeeping::StoreSize;
+use parlor_ports::server::{ServerReport, ServerWarning};
 use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
-use sqlx::Error;
+use sqlx::{AssertSqlSafe, Error};
 use std::collections::{BTreeSet, HashSet};
+use std::time::Duration;
 
 /// $1 key, $2 digest, $3 now. Keys used before $4 have expired; each call deletes a few of them.
 const REMEMBER_SQL: &str = "
@@ -47,6 +49,16 @@ const OLDEST: &str = "15";
 const SERVER_SQL: &str = "
 SELECT current_setting('server_version'),
        current_setting('fsync')::boolean AND current_setting('full_page_writes')::boolean";
+/// Tables with many more rows than their statistics say. A plan that was made for an empty table reads all of it, often
+/// once for each key, and is kept until the next `ANALYZE`, which autovacuum may be minutes away from.
+const OUTGROWN_SQL: &str = "
+SELECT oid::regclass::text FROM pg_class
+WHERE relkind = 'r' AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'messages'::regclass)
+    AND reltuples BETWEEN 0 AND 1000 AND pg_stat_get_live_tuples(oid) > 4 * reltuples + 500
+    AND pg_has_role(relowner, 'USAGE')";
+const SIZE_SQL: &str = "
+SELECT coalesce(sum(pg_total_relation_size(oid)), 0)::bigint FROM pg_class
+WHERE relkind = 'r' AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'messages'::regclass)";
 
 #[async_trait]
 impl Upkeep for PostgresStore {
@@ -82,6 +94,33 @@ impl Upkeep for PostgresStore {
             report.version += pooler;
         }
         Ok(report)
+    }
+
+    async fn size(&self) -> PortResult<StoreSize> {
+        let bytes = self
+            .one_row("can't measure the store", query!(SIZE_SQL), decode)
+            .await?;
+        Ok(StoreSize {
+            bytes,
+            free_bytes: None,
+        })
+    }
+
+    async fn refresh_plans(&self) -> PortResult<()> {
+        const WHAT: &str = "can't refresh the statistics";
+        for table in self
+            .rows(WHAT, query!(OUTGROWN_SQL), first::<String>)
+            .await?
+        {
+            // The server has quoted the name.
+            let analyze = AssertSqlSafe(format!("ANALYZE (SKIP_LOCKED) {table}"));
+            self.execute(WHAT, query!(analyze)).await?;
+        }
+        Ok(())
+    }
+
+    async fn live_view_delay(&self, patience: Duration) -> PortResult<Option<ServerWarning>> {
+        self.holdup(patience).await
     }
 
     async fn pending_migrations(&self) -> PortResult<Vec<String>> {

@@ -179,7 +179,8 @@ pub(crate) async fn restore(
 fn line(row: &PgRow) -> Result<UnindexedLine, Error> {
     let world: String = row.try_get(2)?;
     let speaker: String = row.try_get(6)?;
-    let (to, audience) = (names(row, 7)?, names(row, 8)?);
+    let to = names(row, 7)?;
+    let audience = names(row, 8)?;
     let said = words::words(row.try_get(9)?);
     Ok(UnindexedLine {
         xact: row.try_get(0)?,

@@ -221,7 +221,8 @@ async fn read_places(
     let worlds = || requests.iter().map(|r| r.world.as_str());
     let arrivals = || requests.iter().map(|r| r.arrival);
     let onward = arrivals().map(|id| id.map(Move::onward_id));
-    let (moves, onward) = (array(arrivals()), array(onward));
+    let moves = array(arrivals());
+    let onward = array(onward);
     let list = query!(PLACES_SQL, array(worlds()), moves, onward);
     let place = |row: &PgRow| {
         Ok(PlaceRecord {

@@ -46,10 +46,12 @@ pub(super) async fn journey(
         let latest: i64 = connection.one_row(query!(LATEST_SQL, world), first).await?;
         after = within_run(after, latest);
     }
-    let (Cursor { major, minor }, one_more) = (after, i64::from(limit) + 1);
+    let Cursor { major, minor } = after;
+    let one_more = i64::from(limit) + 1;
     let list = query!(JOURNEY_SQL, world, character, major, minor, one_more);
     let placed = |row: &PgRow| {
-        let (major, minor) = (row.try_get(3)?, row.try_get(4)?);
+        let major = row.try_get(3)?;
+        let minor = row.try_get(4)?;
         Ok((Cursor { major, minor }, read_move(row)?))
     };
     Ok(Page::of_items(connection.rows(list, placed).await?, limit))

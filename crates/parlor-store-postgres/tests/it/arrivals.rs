@@ -69,7 +69,8 @@ fn sending(made: &Move) -> OutboxRow {
 
 /// The move before arrives, and this one begins.
 fn step(n: u32) -> Effects {
-    let (arrives, next) = (made(n - 1), made(n));
+    let arrives = made(n - 1);
+    let next = made(n);
     Effects {
         guard: Guard::Travel {
             world: world(),

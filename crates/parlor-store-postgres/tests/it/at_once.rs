@@ -74,7 +74,8 @@ async fn stored(store: &PostgresStore, talk: &Conversation) -> Vec<(MessageKind,
 #[ignore = "needs PostgreSQL: make test"]
 async fn a_line_finds_its_place_behind_an_aside_that_came_in_between() {
     let place = Place::new();
-    let (one, other) = (place.store().await, place.store().await);
+    let one = place.store().await;
+    let other = place.store().await;
     one.migrate().await.unwrap();
     let talk = conversation(1);
     apply(&one, vec![open(&talk), say(&talk, 1)]).await;
@@ -92,7 +93,8 @@ async fn a_line_finds_its_place_behind_an_aside_that_came_in_between() {
 #[ignore = "needs PostgreSQL: make test"]
 async fn of_two_processes_that_saw_the_same_scene_one_answers() {
     let place = Place::new();
-    let (one, other) = (place.store().await, place.store().await);
+    let one = place.store().await;
+    let other = place.store().await;
     one.migrate().await.unwrap();
     for n in 1..=20 {
         let talk = conversation(n);
@@ -112,9 +114,11 @@ async fn of_two_processes_that_saw_the_same_scene_one_answers() {
 #[ignore = "needs PostgreSQL: make test"]
 async fn a_conversation_that_was_closed_in_between_is_not_answered() {
     let place = Place::new();
-    let (one, other) = (place.store().await, place.store().await);
+    let one = place.store().await;
+    let other = place.store().await;
     one.migrate().await.unwrap();
-    let (open_talk, closed_talk) = (conversation(1), conversation(2));
+    let open_talk = conversation(1);
+    let closed_talk = conversation(2);
     apply(
         &one,
         vec![
@@ -144,7 +148,8 @@ async fn a_conversation_that_was_closed_in_between_is_not_answered() {
 #[ignore = "needs PostgreSQL: make test"]
 async fn what_a_process_had_in_hand_is_found_when_it_is_gone_as_it_was_sent() {
     let place = Place::new();
-    let (gone, next) = (place.store().await, place.store().await);
+    let gone = place.store().await;
+    let next = place.store().await;
     gone.migrate().await.unwrap();
     let talks: Vec<_> = (1..=3).map(conversation).collect();
     apply(&gone, talks.iter().map(open).collect()).await;

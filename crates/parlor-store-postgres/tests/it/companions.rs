@@ -4,7 +4,8 @@ use crate::place::Place;
 use chrono::{DateTime, Utc};
 use parlor_model::world::Topic;
 use parlor_model::{AccountId, Mood, Slug};
-use parlor_ports::companions::{Companions, Generation, NewCompanion};
+use parlor_ports::companions::TopicStore;
+use parlor_ports::companions::{Generation, NewCompanion};
 use parlor_ports::store::Upkeep;
 use sqlx::{AssertSqlSafe, PgConnection};
 use uuid::Uuid;
@@ -66,7 +67,7 @@ async fn plan(connection: &mut PgConnection, sql: &str) -> String {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn the_owners_rows_are_found_by_their_indexes_cl61_cl62_cl63() {
+async fn the_owners_rows_are_found_by_their_indexes() {
     let place = Place::new();
     let mut connection = people(&place).await;
     let owner = Uuid::from_u128(7);
@@ -146,7 +147,7 @@ async fn the_games_own_names_are_read_only_views() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn the_log_of_runs_says_who_was_skipped_and_why_cl7() {
+async fn the_log_of_runs_says_who_was_skipped_and_why() {
     let place = Place::new();
     let mut connection = people(&place).await;
     let run = "
@@ -172,7 +173,7 @@ async fn the_log_of_runs_says_who_was_skipped_and_why_cl7() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn topics_of_the_file_and_of_its_source_are_trending_cl2() {
+async fn topics_of_the_file_and_of_its_source_are_trending() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -183,7 +184,8 @@ async fn topics_of_the_file_and_of_its_source_are_trending_cl2() {
         season: None,
         until: None,
     };
-    let (den, now) = (Slug::new("den").unwrap(), DateTime::UNIX_EPOCH);
+    let den = Slug::new("den").unwrap();
+    let now = DateTime::UNIX_EPOCH;
     let trending = async || -> Vec<(String, bool)> {
         sqlx::query_as("SELECT topic, expires_at IS NULL FROM trending_topics ORDER BY topic")
             .fetch_all(&mut place.connection().await)

@@ -20,7 +20,8 @@ parlor_testkit::store_conformance!(make, make_fresh, #[ignore = "needs PostgreSQ
 
 async fn make_two() -> ((Arc<dyn Store>, Arc<dyn Store>), Place) {
     let place = Place::emptied();
-    let (one, other) = (place.store().await, place.store().await);
+    let one = place.store().await;
+    let other = place.store().await;
     ((Arc::new(one), Arc::new(other)), place)
 }
 

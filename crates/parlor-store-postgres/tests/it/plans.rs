@@ -3,16 +3,19 @@
 use crate::fixture::{START, apply, conversation, message_id, now, open, row, say, world};
 use crate::place::Place;
 use chrono::TimeDelta;
-use parlor_model::{Conversation, ConversationStatus, Effects, EventId, SystemClock, words};
+use parlor_model::{
+    AccountId, Conversation, ConversationId, ConversationStatus, Effects, EventId, SystemClock,
+    words,
+};
 use parlor_ports::inspect::Inspection;
 use parlor_ports::page::Cursor;
 use parlor_ports::recall::{Recall, SearchRequest, Sort};
 use parlor_ports::store::{
     AbandonedFilter, Changes, ConversationFilter, Library, MessageCursor, OutboxStore,
-    SceneRequest, StepStore, Upkeep,
+    SceneRequest, StepStore, Store, Upkeep,
 };
 use parlor_store_postgres::PostgresStore;
-use sqlx::PgConnection;
+use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -44,6 +47,26 @@ async fn fill(store: &PostgresStore) {
         ..Effects::none(EventId(talks[0].id.0))
     };
     apply(store, vec![sends]).await;
+}
+
+/// A chat of two lines for each conversation, with its id, and an owner with the same.
+const FILL_CHATS_SQL: &str = "
+INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
+SELECT id, id, id, '', false, 0, '', created_at FROM conversations;
+INSERT INTO sessions (id, world, character, character_id, owner, username, status, lines, created_at, updated_at, lease_until)
+SELECT id, world, 'ross', id, id, '', 'CLOSED', 2, created_at, created_at, created_at FROM conversations;
+INSERT INTO session_lines (session_id, line_order, id, role, fallback, created_at, content)
+SELECT conversation_id, line_order, id, 'user', false, created_at, body FROM messages;
+ANALYZE accounts, sessions, session_lines";
+
+/// Statements of `parlor-store-sql` that run for each line of a chat.
+async fn chat(store: &dyn Store, id: ConversationId) {
+    store.account(AccountId(id.0)).await.unwrap().unwrap();
+    store.session(id).await.unwrap().unwrap();
+    store.session_lines(id, 0, 20).await.unwrap();
+    store.lines_since(&[(id, 1)]).await.unwrap();
+    store.care_context(id.0, id).await.unwrap();
+    store.renew_sessions(&[id], now()).await.unwrap();
 }
 
 /// Rows read by sequential scans so far, of each table (partitions too).
@@ -182,6 +205,13 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
     filler.migrate().await.unwrap();
     fill(&filler).await;
     filler.close().await;
+    let mut filler = PgConnection::connect(url).await.unwrap();
+    let fill = format!("SET search_path = {}; {FILL_CHATS_SQL}", place.schema);
+    sqlx::raw_sql(AssertSqlSafe(fill))
+        .execute(&mut filler)
+        .await
+        .unwrap();
+    filler.close().await.unwrap();
     let mut connection = place.connection().await;
     // The scans made while filling are counted once those connections have closed.
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;
@@ -204,6 +234,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
         if more {
             operations(&store, &talk).await;
         }
+        chat(&store, talk.id).await;
         words(&store).await;
         outbox(&store).await;
     }
@@ -278,7 +309,8 @@ async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
     let mut connection = place.connection().await;
     let vacuum = sqlx::raw_sql("VACUUM ANALYZE outbox");
     vacuum.execute(&mut connection).await.unwrap();
-    let (friends, later) = ([world()], now() + TimeDelta::hours(1));
+    let friends = [world()];
+    let later = now() + TimeDelta::hours(1);
     let take = async || store.take_outbox(&friends, later, None, 10).await.unwrap();
     assert_eq!(take().await, []);
 

@@ -104,10 +104,8 @@ async fn nothing_is_lost_or_doubled_when_postgres_restarts_or_crashes() {
         .await
         .unwrap();
     store.migrate().await.unwrap();
-    let (stop, lines) = (
-        Arc::new(AtomicBool::new(false)),
-        Arc::new(AtomicU32::new(0)),
-    );
+    let stop = Arc::new(AtomicBool::new(false));
+    let lines = Arc::new(AtomicU32::new(0));
     let writers: Vec<_> = (1..=WRITERS)
         .map(|n| {
             tokio::spawn(write(

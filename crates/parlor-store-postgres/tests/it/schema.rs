@@ -59,7 +59,7 @@ async fn a_schema_from_a_newer_program_is_refused() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn messages_lie_in_a_partition_a_month_made_ahead_cl64() {
+async fn messages_lie_in_a_partition_a_month_made_ahead() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -78,7 +78,7 @@ async fn messages_lie_in_a_partition_a_month_made_ahead_cl64() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_run_makes_the_partitions_of_a_new_month_cl64() {
+async fn a_run_makes_the_partitions_of_a_new_month() {
     let place = Place::new();
     let clock = Arc::new(ManualClock::new(now()));
     let store = PostgresStore::connect(&place.url, place.options(), clock.clone()).await;
@@ -151,7 +151,8 @@ async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
     let mut connection = place.connection().await;
     let old = now().checked_sub_months(Months::new(6)).unwrap();
     store.ensure_partitions(old).await.unwrap();
-    let (talk, past) = (conversation(1), conversation(2));
+    let talk = conversation(1);
+    let past = conversation(2);
     apply(
         &store,
         vec![
@@ -196,7 +197,7 @@ async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn the_log_of_lines_can_be_read_under_its_own_name_fr21_fr32() {
+async fn the_log_of_lines_can_be_read_under_its_own_name() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -231,7 +232,7 @@ async fn the_log_of_lines_can_be_read_under_its_own_name_fr21_fr32() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn conversation_messages_has_the_columns_and_the_index_of_the_brief_cl4_cl62() {
+async fn conversation_messages_has_the_columns_and_the_index_of_the_brief() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -259,7 +260,7 @@ async fn conversation_messages_has_the_columns_and_the_index_of_the_brief_cl4_cl
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn sessions_have_the_columns_and_indexes_of_the_brief_cc49_cc53() {
+async fn sessions_have_the_columns_and_indexes_of_the_brief() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();

@@ -75,7 +75,8 @@ async fn a_server_that_falls_silent_is_given_up_and_found_again() {
         .execute(&mut other)
         .await
         .unwrap();
-    let (pausing, name) = (store.clone(), world.clone());
+    let pausing = store.clone();
+    let name = world.clone();
     let pausing = tokio::spawn(async move { pausing.set_paused(&name, true, now()).await });
     let mut waits = false;
     while !waits && !pausing.is_finished() {

@@ -60,7 +60,12 @@ statements! {
 
 #[async_trait]
 impl Directory for dyn Database {
-    async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
+    async fn register_bots(
+        &self,
+        world: &Slug,
+        lease: Lease,
+        bots: &[NewBot],
+    ) -> PortResult<Vec<bool>> {
         let next_version = query!(NEXT_VERSION, world);
         let register = query!(
             REGISTER,
@@ -90,7 +95,7 @@ impl Directory for dyn Database {
         self.changed("renew a lease of bots", renew).await
     }
 
-    async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
+    async fn remove_bots(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
         let next_version = query!(NEXT_VERSION, world);
         let remove = query!(REMOVE, world, host, each(names));
         self.transaction("remove bots", move |tx| async move {

@@ -1,7 +1,7 @@
 //! Conversations as their owner sees them.
 
 use crate::database::Database;
-use crate::decode::{DecodeRow, RowReader};
+use crate::decode::{ColumnReader, DecodeRow};
 use crate::decode_fields;
 use crate::error::SqlResult;
 use crate::paging::time_of;
@@ -25,7 +25,7 @@ decode_fields! {
 
 /// Without its participants and lines, which [`complete`] adds.
 impl DecodeRow for TalkRecord {
-    fn decode(row: &mut dyn RowReader) -> SqlResult<Self> {
+    fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         let (conversation, details, read_at) = DecodeRow::decode(row)?;
         Ok(Self {
             conversation,

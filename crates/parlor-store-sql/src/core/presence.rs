@@ -31,7 +31,7 @@ statements! {
 
 #[async_trait]
 impl Presence for dyn Database {
-    async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
+    async fn heartbeat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
         let report = query!(REPORT, id, AsJson(report), report.started_at, now);
         let forget = query!(FORGET_SILENT, now - FORGOTTEN_AFTER);
         self.execute_each("store a role's report", vec![report, forget])
@@ -43,7 +43,7 @@ impl Presence for dyn Database {
         self.execute_each("remove a role", queries).await
     }
 
-    async fn look_after(
+    async fn supervise_roles(
         &self,
         roles: &[(Uuid, RoleReport)],
         now: DateTime<Utc>,
@@ -60,7 +60,7 @@ impl Presence for dyn Database {
         Ok(roles.iter().map(|(id, _)| desired(*id)).collect())
     }
 
-    async fn give_up(&self, ids: &[Uuid]) -> PortResult<()> {
+    async fn forget_roles(&self, ids: &[Uuid]) -> PortResult<()> {
         self.execute("forget roles", query!(FORGET, each(ids)))
             .await
     }
@@ -69,7 +69,7 @@ impl Presence for dyn Database {
         self.rows("list roles", query!(LIST, limit)).await
     }
 
-    async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
+    async fn set_desired_state(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
         let set = query!(SET_STOPPED, id, wanted);
         self.changed("set a role's desired state", set).await
     }

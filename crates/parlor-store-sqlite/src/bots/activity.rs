@@ -3,7 +3,7 @@
 use crate::codec;
 use crate::decode::decode;
 use crate::parameter::params;
-use crate::query::query;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -53,7 +53,10 @@ impl BotActivity for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.silent(world, before, limit));
         }
-        let list = query!(SILENT, world, before, limit);
-        self.rows("list silent conversations", list, decode).await
+        let world = world.clone();
+        self.read("list silent conversations", move |conn| {
+            conn.rows(SILENT, params![world, before, limit], decode)
+        })
+        .await
     }
 }

@@ -6,7 +6,6 @@ use crate::core::library::{one_more, page};
 use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
-use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -127,7 +126,8 @@ impl Feeds for SqliteStore {
             };
             return Ok(ephemeral.posts(world, which, &followed, after, limit));
         }
-        let (world, sql) = (world.clone(), posts_query(which));
+        let world = world.clone();
+        let sql = posts_query(which);
         let of: Value = match which {
             PostFilter::All => Value::Null,
             PostFilter::Of(name) | PostFilter::FollowedBy(name) => name.as_str().to_owned().into(),
@@ -151,8 +151,11 @@ impl Feeds for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.posted_words(world, from, until, limit));
         }
-        let list = query!(WORDS, world, from, until, limit);
-        self.rows("read what was posted", list, decode).await
+        let world = world.clone();
+        self.read("read what was posted", move |conn| {
+            conn.rows(WORDS, params![world, from, until, limit], decode)
+        })
+        .await
     }
 
     async fn like_post(
@@ -165,7 +168,8 @@ impl Feeds for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.like_post(world, who, post));
         }
-        let (world, who) = (world.clone(), who.clone());
+        let world = world.clone();
+        let who = who.clone();
         self.write("like a post", move |tx| {
             let likes = tx.run(LIKE, params![post, world, who, now])? > 0;
             if likes {
@@ -177,8 +181,17 @@ impl Feeds for SqliteStore {
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        let find = query!(STANDING, world, name, feed_of(world, name));
-        let found = self.row("count somebody's posts and followers", find, decode);
+        let found = self.read("count somebody's posts and followers", {
+            let world = world.clone();
+            let name = name.clone();
+            move |conn| {
+                conn.row(
+                    STANDING,
+                    params![world, name, feed_of(&world, &name)],
+                    decode,
+                )
+            }
+        });
         let mut counts: FeedCounts = found.await?.unwrap_or_default();
         if let Some(ephemeral) = &self.ephemeral {
             counts.posts = ephemeral.posts_count(world, name);
@@ -188,7 +201,8 @@ impl Feeds for SqliteStore {
 }
 
 fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
-    let (id, feed) = (post.message.id, post.feed.id);
+    let id = post.message.id;
+    let feed = post.feed.id;
     if tx.exists(IS_THERE, params![id])? {
         return Ok(PostResult::Duplicate);
     }

@@ -6,7 +6,6 @@ use crate::codec::{self, first};
 use crate::decode::{decode, decode_at};
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
-use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -81,7 +80,8 @@ impl Generation for SqliteStore {
         people: &[(AccountId, Vec<NewCompanion>)],
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        let (world, people) = (world.clone(), people.to_vec());
+        let world = world.clone();
+        let people = people.to_vec();
         self.write("create trial accounts", move |tx| {
             seed(tx, &world, &people, now)
         })
@@ -151,8 +151,10 @@ impl Generation for SqliteStore {
         run: &GenerationRun,
         batches: Vec<BatchResult>,
     ) -> PortResult<BulkOutcome> {
-        let (run, batches) = (Arc::new(run.clone()), Arc::new(batches));
-        let (its, parts) = (Arc::clone(&run), Arc::clone(&batches));
+        let run = Arc::new(run.clone());
+        let batches = Arc::new(batches);
+        let its = Arc::clone(&run);
+        let parts = Arc::clone(&batches);
         let write = move |tx: &mut Tx<'_>| bulk::write_or_undo(tx, &its, &parts);
         if let Some(numbers) = self.write("write a part of a run", write).await? {
             return Ok(BulkOutcome::Applied(numbers));
@@ -182,8 +184,11 @@ impl Generation for SqliteStore {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let take = query!(LEASE, name, holder, now, until);
-        self.changed("take a lease", take).await
+        let name = name.to_owned();
+        self.write("take a lease", move |tx| {
+            Ok(tx.run(LEASE, params![name, holder, now, until])? > 0)
+        })
+        .await
     }
 }
 
@@ -224,7 +229,9 @@ fn most(run: &NewCompanionRun) -> i64 {
 fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result<i64> {
     let mut people = conn.prepare_cached(PEOPLE)?;
     let mut add = conn.prepare_cached(BATCH)?;
-    let (mut planned, mut number, mut held) = (0_i64, 0_i64, 0_u32);
+    let mut planned = 0_i64;
+    let mut number = 0_i64;
+    let mut held = 0_u32;
     let mut bounds: Option<(Uuid, Uuid)> = None;
     let mut rows = people.query(params![world, most(run), run.only])?;
     while let Some(row) = rows.next()? {
@@ -257,7 +264,8 @@ pub(super) fn households(
     while let Some(row) = rows.next()? {
         let owner = AccountId(codec::uuid(row, 0)?);
         if households.last().is_none_or(|last| last.owner != owner) {
-            let (bytes, talks): (Vec<u8>, Vec<u8>) = (row.get(2)?, row.get(3)?);
+            let bytes: Vec<u8> = row.get(2)?;
+            let talks: Vec<u8> = row.get(3)?;
             households.push(Household {
                 owner,
                 seen_at: codec::optional_time(row, 1)?,

@@ -149,7 +149,8 @@ impl WriteResult {
             }
         }
         recent.note(self.lines.iter().filter_map(|line| {
-            let ((step, said), position) = (said(line)?, line.position?);
+            let (step, said) = said(line)?;
+            let position = line.position?;
             let id = said.message.conversation_id;
             let mut opened = step.opened.iter().map(|(conversation, _)| conversation);
             Some(CommittedMessage {
@@ -470,7 +471,8 @@ fn keep_row(
     statement: &mut CachedStatement<'_>,
     sending: &EncodedRow,
 ) -> Result<()> {
-    let (row, envelope) = (&sending.row, &sending.row.envelope);
+    let row = &sending.row;
+    let envelope = &sending.row.envelope;
     let world = tx.world(envelope.world.as_str())?;
     statement.execute(params![
         envelope.id,

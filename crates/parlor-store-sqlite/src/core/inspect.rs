@@ -4,7 +4,6 @@ use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, ME
 use crate::decode::{decode, decode_at};
 use crate::fault::Result;
 use crate::parameter::params;
-use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -73,8 +72,8 @@ impl Inspection for SqliteStore {
     }
 
     async fn worlds(&self) -> PortResult<Vec<Slug>> {
-        let list = query!(WORLDS);
-        self.rows("list the worlds", list, decode).await
+        self.read("list the worlds", move |conn| conn.rows(WORLDS, [], decode))
+            .await
     }
 }
 

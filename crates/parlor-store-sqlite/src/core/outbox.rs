@@ -66,7 +66,8 @@ fn stale_query() -> String {
 
 /// An outbox row and its `seq`.
 fn read_row(row: &Row<'_>) -> rusqlite::Result<(i64, OutboxRow)> {
-    let (id, conversation) = (EventId(codec::uuid(row, 1)?), codec::uuid(row, 5)?);
+    let id = EventId(codec::uuid(row, 1)?);
+    let conversation = codec::uuid(row, 5)?;
     let traceparent = SpanContext::parse(row.get_ref(8)?.as_str()?);
     let envelope = Envelope {
         id,
@@ -166,7 +167,8 @@ impl OutboxStore for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.take_dead_letters(world, ids, replay, now));
         }
-        let (world, ids) = (world.clone(), to_json(&ids));
+        let world = world.clone();
+        let ids = to_json(&ids);
         let take = move |tx: &mut Tx<'_>| take_letters(tx.conn, &world, &ids, replay, now);
         self.write("remove dead letters", take).await
     }

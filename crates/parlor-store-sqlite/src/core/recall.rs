@@ -75,7 +75,8 @@ impl Recall for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.witnessed(world, name, limit));
         }
-        let (world, name) = (world.clone(), name.to_owned());
+        let world = world.clone();
+        let name = name.to_owned();
         self.read("read what somebody witnessed", move |conn| {
             witnessed(conn, &world, &name, limit)
         })

@@ -45,7 +45,8 @@ impl StepStore for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.scenes(requests));
         }
-        let (requests, recent) = (requests.to_vec(), Arc::clone(&self.recent));
+        let requests = requests.to_vec();
+        let recent = Arc::clone(&self.recent);
         self.read("load scenes", move |conn| scenes(conn, &recent, &requests))
             .await
     }
@@ -176,7 +177,8 @@ fn remember(
 ) -> Result<MessageAndMemory> {
     let window = usize::try_from(request.window).unwrap_or(usize::MAX);
     let wanted = request.message.filter(|_| to_message);
-    let (mut message, mut memory) = (None, Vec::new());
+    let mut message = None;
+    let mut memory = Vec::new();
     let mut rows = newest.query(params![seq])?;
     while memory.len() < window || (wanted.is_some() && message.is_none()) {
         let Some(row) = rows.next()? else { break };

@@ -8,7 +8,6 @@ use crate::decode::decode;
 use crate::fault::Result;
 use crate::migrate;
 use crate::parameter::params;
-use crate::query::query;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -16,7 +15,10 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
+use parlor_ports::housekeeping::StoreSize;
+use parlor_ports::server::ServerWarning;
 use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
+use std::time::Duration;
 
 #[async_trait]
 impl Upkeep for SqliteStore {
@@ -64,6 +66,32 @@ impl Upkeep for SqliteStore {
         .await
     }
 
+    /// No statistics are gathered, so none go stale.
+    async fn refresh_plans(&self) -> PortResult<()> {
+        Ok(())
+    }
+
+    /// A change is visible as soon as it is committed.
+    async fn live_view_delay(&self, _: Duration) -> PortResult<Option<ServerWarning>> {
+        Ok(None)
+    }
+
+    async fn size(&self) -> PortResult<StoreSize> {
+        const PAGES: &str =
+            "SELECT (page_count - freelist_count) * page_size, freelist_count * page_size
+             FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+        self.read("measure the store", |conn| {
+            let (bytes, reusable): (u64, u64) = conn.one_row(PAGES, [], decode)?;
+            let disk = conn.path().and_then(|path| rustix::fs::statvfs(path).ok());
+            let free = disk.map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+            Ok(StoreSize {
+                bytes,
+                free_bytes: free.map(|free| free.saturating_add(reusable)),
+            })
+        })
+        .await
+    }
+
     async fn close_conversation(
         &self,
         id: ConversationId,
@@ -94,8 +122,14 @@ impl Upkeep for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.is_paused(world));
         }
-        let find = query!("SELECT paused FROM worlds WHERE name = ?1", world);
-        let found = self.row("read whether a world is paused", find, first);
+        let world = world.clone();
+        let found = self.read("read whether a world is paused", move |conn| {
+            conn.row(
+                "SELECT paused FROM worlds WHERE name = ?1",
+                params![world],
+                first,
+            )
+        });
         Ok(found.await?.unwrap_or(false))
     }
 
@@ -105,7 +139,8 @@ impl Upkeep for SqliteStore {
         digest: &str,
         now: DateTime<Utc>,
     ) -> PortResult<String> {
-        let (key, digest) = (key.to_owned(), digest.to_owned());
+        let key = key.to_owned();
+        let digest = digest.to_owned();
         let remember = move |tx: &mut Tx<'_>| {
             tx.run(
                 "DELETE FROM idempotency_keys WHERE at < ?1",

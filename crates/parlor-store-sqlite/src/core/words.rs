@@ -164,7 +164,8 @@ fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
     let world: String = row.get(2)?;
     let speaker: String = row.get(3)?;
     let said = words::words(codec::text(row, 6)?);
-    let (to, audience) = (codec::names(row, 4)?, codec::names(row, 5)?);
+    let to = codec::names(row, 4)?;
+    let audience = codec::names(row, 5)?;
     let mut terms = marks_of(&world, &speaker, &to, &audience);
     let length = i64::try_from(said.len()).unwrap_or(i64::MAX);
     let words: BTreeSet<String> = said.into_iter().map(|word| word.text).collect();

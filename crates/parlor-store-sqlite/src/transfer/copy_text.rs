@@ -73,7 +73,8 @@ pub(super) fn bytes(field: &str) -> Option<Vec<u8>> {
 /// The items of a `text[]`, one per line.
 pub(super) fn lines_of(array: &str) -> Option<String> {
     let mut chars = array.strip_prefix('{')?.strip_suffix('}')?.chars();
-    let (mut lines, mut is_quoted) = (String::new(), false);
+    let mut lines = String::new();
+    let mut is_quoted = false;
     while let Some(c) = chars.next() {
         match c {
             '\\' => lines.push(chars.next()?),

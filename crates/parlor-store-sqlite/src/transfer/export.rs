@@ -48,7 +48,8 @@ impl PostgresRows {
 impl TableSource for PostgresRows {
     fn rows(&self, table: &TableShape) -> Receiver<PortResult<Vec<u8>>> {
         let (pieces, receiver) = channel(PIECES_AHEAD);
-        let (conn, table) = (self.0.clone(), table.clone());
+        let conn = self.0.clone();
+        let table = table.clone();
         if !LEFT_EMPTY.contains(&table.name.as_str()) {
             tokio::task::spawn_blocking(move || {
                 if let Err(fault) = send_rows(&conn.lock(), &table, &pieces) {

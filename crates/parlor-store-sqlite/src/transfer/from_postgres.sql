@@ -110,3 +110,6 @@ SELECT place AS seq, code(p.kind, 'post') AS kind, p.created_at AS at, p.*
 FROM dump.posts AS p JOIN dump.messages AS m ON m.id = p.id JOIN dump.places ON is_message = 1 AND row = m.rowid;
 
 CREATE TEMP VIEW from_post_likes AS SELECT liked_at AS at, * FROM dump.post_likes;
+
+CREATE TEMP VIEW from_removed_moves AS SELECT code(made_by, 'mover') AS made_by, * FROM dump.removed_moves;
+CREATE TEMP VIEW from_removed_positions AS SELECT '0' AS change, '0' AS bulk, '0' AS conversation, '0' AS move;

@@ -64,7 +64,8 @@ fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
                 let Some((table, columns)) = copy_head(&line) else {
                     continue;
                 };
-                let (names, values) = (columns.join(", "), vec!["?"; columns.len()].join(", "));
+                let names = columns.join(", ");
+                let values = vec!["?"; columns.len()].join(", ");
                 let create = format!("CREATE TABLE IF NOT EXISTS dump.{table} ({names})");
                 conn.execute(&create, [])?;
                 let sql = format!("INSERT INTO dump.{table} ({names}) VALUES ({values})");
@@ -116,7 +117,8 @@ fn fill(conn: &Connection, table: &str) -> Result<()> {
         format!("dump.{table}")
     };
     let list = "SELECT name, type FROM pragma_table_info(?1, 'main')";
-    let (mut names, mut values) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut values = Vec::new();
     for (name, kind) in conn.rows(list, [table], decode::<(String, String)>)? {
         values.push(match (name.as_str(), kind.as_str()) {
             ("world", "INTEGER") => {
@@ -128,7 +130,8 @@ fn fill(conn: &Connection, table: &str) -> Result<()> {
         });
         names.push(format!("\"{name}\""));
     }
-    let (names, values) = (names.join(", "), values.join(", "));
+    let names = names.join(", ");
+    let values = values.join(", ");
     // A migration may have put a row there.
     conn.execute(&format!("DELETE FROM main.{table}"), [])?;
     let insert = format!("INSERT INTO main.{table} ({names}) SELECT {values} FROM {source} AS t");

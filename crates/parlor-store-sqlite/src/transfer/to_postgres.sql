@@ -107,3 +107,5 @@ SELECT c.id AS feed, position, m.created_at, word(p.kind, 'post') AS kind, p.*
 FROM posts AS p JOIN messages AS m USING (seq) JOIN positions USING (seq) JOIN conversations AS c ON c.seq = m.conversation;
 
 CREATE TEMP VIEW postgres_post_likes AS SELECT at AS liked_at, * FROM post_likes;
+
+CREATE TEMP VIEW postgres_removed_moves AS SELECT word(made_by, 'mover') AS made_by, * FROM removed_moves;

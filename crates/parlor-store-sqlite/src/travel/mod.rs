@@ -108,7 +108,8 @@ impl TravelStore for SqliteStore {
     }
 
     async fn recent_moves(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
-        let (world, request) = (&request.world, request.clone());
+        let world = &request.world;
+        let request = request.clone();
         self.read_run(world, "list recent moves", move |conn, _, run| {
             past::recent_moves(conn, run, &request)
         })
@@ -121,7 +122,8 @@ impl TravelStore for SqliteStore {
         places: &[Slug],
         limit: u32,
     ) -> PortResult<Vec<Move>> {
-        let (places, doing) = (places.to_vec(), "look for groups that wait");
+        let places = places.to_vec();
+        let doing = "look for groups that wait";
         self.read_run(world, doing, move |conn, world, run| {
             let mut groups = relief::waiting(conn, (world, run), &places)?;
             groups.truncate(limit as usize);

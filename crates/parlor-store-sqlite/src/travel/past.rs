@@ -29,7 +29,8 @@ pub(super) fn journey(
         RunFilter::Latest => within_run(after, latest),
     };
     let placed = |row: &Row<'_>| {
-        let (major, minor) = (row.get(4)?, row.get(0)?);
+        let major = row.get(4)?;
+        let minor = row.get(0)?;
         Ok((Cursor { major, minor }, read_move(row)?))
     };
     let asked = params![world, character, after.major, after.minor, limit];

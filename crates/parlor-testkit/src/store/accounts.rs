@@ -76,7 +76,8 @@ pub async fn an_account_is_found_by_name_and_id(store: Arc<dyn Store>) {
 pub async fn a_username_is_given_once(store: Arc<dyn Store>) {
     let names = ["tom", "Tom", "TOM", "toM"];
     let all = names.iter().enumerate().map(|(n, name)| {
-        let (store, account) = (Arc::clone(&store), account(n as u128, name));
+        let store = Arc::clone(&store);
+        let account = account(n as u128, name);
         tokio::spawn(async move { store.create_account(&account, &hash("x")).await })
     });
     let made = join_all(all).await;
@@ -110,7 +111,9 @@ pub async fn an_account_changes(store: Arc<dyn Store>) {
         assert_eq!(store.signed_in(id(1), None, at(minute)).await, Ok(()));
     }
     assert_eq!(store.signed_in(id(9), None, at(5)).await, Ok(()));
+    assert_eq!(store.suggest_name(id(1), "Tommy").await, Ok(true));
     assert_eq!(store.set_name(id(1), "Thomas").await, Ok(true));
+    assert_eq!(store.suggest_name(id(1), "Tommy").await, Ok(false));
     assert_eq!(store.set_name(id(9), "Thomas").await, Ok(false));
     assert!(found(&store, 1).await.is_some_and(|tom| tom.gossip));
     assert_eq!(store.set_gossip(id(1), false).await, Ok(true));
@@ -165,14 +168,14 @@ pub async fn a_payment_is_made_once(store: Arc<dyn Store>) {
         let paid = store.pay(id(n), coins, key, at(1)).await;
         paid.expect("it can be paid")
     };
-    assert_eq!(pay(1, -3, "recover:a").await, PaymentResult::Now(2));
-    assert_eq!(pay(1, -3, "recover:a").await, PaymentResult::Before(2));
-    assert_eq!(pay(1, -3, "recover:b").await, PaymentResult::TooFew(2));
-    assert_eq!(pay(1, -2, "recover:c").await, PaymentResult::Now(0));
-    assert_eq!(pay(1, 10, "gift").await, PaymentResult::Now(10));
-    assert_eq!(pay(1, -3, "recover:b").await, PaymentResult::Now(7));
-    assert_eq!(pay(2, -3, "recover:a").await, PaymentResult::Now(2));
-    assert_eq!(pay(9, -1, "recover:a").await, PaymentResult::Nobody);
+    assert_eq!(pay(1, -3, "recover:a").await, PaymentResult::Paid(2));
+    assert_eq!(pay(1, -3, "recover:a").await, PaymentResult::Duplicate(2));
+    assert_eq!(pay(1, -3, "recover:b").await, PaymentResult::TooFewCoins(2));
+    assert_eq!(pay(1, -2, "recover:c").await, PaymentResult::Paid(0));
+    assert_eq!(pay(1, 10, "gift").await, PaymentResult::Paid(10));
+    assert_eq!(pay(1, -3, "recover:b").await, PaymentResult::Paid(7));
+    assert_eq!(pay(2, -3, "recover:a").await, PaymentResult::Paid(2));
+    assert_eq!(pay(9, -1, "recover:a").await, PaymentResult::NoAccount);
     assert_eq!(found(&store, 1).await.map(|a| a.coins), Some(7));
     let payments = store.payments(id(1), 10).await.expect("they are listed");
     let sum: i64 = payments.iter().map(|payment| payment.coins).sum();
@@ -191,7 +194,7 @@ pub async fn coins_are_never_overdrawn_by_many_at_once(store: Arc<dyn Store>) {
     let other = join_all((0..6).map(|n| pay(format!("key {n}")))).await;
     let now = same.into_iter().chain(other).filter(|paid| {
         let paid = paid.as_ref().expect("it ends");
-        matches!(paid, Ok(PaymentResult::Now(_)))
+        matches!(paid, Ok(PaymentResult::Paid(_)))
     });
     assert_eq!(now.count(), 2);
     assert_eq!(found(&store, 1).await.map(|a| a.coins), Some(1));

@@ -25,7 +25,8 @@ pub async fn what_somebody_has_is_listed(store: Arc<dyn Store>) {
     let came = household.companions.iter().map(|one| (one.id, then(0)));
     assert_eq!(homes[0].arrivals, came.collect());
 
-    let (mut keys, mut after) = (Vec::new(), None);
+    let mut keys = Vec::new();
+    let mut after = None;
     loop {
         let page = store.attempts(owner(1), after, 2).await.expect("listed");
         keys.extend(page.items.into_iter().map(|attempt| attempt.key));
@@ -39,7 +40,8 @@ pub async fn what_somebody_has_is_listed(store: Arc<dyn Store>) {
         ["one", "three", "two"],
         "all of one time, by their keys"
     );
-    let (mut payments, mut after) = (Vec::new(), None);
+    let mut payments = Vec::new();
+    let mut after = None;
     loop {
         let page = store
             .all_payments(owner(1), after, 3)

@@ -38,7 +38,8 @@ fn own(owner: Uuid, name: &str) -> CatalogueEntry {
 
 /// Adds a character as an operator.
 async fn put(store: &Arc<dyn Store>, entry: &CatalogueEntry, minute: i64) -> PutResult {
-    let (over, operator) = (ReplacePolicy::Nobody, Requester::Operator);
+    let over = ReplacePolicy::Nobody;
+    let operator = Requester::Operator;
     let done = store.put_character(entry, over, operator, at(minute));
     done.await.expect("a character can be kept")
 }
@@ -187,11 +188,12 @@ pub async fn a_character_is_taken_out_once(store: Arc<dyn Store>) {
 
 /// Nobody can replace another person's character, or one that has changed meanwhile.
 pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
-    let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
+    let ann = Uuid::from_u128(1);
+    let ben = Uuid::from_u128(2);
     let marla = own(ann, "Marla");
     assert_eq!(
         put_over(&store, &marla, ReplacePolicy::Nobody, 1).await,
-        PutResult::Gone
+        PutResult::NoAccount
     );
     made(&store, 1, "ann").await;
     made(&store, 2, "ben").await;
@@ -216,7 +218,10 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
         );
     }
     assert_eq!(put_over(&store, &marla, over, 3).await, PutResult::Replaced);
-    assert_eq!(put_over(&store, &marla, over, 4).await, PutResult::Gone);
+    assert_eq!(
+        put_over(&store, &marla, over, 4).await,
+        PutResult::NoAccount
+    );
     for (owner, expected) in [(ben, false), (ann, true)] {
         let removed = store
             .remove_character(&marla.world, &marla.slug, Some(owner))
@@ -225,13 +230,17 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     }
     let seen = version(&store, "friends").await;
     let over = ReplacePolicy::Version(seen);
-    assert_eq!(put_over(&store, &marla, over, 5).await, PutResult::Gone);
+    assert_eq!(
+        put_over(&store, &marla, over, 5).await,
+        PutResult::NoAccount
+    );
 }
 
 /// Each person may have one private character with a given name and address, but not two. A public character needs
 /// both to be unique.
 pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
-    let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
+    let ann = Uuid::from_u128(1);
+    let ben = Uuid::from_u128(2);
     made(&store, 1, "ann").await;
     made(&store, 2, "ben").await;
     let apart = |owner, n: u128| CatalogueEntry {
@@ -239,7 +248,8 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
         is_apart: true,
         ..own(owner, "Luna")
     };
-    let (anns, bens) = (apart(ann, 1), apart(ben, 2));
+    let anns = apart(ann, 1);
+    let bens = apart(ben, 2);
     for luna in [&anns, &bens] {
         assert_eq!(
             put_over(&store, luna, ReplacePolicy::Nobody, 1).await,
@@ -287,10 +297,12 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
 
 /// Deleting an account deletes its characters, even those being created at that moment.
 pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
-    let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
+    let ann = Uuid::from_u128(1);
+    let ben = Uuid::from_u128(2);
     made(&store, 1, "ann").await;
     made(&store, 2, "ben").await;
-    let (marla, bo) = (own(ann, "Marla"), own(ben, "Bo"));
+    let marla = own(ann, "Marla");
+    let bo = own(ben, "Bo");
     put_over(&store, &marla, ReplacePolicy::Nobody, 1).await;
     put_over(&store, &bo, ReplacePolicy::Nobody, 1).await;
     let owned = |entry: &CatalogueEntry| OwnedCharacter {
@@ -304,7 +316,8 @@ pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
     assert_eq!(store.characters_of(ann).await, Ok(vec![owned(&marla)]));
     let before = version(&store, "friends").await;
     let making = (0..20).map(|n| {
-        let (store, entry) = (store.clone(), own(ann, &format!("Al{n}")));
+        let store = store.clone();
+        let entry = own(ann, &format!("Al{n}"));
         tokio::spawn(async move { put_over(&store, &entry, ReplacePolicy::Nobody, 2).await })
     });
     let making: Vec<_> = making.collect();
@@ -327,7 +340,8 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
         card: format!("\"{}\"", "x".repeat(kib << 10)),
         ..own(ann, name)
     };
-    let (large, more) = (sized("Marla", 200), sized("Bo", 100));
+    let large = sized("Marla", 200);
+    let more = sized("Bo", 100);
     assert_eq!(
         put_over(&store, &large, ReplacePolicy::Nobody, 1).await,
         PutResult::Added
@@ -338,7 +352,8 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
         "{full:?}"
     );
     assert_eq!(put(&store, &more, 3).await, PutResult::Added);
-    let (mut hidden, larger) = (large.clone(), sized("Marla", 201));
+    let mut hidden = large.clone();
+    let larger = sized("Marla", 201);
     hidden.card.push_str("  ");
     for (changed, fits) in [(hidden, true), (larger, false), (sized("Marla", 190), true)] {
         let seen = card(&store, &large).await.expect("it is there").version;

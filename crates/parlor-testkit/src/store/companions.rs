@@ -220,7 +220,8 @@ pub async fn batches_are_claimed_once_until_the_claim_ends(store: Arc<dyn Store>
         (run.planned, run.status, run.ordinal),
         (5, RunStatus::Running, 1)
     );
-    let (first, rest) = (claim(&*store, &run, 1).await, claim(&*store, &run, 9).await);
+    let first = claim(&*store, &run, 1).await;
+    let rest = claim(&*store, &run, 9).await;
     let owners = |batches: &[ClaimedBatch]| -> Vec<AccountId> {
         let households = batches.iter().flat_map(|batch| &batch.households);
         households.map(|household| household.owner).collect()
@@ -462,7 +463,8 @@ pub async fn talks_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     for seconds in [0, 10, 10, 20, 30] {
         runs.push(run_through(&*store, seconds).await.id);
     }
-    let (mut after, mut seen) = (None, Vec::new());
+    let mut after = None;
+    let mut seen = Vec::new();
     loop {
         let page = store
             .talks(&world(), owner(2), after, 2)
@@ -574,7 +576,8 @@ pub async fn notices_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     for seconds in [0, 0, 0, 5] {
         run_through(&*store, seconds).await;
     }
-    let (mut after, mut seen) = (None, Vec::new());
+    let mut after = None;
+    let mut seen = Vec::new();
     loop {
         let page = store.notices(owner(1), after, 1).await.expect("listed");
         seen.extend(
@@ -678,7 +681,8 @@ pub async fn a_runaway_is_won_back(store: Arc<dyn Store>) {
 /// One key makes one attempt, whichever request is first; a balance never goes negative.
 pub async fn an_attempt_is_made_once_for_each_key(store: Arc<dyn Store>) {
     let id = runaway(&*store).await;
-    let (one, other) = (attempt(id, 0, false, "same"), attempt(id, 0, true, "same"));
+    let one = attempt(id, 0, false, "same");
+    let other = attempt(id, 0, true, "same");
     let (one, other) = tokio::join!(store.attempt(&one), store.attempt(&other));
     assert_eq!(
         one.expect("made"),
@@ -693,7 +697,7 @@ pub async fn an_attempt_is_made_once_for_each_key(store: Arc<dyn Store>) {
     let outcome = store.attempt(&dear).await.expect("answered");
     assert!(matches!(
         outcome,
-        AttemptOutcome::TooPoor(80) | AttemptOutcome::Unknown
+        AttemptOutcome::TooFewCoins(80) | AttemptOutcome::Unknown
     ));
     let mut theirs = attempt(id, 1, true, "theirs");
     theirs.owner = owner(2);
@@ -706,7 +710,8 @@ pub async fn an_attempt_is_made_once_for_each_key(store: Arc<dyn Store>) {
 /// Two concurrent attempts with different keys pay only once.
 pub async fn two_attempts_at_once_spend_once(store: Arc<dyn Store>) {
     let id = runaway(&*store).await;
-    let (one, other) = (attempt(id, 0, true, "one"), attempt(id, 0, true, "other"));
+    let one = attempt(id, 0, true, "one");
+    let other = attempt(id, 0, true, "other");
     let (one, other) = tokio::join!(store.attempt(&one), store.attempt(&other));
     let made = [one.expect("answered"), other.expect("answered")];
     let count = made
@@ -848,7 +853,8 @@ pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
         unhappy_count: 0,
         team_slot: None,
     };
-    let (den, two) = (world(), [new("D"), new("E")]);
+    let den = world();
+    let two = [new("D"), new("E")];
     let welcome = |owner| store.welcome_companions(&den, owner, &two, at(1));
     assert_eq!(welcome(owner(1)).await.expect("asked"), None);
     let account = Account {
@@ -912,7 +918,8 @@ pub async fn a_pool_keeps_its_topics_until_they_expire(store: Arc<dyn Store>) {
         .await
         .expect("shown");
     assert_eq!(pool(0).await.expect("read"), [], "they are known already");
-    let (tea, mud) = (topic("tea"), topic("mud"));
+    let tea = topic("tea");
+    let mud = topic("mud");
     let both = [mud.clone(), tea.clone(), tea.clone()];
     store
         .refresh_pool(&world(), &both, at(0), at(10))
@@ -945,7 +952,8 @@ pub async fn a_pool_keeps_its_topics_until_they_expire(store: Arc<dyn Store>) {
 
 /// A lease has one holder until it expires.
 pub async fn a_lease_has_one_holder(store: Arc<dyn Store>) {
-    let (one, other) = (Uuid::from_u128(1), Uuid::from_u128(2));
+    let one = Uuid::from_u128(1);
+    let other = Uuid::from_u128(2);
     let take = |holder, now, until| store.take_lease("runs", holder, at(now), at(until));
     assert!(take(one, 0, 10).await.expect("asked"));
     assert!(!take(other, 5, 15).await.expect("asked"));

@@ -28,7 +28,7 @@ fn bot(name: &str) -> NewBot {
 
 async fn join(store: &Arc<dyn Store>, lease: Lease, names: &[&str]) -> Vec<bool> {
     let bots: Vec<_> = names.iter().map(|name| bot(name)).collect();
-    let joined = store.take_in(&slug("chatter"), lease, &bots).await;
+    let joined = store.register_bots(&slug("chatter"), lease, &bots).await;
     joined.expect("bots can join")
 }
 
@@ -53,7 +53,9 @@ pub async fn a_bot_is_in_the_directory_as_it_came(store: Arc<dyn Store>) {
         key_digest: Some(vec![1, 2, 255]),
     };
     let held = lease(1, 5);
-    let joined = store.take_in(&slug("chatter"), held, &[foreign]).await;
+    let joined = store
+        .register_bots(&slug("chatter"), held, &[foreign])
+        .await;
     assert_eq!(joined, Ok(vec![true]));
     let expected = BotRecord {
         name: slug("parrot"),
@@ -64,7 +66,8 @@ pub async fn a_bot_is_in_the_directory_as_it_came(store: Arc<dyn Store>) {
         key_digest: Some(vec![1, 2, 255]),
     };
     let found = |world: &str| {
-        let (store, world) = (store.clone(), slug(world));
+        let store = store.clone();
+        let world = slug(world);
         async move { store.bot(&world, &slug("parrot"), at(301)).await }
     };
     assert_eq!(found("chatter").await, Ok(Some(expected.clone())));
@@ -160,10 +163,11 @@ pub async fn a_bot_leaves_at_its_hosts_word(store: Arc<dyn Store>) {
     join(&store, lease(1, 0), &["abc123", "def456"]).await;
     let before = version(&store).await;
     let leave = |host, name| {
-        let (store, name) = (store.clone(), [slug(name)]);
+        let store = store.clone();
+        let name = [slug(name)];
         async move {
             store
-                .let_go(&slug("chatter"), Uuid::from_u128(host), &name)
+                .remove_bots(&slug("chatter"), Uuid::from_u128(host), &name)
                 .await
         }
     };
@@ -185,7 +189,8 @@ pub async fn bots_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     let all: Vec<_> = (0..25).map(|n| format!("bot{n:02}")).collect();
     let held: Vec<_> = all.iter().map(String::as_str).collect();
     join(&store, lease(1, 0), &held).await;
-    let (mut seen, mut after): (Vec<String>, Option<Slug>) = (Vec::new(), None);
+    let mut seen: Vec<String> = Vec::new();
+    let mut after: Option<Slug> = None;
     loop {
         let page = store
             .bots(&slug("chatter"), at(1), after.as_ref(), 10)
@@ -201,10 +206,12 @@ pub async fn bots_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
 
 /// Each participant's active conversations are counted.
 pub async fn who_talks_is_counted(store: Arc<dyn Store>) {
-    let (one, two) = (conversation(1), conversation(2));
+    let one = conversation(1);
+    let two = conversation(2);
     apply(&store, vec![open(&one), open(&two)]).await;
     let busy = || {
-        let (store, world) = (store.clone(), one.world.clone());
+        let store = store.clone();
+        let world = one.world.clone();
         async move { store.busy(&world).await.expect("it can be counted") }
     };
     for name in &one.participants {
@@ -220,7 +227,8 @@ pub async fn who_talks_is_counted(store: Arc<dyn Store>) {
 
 /// Events that a host still holds when its lease expires are counted as lost, once; finished ones are not.
 pub async fn what_was_in_hand_is_lost_with_its_host(store: Arc<dyn Store>) {
-    let (world, both) = (slug("chatter"), [slug("chatter"), slug("friends")]);
+    let world = slug("chatter");
+    let both = [slug("chatter"), slug("friends")];
     let event = |n| EventId(Uuid::from_u128(n));
     join(&store, lease(1, 0), &["abc123"]).await;
     join(&store, lease(2, 5), &["def456"]).await;
@@ -248,13 +256,16 @@ pub async fn what_was_in_hand_is_lost_with_its_host(store: Arc<dyn Store>) {
 
 /// A conversation with no recent line is silent; an ongoing or closed one is not.
 pub async fn silent_conversations_are_found(store: Arc<dyn Store>) {
-    let (one, two, three) = (conversation(1), conversation(2), conversation(3));
+    let one = conversation(1);
+    let two = conversation(2);
+    let three = conversation(3);
     apply(&store, vec![open(&one), open(&two), open(&three)]).await;
     apply(&store, vec![say(&one, 1), say(&one, 2)]).await;
     let closed = store.close_conversation(three.id, at(1_000)).await;
     closed.expect("it can be closed");
     let silent = |before| {
-        let (store, world) = (store.clone(), one.world.clone());
+        let store = store.clone();
+        let world = one.world.clone();
         async move {
             store
                 .silent(&world, before, 10)

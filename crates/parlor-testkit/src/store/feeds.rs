@@ -13,8 +13,9 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// The `n`-th post of all, by `author`, in the world `chatter`.
-fn post(author: &str, n: u32) -> NewPost {
-    let (world, author) = (slug("chatter"), slug(author));
+pub(super) fn post(author: &str, n: u32) -> NewPost {
+    let world = slug("chatter");
+    let author = slug(author);
     let feed = Conversation {
         id: feed_of(&world, &author),
         world,
@@ -53,7 +54,7 @@ fn post(author: &str, n: u32) -> NewPost {
     }
 }
 
-fn about(original: &NewPost, kind: PostKind, new: NewPost) -> NewPost {
+pub(super) fn about(original: &NewPost, kind: PostKind, new: NewPost) -> NewPost {
     NewPost {
         kind,
         about: Some(original.message.id),
@@ -61,7 +62,7 @@ fn about(original: &NewPost, kind: PostKind, new: NewPost) -> NewPost {
     }
 }
 
-async fn put(store: &Arc<dyn Store>, post: &NewPost) -> PostResult {
+pub(super) async fn put(store: &Arc<dyn Store>, post: &NewPost) -> PostResult {
     let posted = store.put_post(post.clone()).await;
     posted.expect("it can be posted")
 }
@@ -72,7 +73,7 @@ async fn found(store: &Arc<dyn Store>, post: &NewPost) -> Post {
 }
 
 /// The texts of the matching posts, newest first, read in small pages.
-async fn list(store: &Arc<dyn Store>, which: PostFilter) -> Vec<String> {
+pub(super) async fn list(store: &Arc<dyn Store>, which: PostFilter) -> Vec<String> {
     let world = slug("chatter");
     let posts = walk(async |after| store.posts(&world, &which, after, 3).await).await;
     posts
@@ -92,16 +93,19 @@ async fn follow_at(
     follows: bool,
     micros: i64,
 ) -> bool {
-    let (world, who, whom) = (slug("chatter"), slug(who), slug(whom));
+    let world = slug("chatter");
+    let who = slug(who);
+    let whom = slug(whom);
     let changed = store.set_follows(&world, &who, &whom, follows, at(micros));
     changed.await.expect("it can be changed")
 }
 
 /// A post is an ordinary message: in its conversation, in order, and in the log of changes.
 pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
-    let (one, two) = (post("abc123", 1), post("abc123", 2));
-    assert_eq!(put(&store, &one).await, PostResult::Now);
-    assert_eq!(put(&store, &two).await, PostResult::Now);
+    let one = post("abc123", 1);
+    let two = post("abc123", 2);
+    assert_eq!(put(&store, &one).await, PostResult::Posted);
+    assert_eq!(put(&store, &two).await, PostResult::Posted);
     let numbered = |post: &NewPost, order| {
         Arc::new(Message {
             order,
@@ -134,8 +138,8 @@ pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
 /// Posting the same post again changes nothing.
 pub async fn a_post_is_there_once(store: Arc<dyn Store>) {
     let one = post("abc123", 1);
-    assert_eq!(put(&store, &one).await, PostResult::Now);
-    assert_eq!(put(&store, &one).await, PostResult::Before);
+    assert_eq!(put(&store, &one).await, PostResult::Posted);
+    assert_eq!(put(&store, &one).await, PostResult::Duplicate);
     assert_eq!(list(&store, PostFilter::All).await, ["post 1"]);
     assert_eq!(all_messages(&store, one.feed.id).await.len(), 1);
 }
@@ -147,7 +151,7 @@ pub async fn posts_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
         tokio::spawn(async move { put(&store, &post("abc123", n)).await })
     });
     for one in posts.collect::<Vec<_>>() {
-        assert_eq!(one.await.expect("no panic"), PostResult::Now);
+        assert_eq!(one.await.expect("no panic"), PostResult::Posted);
     }
     let said = all_messages(&store, post("abc123", 1).feed.id).await;
     let orders: Vec<_> = said.iter().map(|message| message.order).collect();
@@ -179,7 +183,9 @@ pub async fn a_like_counts_once(store: Arc<dyn Store>) {
     let one = post("abc123", 1);
     put(&store, &one).await;
     let like = |world: &str, who: &str, id| {
-        let (store, world, who) = (store.clone(), slug(world), slug(who));
+        let store = store.clone();
+        let world = slug(world);
+        let who = slug(who);
         async move { store.like_post(&world, &who, id, at(5)).await }
     };
     let id = one.message.id;
@@ -210,7 +216,8 @@ pub async fn a_timeline_is_what_those_whom_somebody_follows_post(store: Arc<dyn 
     let followed = store.follows(&world, &slug("abc123"), &asked).await;
     assert_eq!(followed, Ok(vec![slug("ghi789")]));
     let standing = |name: &str| {
-        let (store, name) = (store.clone(), slug(name));
+        let store = store.clone();
+        let name = slug(name);
         async move { store.standing(&slug("chatter"), &name).await }
     };
     let expected = |following, followers, posts| {
@@ -302,7 +309,8 @@ pub async fn a_feed_is_no_talk(store: Arc<dyn Store>) {
 
 /// An operator may close a feed, after which it accepts no posts.
 pub async fn nothing_is_put_on_a_closed_feed(store: Arc<dyn Store>) {
-    let (one, two) = (post("abc123", 1), post("abc123", 2));
+    let one = post("abc123", 1);
+    let two = post("abc123", 2);
     put(&store, &one).await;
     let closed = store.close_conversation(one.feed.id, at(5)).await;
     closed.expect("it can be closed");
@@ -323,7 +331,8 @@ pub async fn words_of_a_time_are_read(store: Arc<dyn Store>) {
         put(&store, &new).await;
     }
     let words = |from, until, limit| {
-        let (store, world) = (store.clone(), slug("chatter"));
+        let store = store.clone();
+        let world = slug("chatter");
         async move {
             let read = store.posted_words(&world, at(from), at(until), limit);
             let read: Vec<(Slug, String)> = read.await.expect("they can be read");

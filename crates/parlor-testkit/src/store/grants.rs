@@ -66,7 +66,8 @@ pub async fn an_old_secret_ends_its_grant(store: Arc<dyn Store>) {
     granted(&store, &grant(1, 1, GrantKind::Refresh), 1).await;
     granted(&store, &grant(2, 1, GrantKind::Refresh), 1).await;
     let rotate = async |n: u128, old, new, minute| {
-        let (old, new) = (secret(old), secret(new));
+        let old = secret(old);
+        let new = secret(new);
         let rotated = store.rotate(Uuid::from_u128(n), &old, &new, at(minute));
         rotated.await.expect("it can be changed")
     };
@@ -234,7 +235,8 @@ pub async fn a_deleted_account_leaves_nothing(store: Arc<dyn Store>) {
 /// Public keys stay listed as long as they keep being published.
 pub async fn public_keys_are_known_while_published(store: Arc<dyn Store>) {
     assert_eq!(store.public_keys().await, Ok(Vec::new()));
-    let (one, other) = (PublicKey([1; 32]), PublicKey([2; 32]));
+    let one = PublicKey([1; 32]);
+    let other = PublicKey([2; 32]);
     let publish = async |key, minute| store.publish_key(key, at(minute)).await;
     assert_eq!(publish(one, 0).await, Ok(()));
     assert_eq!(publish(other, 1).await, Ok(()));
@@ -244,4 +246,19 @@ pub async fn public_keys_are_known_while_published(store: Arc<dyn Store>) {
     let later = at(2) + KEY_SILENCE_MAX + TimeDelta::microseconds(-1);
     assert_eq!(store.publish_key(one, later).await, Ok(()));
     assert_eq!(store.public_keys().await, Ok(vec![one]));
+}
+
+/// Never shortened, and never brought back once it has ended.
+pub async fn a_grant_can_be_extended(store: Arc<dyn Store>) {
+    made(&store, 1, "tom").await;
+    let grant = grant(1, 1, GrantKind::Refresh);
+    assert_eq!(store.extend_grant(grant.id, at(20_000)).await, Ok(false));
+    granted(&store, &grant, 7).await;
+    for until in [20_000, 5] {
+        assert_eq!(store.extend_grant(grant.id, at(until)).await, Ok(true));
+    }
+    assert_eq!(
+        store.grants(id(1)).await.expect("a read")[0].expires_at,
+        at(20_000)
+    );
 }

@@ -67,7 +67,8 @@ pub async fn a_chain_is_written_whole_and_in_order(store: Arc<dyn Store>) {
 
     let said = all_messages(&store, talk.id).await;
     let orders: Vec<_> = said.iter().map(|m| (m.kind, m.order)).collect();
-    let (line, aside) = (MessageKind::Line, MessageKind::Aside);
+    let line = MessageKind::Line;
+    let aside = MessageKind::Aside;
     assert_eq!(
         orders,
         [(line, 1), (line, 2), (line, 3), (aside, 1), (line, 4)]
@@ -78,7 +79,8 @@ pub async fn a_chain_is_written_whole_and_in_order(store: Arc<dyn Store>) {
 
 /// Somebody else said the first line of a chain. The second would fit the count, but it answers other words.
 pub async fn what_follows_a_stale_step_is_stale(store: Arc<dyn Store>) {
-    let (talk, other) = (conversation(1), conversation(2));
+    let talk = conversation(1);
+    let other = conversation(2);
     apply(&store, vec![open(&talk), open(&other), say(&talk, 1)]).await;
 
     let late = [comment(&talk, 1), say(&talk, 2)].map(following);
@@ -112,7 +114,8 @@ pub async fn advance_of_many_at_once_applies_one(store: Arc<dyn Store>) {
     apply(&store, vec![open(&talk)]).await;
 
     let rivals = (0..8u32).map(|n| {
-        let (store, mut step) = (Arc::clone(&store), say(&talk, 1));
+        let store = Arc::clone(&store);
+        let mut step = say(&talk, 1);
         Arc::make_mut(&mut step.messages[0].message).id = line(&talk, 100 + n).message.id;
         tokio::spawn(async move { commit_one(&store, step).await })
     });
@@ -224,7 +227,8 @@ pub async fn asides_are_numbered_apart_from_lines(store: Arc<dyn Store>) {
 
 /// Several comments on one conversation in one batch.
 pub async fn asides_of_one_batch_are_numbered_in_order(store: Arc<dyn Store>) {
-    let (talk, other) = (conversation(1), conversation(2));
+    let talk = conversation(1);
+    let other = conversation(2);
     apply(&store, vec![open(&talk), open(&other)]).await;
 
     apply(
@@ -253,7 +257,8 @@ pub async fn asides_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     apply(&store, vec![open(&talk)]).await;
 
     let comments = (0..16u32).map(|n| {
-        let (store, step) = (Arc::clone(&store), comment(&talk, n));
+        let store = Arc::clone(&store);
+        let step = comment(&talk, n);
         tokio::spawn(async move { commit_one(&store, step).await })
     });
     for outcome in join_all(comments).await {
@@ -397,7 +402,8 @@ pub async fn clears_hold_also_when_stale(store: Arc<dyn Store>) {
 
 /// If a store can't store one step's text, it writes none of the batch; otherwise it writes all of it.
 pub async fn a_refused_batch_leaves_nothing_behind(store: Arc<dyn Store>) {
-    let (good, bad) = (conversation(1), conversation(2));
+    let good = conversation(1);
+    let bad = conversation(2);
     apply(&store, vec![open(&good), open(&bad)]).await;
     let mut nul = say(&bad, 1);
     Arc::make_mut(&mut nul.messages[0].message).text = "before\0after".to_owned();

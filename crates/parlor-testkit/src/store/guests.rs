@@ -25,7 +25,8 @@ pub(super) fn guest(id: Uuid) -> Account {
 /// The line limit holds under concurrency, and resending a line doesn't count against it.
 pub async fn a_guest_says_ten_lines_and_becomes_an_account(store: Arc<dyn Store>) {
     assert_eq!(store.predates_guests().await, Ok(false));
-    let (id, other) = (AccountId(ann()), AccountId(ben()));
+    let id = AccountId(ann());
+    let other = AccountId(ben());
     assert_eq!(store.add_guest(&guest(ann()), 1).await, Ok(true));
     assert_eq!(store.add_guest(&guest(ben()), 1).await, Ok(false));
     assert_eq!(store.account(other).await, Ok(None));

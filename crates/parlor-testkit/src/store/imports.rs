@@ -2,13 +2,13 @@
 
 use super::accounts::made;
 use chrono::{DateTime, Utc};
+use parlor_import::catalogue::{
+    CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice,
+};
 use parlor_model::card::{Card, Visibility};
 use parlor_model::world::check::{Vocabulary, load};
 use parlor_model::{Slug, World};
-use parlor_ports::catalogue::{
-    CardImportError, CardImporter, CatalogueEntry, ImportOptions, ImportedCharacter, PutResult,
-    ReplacePolicy, Requester, SlugChoice,
-};
+use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
 use parlor_ports::store::Store;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -135,7 +135,8 @@ pub async fn a_namesake_is_told_apart(store: Arc<dyn Store>) {
 /// In a chat world every new character gets its own id, even under a name that was used before; people find it by
 /// name. A private character may have the same name as any other.
 pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) {
-    let (world, ann) = (lounge(), Uuid::from_u128(1));
+    let world = lounge();
+    let ann = Uuid::from_u128(1);
     made(&store, 1, "ann").await;
     let import = async |card: &Card, id: u128, replace: bool| {
         let options = ImportOptions {
@@ -184,7 +185,8 @@ pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) 
 
 /// A character whose owner has no account here becomes public, whatever its card says.
 pub async fn a_character_without_an_owner_is_everybodys(store: Arc<dyn Store>) {
-    let (world, gone) = (lounge(), Uuid::from_u128(9));
+    let world = lounge();
+    let gone = Uuid::from_u128(9);
     let own = json!({ "owner": gone, "visibility": "private", "likes": ["tea"] });
     let options = ImportOptions {
         slug: SlugChoice::FromName,

@@ -44,7 +44,8 @@ pub async fn a_message_is_found_with_its_way(store: Arc<dyn Store>) {
 
 /// Neither an unknown message nor one from another conversation is found.
 pub async fn a_message_that_is_not_there_is_not_found(store: Arc<dyn Store>) {
-    let (chat, other) = (conversation(1), conversation(2));
+    let chat = conversation(1);
+    let other = conversation(2);
     talk(&store, &chat, 1).await;
     talk(&store, &other, 1).await;
     let nobodys = MessageId::derive(chat.id.0, "nobody's");
@@ -65,7 +66,8 @@ pub async fn conversations_are_counted(store: Arc<dyn Store>) {
         kind: ConversationKind::Feed,
         ..conversation(4)
     };
-    let (first, second) = (conversation(1), conversation(2));
+    let first = conversation(1);
+    let second = conversation(2);
     let steps = vec![
         open(&first),
         open(&second),

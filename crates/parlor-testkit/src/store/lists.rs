@@ -48,10 +48,8 @@ pub async fn conversations_are_filtered(store: Arc<dyn Store>) {
     let all = mixed(&store).await;
     let any = ConversationFilter::default;
     let friends = Some(slug("friends"));
-    let (closed, side) = (
-        Some(ConversationStatus::Closed),
-        Some(ConversationKind::Side),
-    );
+    let closed = Some(ConversationStatus::Closed);
+    let side = Some(ConversationKind::Side);
     let cases = [
         (
             ConversationFilter {
@@ -272,7 +270,8 @@ pub async fn messages_go_on_after_an_order(store: Arc<dyn Store>) {
 
 /// A client that knows a message gets what came after it.
 pub async fn messages_go_on_after_a_message(store: Arc<dyn Store>) {
-    let (chat, other) = (conversation(1), conversation(2));
+    let chat = conversation(1);
+    let other = conversation(2);
     talk(&store, &other, 1).await;
     apply(
         &store,
@@ -320,7 +319,8 @@ pub async fn messages_go_on_after_a_message(store: Arc<dyn Store>) {
 
 /// Lists all of a world's messages, newest first, including side threads but no other worlds.
 pub async fn world_messages_are_listed_newest_first(store: Arc<dyn Store>) {
-    let (one, two) = (conversation(1), conversation(2));
+    let one = conversation(1);
+    let two = conversation(2);
     let far = Conversation {
         world: slug("elsewhere"),
         ..conversation(3)

@@ -125,7 +125,8 @@ pub async fn the_log_page_by_page_is_all_of_it(store: Arc<dyn Store>) {
     let whole = log(&store, Cursor::START, 11).await;
 
     for limit in [1, 2, 5] {
-        let (mut walked, mut after) = (Vec::new(), Cursor::START);
+        let mut walked = Vec::new();
+        let mut after = Cursor::START;
         loop {
             let part = store
                 .changes(after, limit)

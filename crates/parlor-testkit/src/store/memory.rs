@@ -8,7 +8,9 @@ use std::sync::Arc;
 
 /// One scene per request, in order, even if the same conversation is requested twice.
 pub async fn scenes_come_in_request_order(store: Arc<dyn Store>) {
-    let (one, two, never) = (conversation(1), conversation(2), conversation(3));
+    let one = conversation(1);
+    let two = conversation(2);
+    let never = conversation(3);
     talk(&store, &one, 2).await;
     talk(&store, &two, 1).await;
     let ask = |talk: &parlor_model::Conversation, order: u32| SceneRequest {
@@ -49,7 +51,8 @@ pub async fn scenes_come_in_request_order(store: Arc<dyn Store>) {
 
 /// A scene has no message if the requested one is unknown or belongs to another conversation.
 pub async fn a_message_that_is_not_there_is_none(store: Arc<dyn Store>) {
-    let (one, two) = (conversation(1), conversation(2));
+    let one = conversation(1);
+    let two = conversation(2);
     talk(&store, &one, 1).await;
     talk(&store, &two, 1).await;
     let foreign = line(&two, 1).message.id;
@@ -66,7 +69,7 @@ pub async fn a_message_that_is_not_there_is_none(store: Arc<dyn Store>) {
     assert_eq!(scene(&store, &one, None, "Ross", 5).await.message, None);
 }
 
-/// The last five messages, as they were said (FR-11).
+/// The last five messages, as they were said.
 pub async fn memory_is_the_newest_of_the_window_oldest_first(store: Arc<dyn Store>) {
     let chat = conversation(1);
     talk(&store, &chat, 8).await;

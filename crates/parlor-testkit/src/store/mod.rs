@@ -17,11 +17,13 @@ mod belongings;
 mod catalogue;
 mod companions;
 mod directory;
+mod facts;
 mod feeds;
 mod fixture;
 mod grants;
 mod guards;
 mod guests;
+mod history;
 mod imports;
 mod inspect;
 mod keys;
@@ -52,10 +54,12 @@ pub use belongings::*;
 pub use catalogue::*;
 pub use companions::*;
 pub use directory::*;
+pub use facts::*;
 pub use feeds::*;
 pub use grants::*;
 pub use guards::*;
 pub use guests::*;
+pub use history::*;
 pub use imports::*;
 pub use inspect::*;
 pub use keys::*;
@@ -191,6 +195,7 @@ macro_rules! store_conformance {
             the_log_tells_of_moves
             places_tell_of_pause_and_pace
             an_arrival_survives_the_outbox
+            facts_are_posted_once_within_their_limit
             a_session_begins_once
             a_session_ends_with_the_account
             a_session_is_closed_and_taken_up_again
@@ -409,6 +414,16 @@ macro_rules! store_passing_conformance {
             a_cookie_is_no_refresh_token
             a_secret_is_changed_once_by_many_at_once
             grants_end
+            no_conversation_expires_while_it_is_under_way
+            many_at_once_expire_each_item_once
+            an_archived_conversation_comes_back_beside_newer_ones
+            what_changes_while_it_is_archived_stays
+            a_feed_outlives_its_old_posts
+            a_run_outlives_its_old_moves
+            a_notebook_expires_only_after_the_last_talk
+            idle_rooms_and_their_hosts_are_found
+            sizes_are_kept_for_a_day
+            a_grant_can_be_extended
             a_person_ends_their_own_grants
             ended_grants_are_told
             a_deleted_account_leaves_nothing

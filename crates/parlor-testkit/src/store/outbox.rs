@@ -154,7 +154,8 @@ pub async fn rows_of_a_process_before_are_taken_when_due(store: Arc<dyn Store>) 
         }
     };
 
-    let (before, began) = (in_seconds(-HOUR.as_secs().cast_signed()), in_seconds(3_600));
+    let before = in_seconds(-HOUR.as_secs().cast_signed());
+    let began = in_seconds(3_600);
     assert_eq!(from(before, in_seconds(120)).await, [0; 0], "taken later");
     assert_eq!(from(began, in_seconds(0)).await, [1]);
     assert_eq!(from(began, in_seconds(61)).await.last(), Some(&2));
@@ -214,10 +215,8 @@ pub async fn a_paused_world_keeps_its_parked_rows(store: Arc<dyn Store>) {
 
 /// A relay of one world leaves another's rows alone.
 pub async fn only_rows_of_these_worlds_are_taken(store: Arc<dyn Store>) {
-    let (mine, other) = (
-        row(1, in_seconds(-1), true),
-        row_of("elsewhere", &row(2, in_seconds(-1), true)),
-    );
+    let mine = row(1, in_seconds(-1), true);
+    let other = row_of("elsewhere", &row(2, in_seconds(-1), true));
     apply(&store, vec![sending(vec![mine, other])]).await;
 
     assert_eq!(

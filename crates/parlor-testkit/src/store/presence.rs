@@ -36,14 +36,14 @@ fn report(role: &str, began: i64) -> RoleReport {
     }
 }
 
-async fn beat(store: &Arc<dyn Store>, n: u128, report: &RoleReport, now: DateTime<Utc>) {
-    let told = store.beat(id(n), report, now).await;
+async fn heartbeat(store: &Arc<dyn Store>, n: u128, report: &RoleReport, now: DateTime<Utc>) {
+    let told = store.heartbeat(id(n), report, now).await;
     told.expect("a role can tell of itself");
 }
 
-async fn look_after(store: &Arc<dyn Store>, n: u128, now: DateTime<Utc>) -> DesiredState {
+async fn supervise_roles(store: &Arc<dyn Store>, n: u128, now: DateTime<Utc>) -> DesiredState {
     let roles = [(id(n), report("character", 1))];
-    let wanted = store.look_after(&roles, now).await;
+    let wanted = store.supervise_roles(&roles, now).await;
     wanted.expect("a supervisor can look after a role")[0]
 }
 
@@ -53,13 +53,13 @@ async fn roles(store: &Arc<dyn Store>) -> Vec<RoleRecord> {
 
 /// Each role's latest report is stored verbatim; roles are listed by start time.
 pub async fn roles_tell_of_themselves(store: Arc<dyn Store>) {
-    beat(&store, 1, &report("relay", 20), at(30)).await;
-    beat(&store, 2, &report("gateway", 10), at(31)).await;
+    heartbeat(&store, 1, &report("relay", 20), at(30)).await;
+    heartbeat(&store, 2, &report("gateway", 10), at(31)).await;
     let later = RoleReport {
         inboxes: Vec::new(),
         ..report("relay", 20)
     };
-    beat(&store, 1, &later, at(40)).await;
+    heartbeat(&store, 1, &later, at(40)).await;
 
     let known = roles(&store).await;
 
@@ -82,9 +82,9 @@ pub async fn roles_tell_of_themselves(store: Arc<dyn Store>) {
 /// A role that leaves is forgotten; a supervised one is kept as ended until it reports again.
 pub async fn a_role_that_leaves_is_kept_only_by_its_supervisor(store: Arc<dyn Store>) {
     for n in [1, 2] {
-        beat(&store, n, &report("character", 1), at(10)).await;
+        heartbeat(&store, n, &report("character", 1), at(10)).await;
     }
-    look_after(&store, 2, at(11)).await;
+    supervise_roles(&store, 2, at(11)).await;
     for n in [1, 2, 3] {
         assert_eq!(store.leave(id(n)).await, Ok(()));
     }
@@ -93,24 +93,33 @@ pub async fn a_role_that_leaves_is_kept_only_by_its_supervisor(store: Arc<dyn St
     assert_eq!(known.len(), 1);
     assert_eq!((known[0].id, known[0].ended), (id(2), true));
 
-    beat(&store, 2, &report("character", 1), at(20)).await;
+    heartbeat(&store, 2, &report("character", 1), at(20)).await;
     assert!(!roles(&store).await[0].ended);
 }
 
 /// A supervisor registers its roles and gets their desired states, without overwriting their reports.
 pub async fn a_supervisor_gets_what_is_wanted_of_its_roles(store: Arc<dyn Store>) {
-    assert_eq!(look_after(&store, 1, at(10)).await, DesiredState::Running);
+    assert_eq!(
+        supervise_roles(&store, 1, at(10)).await,
+        DesiredState::Running
+    );
     let known = roles(&store).await;
     assert_eq!(
         (known[0].seen_at, known[0].supervised_at),
         (None, Some(at(10)))
     );
 
-    beat(&store, 1, &report("character", 5), at(11)).await;
-    assert_eq!(store.want(id(1), DesiredState::Stopped).await, Ok(true));
-    assert_eq!(store.want(id(2), DesiredState::Stopped).await, Ok(false));
+    heartbeat(&store, 1, &report("character", 5), at(11)).await;
+    assert_eq!(
+        store.set_desired_state(id(1), DesiredState::Stopped).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store.set_desired_state(id(2), DesiredState::Stopped).await,
+        Ok(false)
+    );
     let both = [(id(2), report("relay", 2)), (id(1), report("character", 1))];
-    let wanted = store.look_after(&both, at(12)).await;
+    let wanted = store.supervise_roles(&both, at(12)).await;
     assert_eq!(
         wanted,
         Ok(vec![DesiredState::Running, DesiredState::Stopped])
@@ -127,22 +136,28 @@ pub async fn a_supervisor_gets_what_is_wanted_of_its_roles(store: Arc<dyn Store>
     );
     assert_eq!(first.report.started_at, at(5), "what it told stays");
 
-    assert_eq!(store.want(id(1), DesiredState::Running).await, Ok(true));
-    assert_eq!(look_after(&store, 1, at(13)).await, DesiredState::Running);
-    assert_eq!(store.give_up(&[id(1), id(2), id(9)]).await, Ok(()));
+    assert_eq!(
+        store.set_desired_state(id(1), DesiredState::Running).await,
+        Ok(true)
+    );
+    assert_eq!(
+        supervise_roles(&store, 1, at(13)).await,
+        DesiredState::Running
+    );
+    assert_eq!(store.forget_roles(&[id(1), id(2), id(9)]).await, Ok(()));
     assert_eq!(roles(&store).await, []);
 }
 
 /// A role that has long been silent and unsupervised is forgotten when another role reports.
 pub async fn a_silent_role_is_forgotten(store: Arc<dyn Store>) {
-    beat(&store, 1, &report("relay", 1), at(0)).await;
-    beat(&store, 2, &report("character", 2), at(0)).await;
+    heartbeat(&store, 1, &report("relay", 1), at(0)).await;
+    heartbeat(&store, 2, &report("character", 2), at(0)).await;
     let later = at(0) + FORGOTTEN_AFTER;
-    look_after(&store, 2, later).await;
-    beat(&store, 3, &report("gateway", 3), later).await;
+    supervise_roles(&store, 2, later).await;
+    heartbeat(&store, 3, &report("gateway", 3), later).await;
     assert_eq!(roles(&store).await.len(), 3, "not yet");
 
-    beat(
+    heartbeat(
         &store,
         3,
         &report("gateway", 3),
@@ -161,7 +176,7 @@ pub async fn a_silent_role_is_forgotten(store: Arc<dyn Store>) {
 pub async fn many_roles_tell_of_themselves_at_once(store: Arc<dyn Store>) {
     let told = (1..=16).map(|n| {
         let store = Arc::clone(&store);
-        tokio::spawn(async move { store.beat(id(n), &report("character", 1), at(9)).await })
+        tokio::spawn(async move { store.heartbeat(id(n), &report("character", 1), at(9)).await })
     });
     for told in futures::future::join_all(told).await {
         assert_eq!(told.expect("no beat panics"), Ok(()));

@@ -229,7 +229,8 @@ pub async fn many_indexers_index_each_line_once(store: Arc<dyn Store>) {
     let indexed = Arc::new(AtomicU32::new(0));
     let workers: Vec<_> = (1..=4)
         .map(|limit| {
-            let (store, indexed) = (Arc::clone(&store), Arc::clone(&indexed));
+            let store = Arc::clone(&store);
+            let indexed = Arc::clone(&indexed);
             tokio::spawn(async move {
                 while indexed.load(Ordering::SeqCst) < 100 {
                     let now = store.index_words(limit * 3).await.expect("a batch");
@@ -443,7 +444,8 @@ pub async fn a_reminder_needs_no_conversation(store: Arc<dyn Store>) {
         texts.sort();
         texts
     };
-    let (sold, secret) = ("I sold your fossil.", "Keep my fossil a secret.");
+    let sold = "I sold your fossil.";
+    let secret = "Keep my fossil a secret.";
     assert_eq!(comes(&["Rachel", "Bea"]).await, [sold]);
     assert_eq!(comes(&["Rachel", "Ann"]).await, [sold, secret]);
     assert_eq!(comes(&["Bea"]).await, [""; 0]);

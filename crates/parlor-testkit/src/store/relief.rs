@@ -17,7 +17,7 @@ pub async fn the_latest_moves_around_a_place_are_told(store: Arc<dyn Store>) {
             people: people.iter().map(|who| slug(who)).collect(),
             limit,
         };
-        let moves = store.lately(&request).await.expect("a read");
+        let moves = store.recent_moves(&request).await.expect("a read");
         moves.into_iter().map(|made| made.id).collect::<Vec<_>>()
     };
     assert_eq!(ask("tower", &["harry"], 5).await, []);
@@ -130,12 +130,14 @@ pub async fn a_group_goes_on_from_one_place(store: Arc<dyn Store>) {
             ..made(run, n, None, "tower", &[])
         };
         let relieve = || {
-            let (store, start) = (Arc::clone(&store), start.clone());
+            let store = Arc::clone(&store);
+            let start = start.clone();
             let sends = sending(&start);
             tokio::spawn(async move { store.relieve(waits, start, sends).await == Ok(true) })
         };
         let arrives = {
-            let (store, step) = (Arc::clone(&store), step(run, Some(waits), vec![onward]));
+            let store = Arc::clone(&store);
+            let step = step(run, Some(waits), vec![onward]);
             tokio::spawn(async move { one(&store, step).await == CommitOutcome::Applied })
         };
         let rivals = join_all([relieve(), arrives, relieve()]).await;

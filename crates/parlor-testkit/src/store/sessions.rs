@@ -77,6 +77,7 @@ fn line_id(n: u32, order: u32) -> MessageId {
 
 fn new_line(n: u32, order: u32) -> NewLine {
     NewLine {
+        plot: Default::default(),
         session: id(n),
         id: line_id(n, order),
         role: if order.is_multiple_of(2) {
@@ -104,6 +105,7 @@ pub(super) fn told(n: u32, order: u32) -> NewLine {
         time: at(5),
         traceparent: SpanContext::made(line.session.0, event),
         body: EventBody::Wrote(Box::new(SessionEvent {
+            plot: Default::default(),
             username: "ann".to_owned(),
             character_id: character_id(&world, &slug("odd")),
             session_id: line.session,
@@ -244,7 +246,7 @@ pub async fn lines_of_a_session_are_numbered_without_gap(store: Arc<dyn Store>) 
     let appended = append(&store, lines.map(|(n, order)| new_line(n, order)).into()).await;
     let expected = lines.map(|(n, order)| match n {
         1 | 2 => AppendResult::Added(new_line(n, order).line(order), None),
-        _ => AppendResult::Gone,
+        _ => AppendResult::NoSession,
     });
     assert_eq!(appended, expected);
     assert_eq!(said(&store, 2).await, [new_line(2, 1).line(1)]);
@@ -293,9 +295,12 @@ pub async fn a_line_again_adds_nothing(store: Arc<dyn Store>) {
     };
     let lines = vec![new_line(1, 2), other, new_line(1, 2), new_line(9, 1)];
     let appended = append(&store, lines).await;
-    let known = |order| AppendResult::Known(new_line(1, order).line(order));
+    let known = |order| AppendResult::Duplicate(new_line(1, order).line(order));
     let added = AppendResult::Added(new_line(1, 2).line(2), None);
-    assert_eq!(appended, [added, known(1), known(2), AppendResult::Gone]);
+    assert_eq!(
+        appended,
+        [added, known(1), known(2), AppendResult::NoSession]
+    );
     assert_eq!(said(&store, 1).await.len(), 2);
     assert_eq!(store.outbox_depth(&[slug("companions")]).await, Ok(0));
     assert_eq!(append(&store, Vec::new()).await, []);
@@ -421,7 +426,7 @@ pub async fn sessions_are_deleted_by_their_owner(store: Arc<dyn Store>) {
         assert_eq!(said(&store, n).await, []);
         assert_eq!(
             append(&store, vec![new_line(n, 2)]).await,
-            [AppendResult::Gone]
+            [AppendResult::NoSession]
         );
     }
     assert_eq!(said(&store, 4).await.len(), 1);

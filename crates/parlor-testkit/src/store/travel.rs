@@ -149,7 +149,8 @@ async fn all(store: &Arc<dyn Store>) -> Vec<(String, String, MoveState)> {
     let people = crowds.into_iter().flat_map(|crowd| crowd.people);
     let mut all: Vec<_> = people
         .map(|found| {
-            let (who, place) = (found.character.to_string(), found.place.to_string());
+            let who = found.character.to_string();
+            let place = found.place.to_string();
             (who, place, found.state)
         })
         .collect();
@@ -219,7 +220,8 @@ pub async fn who_leaves_the_catalogue_leaves_no_journey(store: Arc<dyn Store>) {
     let first = made(run, 1, Some("tower"), "hall", &["harry", "ron"]);
     let sent = step(run, Some(move_id(1_001)), vec![first]);
     assert_eq!(one(&store, sent).await, CommitOutcome::Applied);
-    let (world, harry) = (slug(WORLD), slug("harry"));
+    let world = slug(WORLD);
+    let harry = slug("harry");
     let entry = CatalogueEntry {
         world: world.clone(),
         slug: harry.clone(),
@@ -463,7 +465,8 @@ pub async fn a_place_takes_no_more_than_it_holds(store: Arc<dyn Store>) {
         CommitOutcome::Applied
     );
     let rivals = outside[1..].iter().zip(600..).map(|(who, n)| {
-        let (store, step) = (Arc::clone(&store), to_hall(n, &[who]));
+        let store = Arc::clone(&store);
+        let step = to_hall(n, &[who]);
         tokio::spawn(async move { one(&store, step).await })
     });
     let outcomes = join_all(rivals).await.into_iter().flatten();
@@ -511,7 +514,8 @@ pub async fn a_journey_remembers_earlier_runs(store: Arc<dyn Store>) {
         let run = begun(&store, n).await;
         let there = made(run, 10 * n, Some("tower"), "hall", &["harry"]);
         let back = made(run, 10 * n + 1, Some("hall"), "tower", &["harry"]);
-        let (start, came) = (move_id(1_000 + n), there.id);
+        let start = move_id(1_000 + n);
+        let came = there.id;
         for step in [
             step(run, Some(start), vec![there]),
             step(run, Some(came), vec![back]),
@@ -545,7 +549,8 @@ pub async fn the_log_tells_of_moves(store: Arc<dyn Store>) {
             other => panic!("{other:?}"),
         })
         .collect();
-    let (start, first) = (move_id(1_001), move_id(1));
+    let start = move_id(1_001);
+    let first = move_id(1);
     assert_eq!(
         told,
         [

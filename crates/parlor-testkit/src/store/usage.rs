@@ -186,8 +186,10 @@ pub async fn each_model_keeps_its_latest_failure(store: Arc<dyn Store>) {
         message: format!("message {second}"),
         provider_said: said.map(str::to_owned),
     };
-    let (of_a, of_b) = (failure("a", 5, None), failure("b", 9, Some("No credit.")));
-    let (first, late) = (failure("a", 1, Some("Busy.")), failure("b", 7, None));
+    let of_a = failure("a", 5, None);
+    let of_b = failure("b", 9, Some("No credit."));
+    let first = failure("a", 1, Some("Busy."));
+    let late = failure("b", 7, None);
     for noted in [&first, &of_a, &of_b, &late] {
         assert_eq!(store.note_failure(noted).await, Ok(()));
     }

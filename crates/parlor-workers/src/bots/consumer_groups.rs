@@ -71,7 +71,8 @@ mod tests {
 
     #[test]
     fn a_role_ends_with_the_last_of_its_bots() {
-        let (mut groups, parent) = (ConsumerGroups::default(), CancellationToken::new());
+        let mut groups = ConsumerGroups::default();
+        let parent = CancellationToken::new();
         let (_, end) = groups.add(vec![bot(1), bot(2)], &parent);
         groups.leave(&[bot(1), bot(3)]);
         assert!(!end.is_cancelled());
@@ -81,7 +82,8 @@ mod tests {
 
     #[test]
     fn however_many_come_one_by_one_few_roles_act_for_all() {
-        let (mut groups, parent) = (ConsumerGroups::default(), CancellationToken::new());
+        let mut groups = ConsumerGroups::default();
+        let parent = CancellationToken::new();
         let mut roles = Vec::new();
         for n in 0..1_000 {
             roles.push(groups.add(vec![bot(n)], &parent));

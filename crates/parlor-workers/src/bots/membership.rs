@@ -5,7 +5,8 @@ use crate::worker::character::Handling;
 use parlor_model::Slug;
 use parlor_model::world::InboxKind;
 use parlor_ports::directory::NewBot;
-use parlor_ports::{PortError, PortResult, metric};
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::metric;
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
@@ -49,7 +50,7 @@ impl BotsRole {
         let mut missing = names.clone();
         let held: HashSet<_> = self.held.iter().collect();
         missing.retain(|name| !held.contains(name));
-        self.take_in(&missing).await?;
+        self.register_bots(&missing).await?;
         self.returning = None;
         Ok(true)
     }
@@ -73,7 +74,7 @@ impl BotsRole {
     pub(super) async fn add_missing(&mut self, wanted: usize) -> PortResult<()> {
         let mut fixed = self.options.names.clone();
         fixed.retain(|name| !self.held.contains(name));
-        if let Some(name) = self.take_in(&fixed).await?.first() {
+        if let Some(name) = self.register_bots(&fixed).await?.first() {
             let context = format!("bot '{name}'");
             let reason = "another living bot has this name";
             return Err(PortError::retryable(&context, reason));
@@ -89,7 +90,7 @@ impl BotsRole {
             }
             let names: Vec<_> = names.into_iter().collect();
             let before = self.held.len();
-            self.take_in(&names).await?;
+            self.register_bots(&names).await?;
             let has_grown = self.held.len() > before;
             failed_draws = if has_grown { 0 } else { failed_draws + 1 };
             if failed_draws == DRAWS_MAX {
@@ -101,7 +102,7 @@ impl BotsRole {
     }
 
     /// Registers these bots in the directory. Returns the names that were already taken.
-    async fn take_in(&mut self, names: &[Slug]) -> PortResult<Vec<Slug>> {
+    async fn register_bots(&mut self, names: &[Slug]) -> PortResult<Vec<Slug>> {
         let mut refused = Vec::new();
         for some in names.chunks(AT_ONCE) {
             let new = |name: &Slug| NewBot {
@@ -110,8 +111,9 @@ impl BotsRole {
                 key_digest: None,
             };
             let bots: Vec<_> = some.iter().map(new).collect();
-            let (world, store) = (&self.options.world, self.runner.store());
-            let taken = store.take_in(world, self.lease(), &bots).await?;
+            let world = &self.options.world;
+            let store = self.runner.store();
+            let taken = store.register_bots(world, self.lease(), &bots).await?;
             for (name, taken) in some.iter().zip(taken) {
                 if taken {
                     self.held.push(name.clone());
@@ -179,7 +181,7 @@ impl BotsRole {
 
     /// Removes the leaving bots: closes their conversations, removes their inboxes and frees their names. Failures
     /// are retried on the next turn.
-    pub(super) async fn let_go(&mut self) -> PortResult<()> {
+    pub(super) async fn remove_bots(&mut self) -> PortResult<()> {
         if self.leaving.is_empty() {
             return Ok(());
         }
@@ -187,11 +189,12 @@ impl BotsRole {
         let Some(world) = self.runner.worlds().get(&name) else {
             return Ok(());
         };
-        let (store, host) = (self.runner.store().clone(), self.options.host);
+        let store = self.runner.store().clone();
+        let host = self.options.host;
         let now = self.runner.clock().now();
         self.runner.local_cast.remove(&name, &self.leaving);
         directory::clean_up_after(&world, &self.leaving, &store, &self.bus, now).await?;
-        store.let_go(&name, host, &self.leaving).await?;
+        store.remove_bots(&name, host, &self.leaving).await?;
         for inbox in world.inboxes_of_bots(&self.leaving) {
             self.served.remove(&inbox);
         }

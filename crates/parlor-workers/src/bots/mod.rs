@@ -183,7 +183,7 @@ impl BotsRole {
 
     /// The final cleanup: all bots leave, and the inboxes of their conversations are removed.
     async fn clean_up(&mut self) -> PortResult<()> {
-        self.let_go().await?;
+        self.remove_bots().await?;
         match self.runner.worlds().get(&self.options.world) {
             Some(world) => self.listeners.end(&world).await,
             None => Ok(()),
@@ -237,7 +237,7 @@ impl BotsRole {
             return Ok(());
         }
         self.start_arrivals().await?;
-        self.let_go().await?;
+        self.remove_bots().await?;
         if self.held.len() < wanted {
             self.add_missing(wanted).await?;
         }
@@ -294,7 +294,7 @@ impl BotsRole {
             self.open(&world, pairs, cancel).await?;
         }
         self.habits.act(&self.held, span, &mut self.roll);
-        self.let_go().await
+        self.remove_bots().await
     }
 
     /// Picks a partner, where there is one, for each of these openers (indexes into `held`).
@@ -309,7 +309,8 @@ impl BotsRole {
             InboxKind::Conversation => OPENING_WITH_INBOX_MAX,
             _ => usize::MAX,
         };
-        let (mut pairs, mut missed) = (Vec::new(), 0);
+        let mut pairs = Vec::new();
+        let mut missed = 0;
         for place in openers {
             let bot = &self.held[*place];
             // The bot may have become busy a moment ago.
@@ -359,7 +360,8 @@ impl BotsRole {
             ..StartRequest::default()
         };
         let requests: Vec<_> = pairs.into_iter().map(request).collect();
-        let (director, world) = (self.director.clone(), world.name.clone());
+        let director = self.director.clone();
+        let world = world.name.clone();
         let stop_acting = self.stop_acting.clone();
         let opening = async move {
             let start = |request| start(&*director, &world, request);

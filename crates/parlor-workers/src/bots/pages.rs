@@ -35,7 +35,8 @@ impl<'a> ConversationPages<'a> {
         if self.is_at_end {
             return Ok(None);
         }
-        let (store, filter) = (self.store, &self.filter);
+        let store = self.store;
+        let filter = &self.filter;
         let page = store
             .conversations(filter, self.after, CONVERSATIONS_AT_ONCE)
             .await?;

@@ -169,7 +169,8 @@ impl Listeners {
     /// The inboxes of a world's active conversations, and those of them that this process should listen to.
     async fn open(&self, world: &World, held: &[Slug]) -> PortResult<(Inboxes, Inboxes)> {
         let held: HashSet<&str> = held.iter().map(Slug::as_str).collect();
-        let (mut all, mut ours) = (HashSet::new(), HashSet::new());
+        let mut all = HashSet::new();
+        let mut ours = HashSet::new();
         let store = &**self.factory.runner.store();
         let mut pages = ConversationPages::new(store, world, ConversationStatus::Active);
         while let Some(page) = pages.next().await? {

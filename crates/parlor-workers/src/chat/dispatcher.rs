@@ -127,8 +127,9 @@ impl DispatcherRole {
         let store = self.parts.runner.store();
         let before = store.session_line(new.session, new.id).await?;
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
-            && let Some(line) = before.edited(&edit)
+            && let Some(mut line) = before.edited(&edit)
         {
+            line.changes.add_plot(new.plot.clone());
             self.parts
                 .replace(new.session, &before, &edit, &line)
                 .await?;
@@ -144,7 +145,8 @@ impl DispatcherRole {
         address: ConversationId,
         words: TurnWords,
     ) {
-        let (parts, lane) = (self.parts.clone(), lane.clone());
+        let parts = self.parts.clone();
+        let lane = lane.clone();
         tokio::spawn(async move {
             parts.end_turn(address, TurnEnd::Said(words)).await;
             if parts.runner.outbox_is_the_durability() {
@@ -193,7 +195,8 @@ impl DispatcherRole {
         let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();
         let characters: Vec<_> = ends.iter().filter_map(answering).collect();
         let store = runner.store();
-        let (began, started) = (runner.clock().now(), Instant::now());
+        let began = runner.clock().now();
+        let started = Instant::now();
         let appended = runner
             .retry_forever("append", || store.append_lines(lines.clone()))
             .await;
@@ -240,6 +243,7 @@ fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
         return None;
     };
     let words = TurnWords {
+        plot: answer.plot.clone(),
         text: answer.content.clone(),
         fallback: answer.fallback,
         is_scripted,
@@ -310,6 +314,7 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 text: answer.content.clone(),
                 fallback: answer.fallback,
                 care: answer.care.clone(),
+                plot: answer.plot.clone(),
                 at: event.time,
                 title: None,
                 event: None,

@@ -3,6 +3,7 @@
 
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
+use parlor_model::plot::LinePlot;
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
@@ -43,6 +44,7 @@ impl AnswerRequest<'_> {
             fallback: false,
             task,
             care: None,
+            plot: LinePlot::default(),
         };
         let envelope = Envelope {
             id,

@@ -86,7 +86,8 @@ impl ResponderWorker {
         let (to_commit, uncommitted) = mpsc::channel(batch_max);
         let start_publisher = || {
             let (to_publish, answers) = mpsc::channel(batch_max);
-            let (lane, parts) = (lane.clone(), self.parts.clone());
+            let lane = lane.clone();
+            let parts = self.parts.clone();
             let publish = publish(lane, parts, answers, to_commit.clone(), batch_max);
             (to_publish, tokio::spawn(publish))
         };
@@ -170,8 +171,10 @@ impl SessionQueue {
 
     fn start(&mut self, session: ConversationId, delivery: Delivery) {
         self.busy.entry(session).or_default();
-        let (responder, lane) = (self.responder.clone(), self.lane.clone());
-        let (to_commit, to_publish) = (self.to_commit.clone(), self.to_publish.clone());
+        let responder = self.responder.clone();
+        let lane = self.lane.clone();
+        let to_commit = self.to_commit.clone();
+        let to_publish = self.to_publish.clone();
         let in_flight = delivery.clone();
         let task = self.tasks.spawn(async move {
             match responder.respond(&delivery).await {
@@ -289,7 +292,8 @@ fn one_of_each_session(
     waiting: &mut VecDeque<UnpublishedAnswer>,
     most: usize,
 ) -> Vec<UnpublishedAnswer> {
-    let (mut batch, mut left) = (Vec::new(), VecDeque::new());
+    let mut batch = Vec::new();
+    let mut left = VecDeque::new();
     let mut sessions = HashSet::new();
     for answer in waiting.drain(..) {
         let is_first = sessions.insert(answer.1.envelope.conversation);

@@ -201,7 +201,8 @@ impl ChatService {
         id: ConversationId,
         after: Option<MessageId>,
     ) -> Result<(Session, Vec<SessionLine>, bool), ChatError> {
-        let (store, owner) = (self.store(), join.visitor.account);
+        let store = self.store();
+        let owner = join.visitor.account;
         let is_this = |found: Session| {
             found.owner == owner && found.world == join.world && found.character == join.character
         };
@@ -252,7 +253,8 @@ impl ChatService {
 #[async_trait]
 impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
-        let (hub, account) = (&self.parts.hub, join.visitor.account);
+        let hub = &self.parts.hub;
+        let account = join.visitor.account;
         // Taken before the session is begun or resumed, so that a refusal leaves none open.
         let permit = hub
             .connections
@@ -292,6 +294,7 @@ impl Chat for ChatService {
         visitor: &Visitor,
         id: MessageId,
         text: String,
+        actions: Option<Vec<String>>,
     ) -> Result<SessionLine, ChatError> {
         let unknown = || ChatError::UnknownSession(slot.talk);
         let session = self.parts.hub.session(slot).ok_or_else(unknown)?;
@@ -302,6 +305,7 @@ impl Chat for ChatService {
             true => typed::filled(&self.as_talk(&session, visitor), text, PERSON_SEAT, &[])?,
             false => text,
         };
+        let plot = typed::narrowed(&world, actions)?;
         let care = self.mark(&world, &session, id, &text).await?;
         let mut line = NewLine {
             session: session.id,
@@ -309,6 +313,7 @@ impl Chat for ChatService {
             role: SpeakerRole::User,
             title: Some(title_of(&text)).filter(|title| !title.is_empty() && care.is_none()),
             care,
+            plot,
             text,
             fallback: false,
             at: self.parts.runner.clock().now(),
@@ -334,6 +339,26 @@ impl Chat for ChatService {
         let activity = &self.parts.runner.activity;
         activity.session_line(session.id, &session.character, &said, "stored a line");
         Ok(said)
+    }
+
+    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), ChatError> {
+        let line = NewLine {
+            session,
+            id: line.id,
+            role: line.role,
+            text: line.text,
+            fallback: false,
+            at: line.at,
+            care: None,
+            plot: line.changes.plot,
+            title: None,
+            event: None,
+        };
+        self.writer
+            .write(line)
+            .await?
+            .map(drop)
+            .ok_or(ChatError::UnknownSession(session))
     }
 
     async fn leave(&self, slot: TalkSlot) {

@@ -57,7 +57,8 @@ impl ChatHub {
         join: &JoinRequest,
         found: FoundChat,
     ) -> (JoinResult, bool) {
-        let (session, room) = (Arc::new(found.session), Arc::new(found.room));
+        let session = Arc::new(found.session);
+        let room = Arc::new(found.room);
         let slot = TalkSlot {
             talk: session.id,
             account: session.owner,
@@ -270,10 +271,13 @@ impl OpenTalk<ChatSource> {
     }
 
     fn take_line(&mut self, line: SessionLine) {
-        let (order, source) = (line.order, &mut self.source);
+        let order = line.order;
+        let source = &mut self.source;
         if order >= source.lines {
             source.lines = order;
-            source.unanswered_since = (line.role == SpeakerRole::User).then(Instant::now);
+            if !line.changes.plot.is_narration() {
+                source.unanswered_since = (line.role == SpeakerRole::User).then(Instant::now);
+            }
         }
         let line = Arc::new(named(&source.room, line));
         self.tell_line(&line);

@@ -90,7 +90,8 @@ impl MessageWriter {
             };
             let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
             let batch = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
-            let (parts, written) = (self.parts.clone(), written.clone());
+            let parts = self.parts.clone();
+            let written = written.clone();
             writing.spawn(async move {
                 let appended = write(&parts, batch).await;
                 if !appended.is_empty() {
@@ -133,7 +134,7 @@ async fn write(
             let push = SessionPush::Line(*session, line.clone());
             parts.hub.publish(&push);
         }
-        if let AppendResult::Added(..) = appended {
+        if let AppendResult::Added(_, Some(_)) = appended {
             parts.hub.typing(*session);
         }
     }
@@ -143,7 +144,8 @@ async fn write(
 /// Appends lines, retrying for a while if the store does not answer. A line that a retry finds already stored was
 /// added by the unanswered call, so nobody has been notified of it and it counts as new.
 async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
-    let (store, began) = (parts.runner.store(), Instant::now());
+    let store = parts.runner.store();
+    let began = Instant::now();
     let mut error = match store.append_lines(lines.clone()).await {
         Ok(appended) => return Ok(appended),
         Err(error) => error,
@@ -154,7 +156,7 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
         match store.append_lines(lines.clone()).await {
             Ok(appended) => {
                 let as_added = |(new, appended): (&NewLine, _)| match appended {
-                    AppendResult::Known(line) => {
+                    AppendResult::Duplicate(line) => {
                         let row = new.event_row(line.order);
                         AppendResult::Added(line, row)
                     }
@@ -226,7 +228,8 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
             rows.extend(written);
         }
         let mut results = parts.relay.send_unwritten(rows.clone()).await.into_iter();
-        let (mut sent, mut refused) = (Vec::with_capacity(rows.len()), None);
+        let mut sent = Vec::with_capacity(rows.len());
+        let mut refused = None;
         rows.retain(|row| match results.next() {
             Some(Ok(())) => {
                 sent.push(row.envelope.id);

@@ -57,7 +57,8 @@ impl Producer {
         });
         let calls: Vec<_> = calls.collect();
         let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
-        let (mut failed, mut reason) = (0_u32, String::new());
+        let mut failed = 0_u32;
+        let mut reason = String::new();
         while let Some(outcome) = written.next().await {
             if let Err(undecided) = outcome {
                 failed += 1;
@@ -119,14 +120,17 @@ impl Producer {
                 opinion if opinion <= -FIRM => "against it",
                 _ => "undecided",
             };
-            let (name, mood, persona) = (&participant.name, participant.before, tidy(&persona));
+            let name = &participant.name;
+            let mood = participant.before;
+            let persona = tidy(&persona);
             // Writing to a string can't fail.
             let _ = writeln!(setting, "- {name}: {persona} Feels {mood}, and is {side}.");
         }
         let mut text = format!("They talk about: {}\n\nThe drafts:\n", talk.topic);
         let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
         for (number, line) in (1..).zip(&talk.lines) {
-            let (from, to) = (name(line.speaker), name(line.to));
+            let from = name(line.speaker);
+            let to = name(line.to);
             let _ = writeln!(text, "{number}. {from} to {to}: {}", line.text);
         }
         let count = talk.lines.len();

@@ -28,6 +28,7 @@ use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::Phrasing;
 use parlor_ports::store::Store;
 use std::collections::{BTreeMap, HashSet};
+use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
@@ -48,10 +49,18 @@ pub struct GenerationOptions {
 
 impl Default for GenerationOptions {
     fn default() -> Self {
+        Self::with_lease(Self::LEASE_SECONDS)
+    }
+}
+
+impl GenerationOptions {
+    pub const LEASE_SECONDS: NonZeroU32 = NonZeroU32::new(30).expect("it is not zero");
+
+    pub fn with_lease(seconds: NonZeroU32) -> Self {
         Self {
             workers: 2,
             batches: 8,
-            lease: LeaseTerm::RUN_PART,
+            lease: LeaseTerm::of_run_part(seconds.get()),
             patience: Duration::from_secs(120),
         }
     }
@@ -337,13 +346,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rollout_is_stable_and_grows_cl86() {
+    fn a_rollout_is_stable_and_grows() {
         let account = |number: u128| AccountId(Uuid::from_u128(number << 64 | 7));
         let reached = |percent: f64| -> Vec<u128> {
             let all = (0..10_000).filter(|number| is_rolled_out(account(*number), percent));
             all.collect()
         };
-        let (five, twenty) = (reached(5.0), reached(20.0));
+        let five = reached(5.0);
+        let twenty = reached(20.0);
         assert!((430..570).contains(&five.len()), "{}", five.len());
         assert!((1_850..2_150).contains(&twenty.len()), "{}", twenty.len());
         assert!(five.iter().all(|number| twenty.contains(number)));

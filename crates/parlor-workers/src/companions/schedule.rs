@@ -121,7 +121,9 @@ impl ScheduleRole {
     async fn finish(&self, run: &GenerationRun) -> PortResult<()> {
         // Nobody reads the reports of progress.
         let (progress, _) = mpsc::channel(1);
-        let (store, clock, options) = (&self.store, &self.clock, self.work);
+        let store = &self.store;
+        let clock = &self.clock;
+        let options = self.work;
         let done = work(&self.producer, store, clock, run, options, progress).await?;
         tracing::info!(
             world = %self.world(),

@@ -59,7 +59,8 @@ impl Wording {
         let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.phrasings.len()];
         let companion = |place: usize| &household.companions[talk.participants[place].companion];
         let line = |cue: &parlor_model::Cue| {
-            let (me, other) = (companion(cue.speaker), companion(cue.to));
+            let me = companion(cue.speaker);
+            let other = companion(cue.to);
             let likes = generator.character(me).map(|character| &character.likes);
             let phrase = PhraseRequest {
                 act: cue.act,

@@ -11,7 +11,8 @@ use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, GenerationRun, RunStatus, RunTotals,
 };
 use parlor_ports::store::Store;
-use parlor_ports::{PortError, PortResult, metric};
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::metric;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -153,7 +154,8 @@ impl RunWork {
             let _ = tokio::time::timeout(AGAIN, done).await;
             return Ok(false);
         }
-        let (producer, agenda) = (Arc::clone(&self.producer), Arc::clone(&self.agenda));
+        let producer = Arc::clone(&self.producer);
+        let agenda = Arc::clone(&self.agenda);
         let run = self.run.clone();
         let had_first_talk = Arc::clone(&self.had_first_talk);
         let decision = tokio::task::spawn_blocking(move || {

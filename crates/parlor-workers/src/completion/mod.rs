@@ -65,6 +65,9 @@ impl CompletionService {
         let chat = prompt.chat.get_or_insert_default();
         chat.sampling = request.sampling;
         chat.client = request.client.clone();
+        self.answerer
+            .add_facts_for_client(world, &talk, &mut prompt)
+            .await;
         prompt.lore = lore_for(&prompt);
         Ok(PreparedAnswer::new(runtime.clone(), prompt))
     }
@@ -160,7 +163,8 @@ fn speakers<'a>(
 
 /// The same id for every request of one chat, so that a card's per-conversation picks stay stable.
 fn conversation_id(request: &CompletionRequest, person: &str) -> ConversationId {
-    let (world, character) = (&request.world, &request.character);
+    let world = &request.world;
+    let character = &request.character;
     let first = request.lines.first().map_or("", |line| line.text.as_str());
     let chat = format!("{world}/{character}\n{person}\n{first}");
     ConversationId::derive(Uuid::nil(), &chat)

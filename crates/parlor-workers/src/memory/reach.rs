@@ -13,7 +13,7 @@ use parlor_engine::rooms::{Hearers, RoomRules};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::{FoundLine, LineIndex, RecallScope};
 use parlor_model::prompt::{HearingMark, MemorySource};
-use parlor_model::room::{CHARACTER_SEAT, Privacy, Room, RoomLine, SeatNumber};
+use parlor_model::room::{CHARACTER_SEAT, NARRATOR, Privacy, Room, RoomLine, SeatNumber};
 use parlor_ports::PortResult;
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::store::Store;
@@ -130,6 +130,7 @@ impl<'a> MemoryReach<'a> {
         let here = self.reading.search.here.as_ref();
         match (&self.kinds[found.source], here) {
             (SourceKind::Written, _) => MemorySource::Notebook,
+            _ if found.indexed.line.is_narration() => MemorySource::Heard(NARRATOR.into()),
             (SourceKind::Chats, _) if seat == CHARACTER_SEAT => MemorySource::Own,
             (SourceKind::Chats, Some(here)) => MemorySource::Heard(here.addressee.clone()),
             (SourceKind::Here, Some(here)) if seat == here.speaker => MemorySource::Own,
@@ -199,6 +200,7 @@ impl RecallScope for MemoryReach<'_> {
         let is_known = match (&self.kinds[found.source], here) {
             (SourceKind::Written, _) => return true,
             (_, Some(here)) => self.is_known_here(here, line),
+            (_, None) if line.is_narration() => false,
             (SourceKind::Chats, None) => search.has_chats() && is_from_unrelated(),
             (SourceKind::Room(other), None) => {
                 self.is_known_from(other, line) && is_from_unrelated()

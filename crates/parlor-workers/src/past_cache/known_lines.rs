@@ -8,7 +8,8 @@ use parlor_model::past_talks::{Embedding, LineIndex};
 use parlor_model::room::{Room, RoomLine};
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
 use parlor_ports::store::Store;
-use parlor_ports::{PortError, PortResult, metric};
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::metric;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
@@ -85,14 +86,14 @@ impl KnownLines {
         let lines = latest_lines(store, kind, &ranges).await?;
         let mut known = std::mem::take(self);
         *self = off_thread(move || {
-            known.take_in(&updates, lines);
+            known.add_lines(&updates, lines);
             known
         })
         .await?;
         Ok(())
     }
 
-    fn take_in(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, RoomLine)>) {
+    fn add_lines(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, RoomLine)>) {
         let index = Arc::make_mut(&mut self.index);
         let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
         for (talk, line) in read {

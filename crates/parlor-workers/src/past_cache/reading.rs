@@ -3,9 +3,10 @@
 use metrics::counter;
 use parlor_model::ConversationId;
 use parlor_model::room::RoomLine;
+use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::Store;
-use parlor_ports::{PortResult, metric};
+use parlor_telemetry::metric;
 
 /// How many of the latest lines an index is built from, and how many bytes of them.
 pub(super) const PAST_LINES_MAX: usize = 150_000;

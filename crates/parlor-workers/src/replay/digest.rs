@@ -1,5 +1,6 @@
 //! The digest of a prompt.
 
+use parlor_model::hex::hex;
 use parlor_model::{Prompt, PromptLine, Purpose};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -9,7 +10,7 @@ use sha2::{Digest, Sha256};
 /// and bond.
 pub fn digest(prompt: &Prompt) -> String {
     let hash = Sha256::digest(canonical(prompt).to_string());
-    hash.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex(&hash)
 }
 
 /// The input of the digest, as JSON whose keys keep this order.

@@ -282,7 +282,8 @@ impl<'a> Player<'a> {
             let then = said.prompt.clone().unwrap_or_default();
             return Err(differs("the digest of its prompt", digest, then));
         }
-        let (json, recorded) = (json!(now), json!(said.message));
+        let json = json!(now);
+        let recorded = json!(said.message);
         let fields = [
             "from",
             "to",
@@ -299,7 +300,8 @@ impl<'a> Player<'a> {
             "role",
         ];
         for field in fields {
-            let (now, then) = (json.get(field), recorded.get(field));
+            let now = json.get(field);
+            let then = recorded.get(field);
             if now != then {
                 let text = |value: Option<&Value>| value.map(Value::to_string).unwrap_or_default();
                 return Err(differs(field, text(now), text(then)));

@@ -2,10 +2,10 @@
 
 use super::file::{ChangeKind, RecordedChange, Recording, RecordingError, RecordingHeader};
 use super::prompt_notes::PromptNotes;
+use parlor_model::private;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
-use parlor_ports::private;
 use parlor_ports::store::{Change, Happening, Store};
 use std::collections::HashSet;
 use std::fs::{File, OpenOptions};

@@ -65,7 +65,8 @@ impl RoomHost {
             before: through + 1,
             ..RoomLineFilter::first(room, PIECE_LINES).in_pieces()
         };
-        let (mut copies, mut bytes) = (Vec::new(), 0);
+        let mut copies = Vec::new();
+        let mut bytes = 0;
         while filter.after < through && bytes <= BRANCH_BYTES_MAX {
             let piece = self.store().room_lines(filter).await?;
             filter.after = piece.last().map_or(through, |line| line.order);

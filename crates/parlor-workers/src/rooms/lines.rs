@@ -161,7 +161,8 @@ impl TalkTables for RoomTables<'_> {
             let change = |room: &mut Room, line: &RoomLine| Ok(RoomRules::edit(room, line, edit));
             return locked.change_line(line.id, change).await;
         }
-        let (host, room) = (self.host, self.local.id);
+        let host = self.host;
+        let room = self.local.id;
         let edited = host.take_back(room, line, edit, self.account).await?;
         locked.refresh().await?;
         Ok(edited)

@@ -162,7 +162,8 @@ impl LockedRoom<'_> {
 
     /// Loads other processes' changes to the room and notifies local listeners.
     pub(super) async fn refresh(&self) -> PortResult<()> {
-        let (store, id) = (&self.local.store, self.local.id);
+        let store = &self.local.store;
+        let id = self.local.id;
         let Ok(before) = self.local.room() else {
             return Ok(());
         };

@@ -8,6 +8,8 @@ use crate::talk::stretch::{self, IncomingLine};
 use crate::talk::{help, typed};
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
+use parlor_model::hex::hex;
+use parlor_model::plot::CastCircle;
 use parlor_model::room::{
     MemberStanding, NamedRoomLine, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
     SeatNumber,
@@ -43,7 +45,8 @@ impl RoomApi for RoomService {
         if owner.is_guest() {
             guests::admit(&host.runner, owner.account, &new.world, None).await?;
         }
-        let (id, now) = (ConversationId((host.ids)()), host.runner.clock().now());
+        let id = ConversationId((host.ids)());
+        let now = host.runner.clock().now();
         let code = host.invitation_to(id);
         let names = new.characters.iter().map(|(_, name)| name.as_str());
         let names: Vec<_> = names.collect();
@@ -129,7 +132,8 @@ impl RoomApi for RoomService {
     }
 
     async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError> {
-        let (host, account) = (&self.0, visitor.account);
+        let host = &self.0;
+        let account = visitor.account;
         let code = code_of(invitation);
         let has_space = host.may_have_another_room(account).await;
         let id = room_of(code)?;
@@ -194,7 +198,8 @@ impl RoomApi for RoomService {
         after: Option<LastLine>,
         pieces: bool,
     ) -> Result<TalkConnection, RoomError> {
-        let (host, account) = (&self.0, visitor.account);
+        let host = &self.0;
+        let account = visitor.account;
         let limits = host.options.connection_limits();
         let permit = host.hub.connections.admit(account, limits)?;
         let local = host.local_room(id).await?;
@@ -256,6 +261,7 @@ impl RoomApi for RoomService {
         host.quota.take(slot.account).await?;
         let local = host.local_room(slot.talk).await?;
         let runtime = host.runtime(&local.room()?.world)?;
+        let plot = typed::narrowed(runtime.engine.world(), line.actions.clone())?;
         if slot.is_guest {
             let world = &runtime.engine.world().name;
             let spending = guests::line(slot.talk, line.id);
@@ -300,7 +306,8 @@ impl RoomApi for RoomService {
                 care: marked.care.clone(),
                 host: host.id,
             };
-            let said = rules.say(room, said, host.runner.clock().now());
+            let mut said = rules.say(room, said, host.runner.clock().now());
+            said.changes.add_plot(plot.clone());
             if line.is_owed {
                 RoomRules::owe_answers(room, &said);
             }
@@ -320,6 +327,22 @@ impl RoomApi for RoomService {
         }
         let room = local.room()?;
         Ok(known.map(|line| room.named(line)))
+    }
+
+    async fn narrate(
+        &self,
+        room: ConversationId,
+        line: RoomLine,
+        witnesses: &CastCircle,
+    ) -> Result<(), RoomError> {
+        let local = self.0.local_room(room).await?;
+        let runtime = self.0.runtime(&local.room()?.world)?;
+        let rules = rules(&runtime)?;
+        let locked = local.lock().await;
+        locked
+            .change(|room| Ok(Some(rules.narrate(room, line.clone(), witnesses))))
+            .await
+            .map(drop)
     }
 
     async fn confirm(&self, slot: TalkSlot) -> Result<(), RoomError> {
@@ -430,7 +453,8 @@ impl RoomHost {
         seat: SeatNumber,
         after: Option<LastLine>,
     ) -> Result<MissedLines, RoomError> {
-        let (store, room) = (self.store(), local.room()?);
+        let store = self.store();
+        let room = local.room()?;
         let after = match after {
             None => return Ok(MissedLines::default()),
             Some(LastLine::Order(order)) => order,
@@ -562,8 +586,5 @@ fn room_of(code: &str) -> Result<ConversationId, RoomError> {
 }
 
 fn digest(code: &str) -> String {
-    Sha256::digest(code)
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    hex(&Sha256::digest(code))
 }

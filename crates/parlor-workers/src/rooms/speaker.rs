@@ -8,6 +8,8 @@ use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
+use parlor_model::LineChanges;
+use parlor_model::plot::LinePlot;
 use parlor_model::room::{Room, RoomLine, RoomTurn};
 use parlor_model::{AnswerState, EventId};
 use parlor_ports::rooms::RoomError;
@@ -26,7 +28,8 @@ impl RoomHost {
         let Ok(speaking) = local.speaking.clone().try_lock_owned() else {
             return;
         };
-        let (host, local) = (self.clone(), local.clone());
+        let host = self.clone();
+        let local = local.clone();
         tokio::spawn(async move {
             let turns = host.take_turns(&local);
             if host.shutdown.run_until_cancelled(turns).await.is_some() {
@@ -79,6 +82,7 @@ impl RoomHost {
                     fallback: false,
                     is_scripted: false,
                     trouble: None,
+                    plot: LinePlot::default(),
                 })
             }
         };
@@ -99,7 +103,8 @@ impl RoomHost {
 
     /// Has the turn's words written, here or by `mind`, and shows their progress to the audience.
     async fn write(&self, room: &Room, progress: &TurnProgress<'_>) -> Result<TurnEnd, RoomError> {
-        let (turn, unwanted) = (progress.turn, progress.interrupted());
+        let turn = progress.turn;
+        let unwanted = progress.interrupted();
         let tell = |news| progress.take(news);
         let runtime = self.runner.runtime(&room.world);
         let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat());
@@ -134,7 +139,9 @@ impl RoomHost {
         said: TurnWords,
         send: impl Fn(AnswerState, bool),
     ) -> Result<(), RoomError> {
-        let (local, turn, drawn_from) = (progress.local, progress.turn, progress.privacy());
+        let local = progress.local;
+        let turn = progress.turn;
+        let drawn_from = progress.privacy();
         if let Some(state) = said.trouble {
             send(state, false);
         }
@@ -151,7 +158,10 @@ impl RoomHost {
                 });
                 // Its other versions can be chosen again.
                 let drawn_from = drawn_from.max(line.drawn_from);
-                Ok(rewritten.map(|line| RoomLine { drawn_from, ..line }))
+                Ok(rewritten.map(|mut line| {
+                    line.changes.add_plot(said.plot.clone());
+                    RoomLine { drawn_from, ..line }
+                }))
             });
             let is_changed = settled.await?.is_some();
             let turns = &local.room()?.state.turns;
@@ -162,15 +172,22 @@ impl RoomHost {
             return Ok(());
         }
         let runtime = self.runtime(&local.room()?.world)?;
-        let (rules, clock) = (rules(&runtime)?, self.runner.clock());
-        let (locked, mut is_said) = (local.lock().await, false);
+        let rules = rules(&runtime)?;
+        let clock = self.runner.clock();
+        let locked = local.lock().await;
+        let mut is_said = false;
         let settled = locked.change(|room| {
             let words = (said.text.clone(), said.fallback);
             let line = RoomRules::if_current(room, turn, |room| {
                 rules.settle(room, turn.id, words, clock.now())
             });
             is_said = line.is_some();
-            Ok(line.map(|line| RoomLine { drawn_from, ..line }))
+            let changes = LineChanges::of_plot(said.plot.clone());
+            Ok(line.map(|line| RoomLine {
+                drawn_from,
+                changes,
+                ..line
+            }))
         });
         let known = settled.await?;
         drop(locked);

@@ -68,7 +68,8 @@ impl RoomHost {
             .room(self.store(), phrases, room.id, room.revision)
             .await?;
         let index = source.snapshot().await.index;
-        let (indexes, scope) = ([&*index], FormerChat(room));
+        let indexes = [&*index];
+        let scope = FormerChat(room);
         let past = Past::new(&indexes, &scope);
         let mut orders: Vec<_> = past
             .latest()

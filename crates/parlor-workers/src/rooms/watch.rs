@@ -131,7 +131,8 @@ impl RoomHost {
         let store = self.store();
         let ids: Vec<_> = local_rooms.iter().map(|local| local.id).collect();
         let revisions: HashMap<_, _> = store.room_revisions(&ids).await?.into_iter().collect();
-        let (mut behind, mut worlds) = (Vec::new(), HashSet::<Slug>::new());
+        let mut behind = Vec::new();
+        let mut worlds = HashSet::<Slug>::new();
         for local in local_rooms {
             let Ok(room) = local.room() else { continue };
             let stored = revisions.get(&local.id);

@@ -7,7 +7,7 @@ use super::travel::{ArrivalStep, is_arrival};
 use super::{BatchItem, DecidedStep, Progress, SpokenStep, StepResult, StepRunner, spans};
 use parlor_model::Envelope;
 use parlor_ports::store::SceneRecord;
-use parlor_ports::{exemplar, metric};
+use parlor_telemetry::{exemplar, metric};
 use std::borrow::Cow;
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
@@ -96,7 +96,8 @@ impl<'a> StepBatch<'a> {
 
     /// Turns words into effects, with the chains that follow from them.
     pub(crate) async fn settle(&mut self, spoken: SpokenChunk) {
-        let (runner, settled) = (self.runner, &mut self.settled);
+        let runner = self.runner;
+        let settled = &mut self.settled;
         for step in spoken.0 {
             match step {
                 Continue(step) => runner.settle_chain(step, &self.reach, settled).await,
@@ -116,7 +117,8 @@ impl<'a> StepBatch<'a> {
         if self.arrived.is_empty() {
             return said;
         }
-        let (mut said, mut arrived) = (said.into_iter(), self.arrived.into_iter());
+        let mut said = said.into_iter();
+        let mut arrived = self.arrived.into_iter();
         let results = self.events.iter().map(|event| {
             let kind = if is_arrival(event) {
                 &mut arrived
@@ -130,7 +132,8 @@ impl<'a> StepBatch<'a> {
 }
 
 async fn arrive(runner: &StepRunner, arrivals: &[Arc<Envelope>]) -> Vec<BatchItem> {
-    let (taken_at, started) = (runner.clock.now(), Instant::now());
+    let taken_at = runner.clock.now();
+    let started = Instant::now();
     let steps = arrivals
         .iter()
         .filter_map(|event| ArrivalStep::of(event, taken_at));

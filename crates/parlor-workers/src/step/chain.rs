@@ -210,7 +210,8 @@ impl StepRunner {
 impl<'a> Draft<'a> {
     /// The draft that a step begins; `None` where no chain can follow from it.
     fn of(first: &SpokenStep, reach: &'a Reach) -> Option<Self> {
-        let (running, scene) = (&first.lines.running, &first.lines.scene);
+        let running = &first.lines.running;
+        let scene = &first.lines.scene;
         let engine = &running.runtime.engine;
         // Among more than two, the bus decides who answers first. Recall needs the store, and a trace shows every
         // envelope on its way. An aside on the latest line may be on the bus, and the draft would miss it.

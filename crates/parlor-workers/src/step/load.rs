@@ -12,7 +12,8 @@ impl StepRunner {
         &self,
         events: &[Arc<Envelope>],
     ) -> (Vec<Option<SceneRecord>>, BatchTimer) {
-        let (started, received_at) = (Instant::now(), self.clock.now());
+        let started = Instant::now();
+        let received_at = self.clock.now();
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
         let scenes = || self.store.scenes(&requests);
         let records = match events {

@@ -32,11 +32,13 @@ use self::travel::{ArrivalStep, PendingDecision};
 use crate::activity::ActivityLog;
 use crate::lease::StoreContact;
 use crate::past_cache::PastCache;
+use crate::posted_facts::PostedFacts;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
 use futures::future::join_all;
 use parking_lot::{Mutex, RwLock};
 use parlor_engine::plan::WordSource;
+use parlor_engine::plot::FactMind;
 use parlor_engine::{Decision, Engine, Plan, Scene};
 use parlor_model::world::Pace;
 use parlor_model::{
@@ -217,6 +219,7 @@ pub struct StepRunner {
     pub(crate) served: ServedInboxes,
     /// The talks that characters have lately recalled from.
     pub(crate) past: PastCache,
+    pub(crate) facts: PostedFacts,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
@@ -253,7 +256,8 @@ fn unknown_world(event: &Envelope) -> String {
 
 /// Why an event for somebody who is not in its world is refused.
 pub(crate) fn unknown_character(event: &Envelope) -> String {
-    let (who, world) = (&event.recipient, &event.world);
+    let who = &event.recipient;
+    let world = &event.world;
     format!("there is no character '{who}' in '{world}'")
 }
 
@@ -290,6 +294,7 @@ impl StepRunner {
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),
             past: PastCache::default(),
+            facts: PostedFacts::default(),
             local_cast: LocalCast::default(),
         }
     }
@@ -379,7 +384,8 @@ impl StepRunner {
         let mut steps = vec![StepResult::Nothing; events.len()];
         let mut taken: Vec<_> = self.take(events, 1).await.into_iter().enumerate().collect();
         while !taken.is_empty() {
-            let (mut places, mut slow) = (Vec::new(), Vec::new());
+            let mut places = Vec::new();
+            let mut slow = Vec::new();
             for (place, taken) in taken {
                 match taken {
                     BatchItem::Over(step) => steps[place] = step,
@@ -436,6 +442,13 @@ impl StepRunner {
             }
         };
         payer::name_in(&mut lines.plan, &lines.scene.conversation, &**self.store()).await;
+        let world = lines.running.runtime.engine.world();
+        let posted = self.facts.of(world, &**self.store()).await;
+        for line in &mut lines.plan.lines {
+            if let WordSource::Prompt(prompt) = &mut line.words {
+                FactMind::add_to_own_life(world, &posted, prompt);
+            }
+        }
         let delivered = lines.delivered.clone();
         if lines.plan.lines.iter().any(|line| line.late) {
             return self.settle(self.find_words(lines).await);

@@ -278,7 +278,8 @@ mod tests {
             ..PlaceRecord::default()
         };
         let mut cached = CachedPlace::default();
-        let (place_key, nobody) = ((slug("w"), slug("hut")), Reservations::default());
+        let place_key = (slug("w"), slug("hut"));
+        let nobody = Reservations::default();
         cached.replace(&place_key, record(true), &nobody, DateTime::UNIX_EPOCH);
 
         for relieved in [true, false, true] {

@@ -2,7 +2,8 @@
 
 use super::{DecidedStep, PendingResult, PreparedStep, StepRunner, speak};
 use parlor_model::{Effects, Envelope, OutboxRow};
-use parlor_ports::{PortError, metric};
+use parlor_ports::PortError;
+use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -24,13 +25,15 @@ impl StepRunner {
 
     /// Puts the event back into the outbox, to retry when words may be available.
     pub(super) fn wait(&self, step: &DecidedStep, error: &PortError) -> PreparedStep {
-        let (delivered, scene) = (&step.delivered, &step.scene);
+        let delivered = &step.delivered;
+        let scene = &step.scene;
         let engine = &step.running.runtime.engine;
         let tries = delivered.tries();
         let event = scene.envelope.id;
         let wait = speak::wait(engine.seed(), event, tries, error.retry_after());
         metrics::counter!(metric::WAITS).increment(1);
-        let (trace_id, conversation) = (delivered.trace_id().simple(), delivered.conversation);
+        let trace_id = delivered.trace_id().simple();
+        let conversation = delivered.conversation;
         if tries == 0 {
             tracing::warn!(character = %scene.me.slug, %event, %conversation, %trace_id, %error,
                 "no words found yet; the line waits");

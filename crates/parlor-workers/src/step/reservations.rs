@@ -100,7 +100,8 @@ mod tests {
 
     #[test]
     fn nobody_is_offered_twice_at_a_time_unless_nobody_else_is_there() {
-        let (world, hut) = (Slug::new("w").unwrap(), Slug::new("hut").unwrap());
+        let world = Slug::new("w").unwrap();
+        let hut = Slug::new("hut").unwrap();
         let reservations = Reservations::default();
         let record = |people: &[&str]| PlaceRecord {
             here: people.iter().map(|slug| here(slug)).collect(),

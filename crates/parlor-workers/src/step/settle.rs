@@ -6,7 +6,9 @@ use super::{DecidedStep, PendingResult, PreparedStep, SpokenStep, StepRunner, sp
 impl StepRunner {
     /// Generates the words of a plan.
     pub(super) async fn find_words(&self, lines: DecidedStep) -> SpokenStep {
-        let (delivered, running, scene) = (&lines.delivered, &lines.running, &lines.scene);
+        let delivered = &lines.delivered;
+        let running = &lines.running;
+        let scene = &lines.scene;
         let world = running.runtime.engine.world();
         let inbox = || world.inbox_in(&scene.conversation, &scene.me);
         let mut spans = StepSpans::of(delivered, inbox, &lines.timer);

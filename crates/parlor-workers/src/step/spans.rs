@@ -89,7 +89,8 @@ impl StepSpans {
             return ActiveSpan::at(delivered.traceparent).during(work).await;
         };
         let here = ActiveSpan::at(SpanContext::new(spans.place().trace, spans.next_part()));
-        let (began, started) = (spans.tracer.now(), Instant::now());
+        let began = spans.tracer.now();
+        let started = Instant::now();
         let done = here.during(work).await;
         spans.part(name, began, started.elapsed());
         done
@@ -184,7 +185,8 @@ pub(super) fn refused(events: &[Arc<Envelope>], taken: &[BatchItem], began: Date
         if let BatchItem::Over(StepResult::Refused(reason)) = taken
             && tracer.wants(event.trace_id())
         {
-            let (id, inbox) = (base(event, began), event.recipient.as_str());
+            let id = base(event, began);
+            let inbox = event.recipient.as_str();
             let span = process(event, id, inbox).failed("refused", reason);
             tracer.record(span.at(began, Duration::ZERO));
         }

@@ -9,7 +9,8 @@ use parlor_engine::{Plan, PlannedLine, WordSource};
 use parlor_model::{Dice, EventId};
 use parlor_ports::dialect::Utterance;
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
-use parlor_ports::{PortError, PortResult, exemplar, metric};
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::{exemplar, metric};
 use std::time::{Duration, Instant};
 
 /// The spans of a step's lines are numbered from here, after those of its other parts.
@@ -76,7 +77,8 @@ impl LineSpans {
         };
         let id = trace::within_id(self.place.span, LINES_FROM + n);
         let here = ActiveSpan::at(SpanContext::new(self.place.trace, id));
-        let (began, started) = (self.tracer.now(), Instant::now());
+        let began = self.tracer.now();
+        let started = Instant::now();
         let spoken = here.during(speak_line(running, line)).await;
         let name = format!("speak {}", prompt.speaker.dialect);
         let mut span = Span::new(self.place, id, SpanKind::Internal, name)

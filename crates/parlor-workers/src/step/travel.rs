@@ -15,10 +15,10 @@ use parlor_model::travel::PlaceRecord;
 use parlor_model::world::{Pace, Place};
 use parlor_model::{Dice, Effects, Envelope, EventId, Incident, MovedBy, World};
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
-use parlor_ports::metric;
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::travel::{PastRequest, PlaceRequest};
+use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -100,7 +100,8 @@ impl StepRunner {
         while let Some((_, first)) = open.first() {
             let place_key = first.place_key();
             let here = open.extract_if(.., |(_, arrival)| arrival.place_key() == place_key);
-            let (mut here, mut attempts): (Vec<_>, _) = (here.collect(), 0);
+            let mut here: Vec<_> = here.collect();
+            let mut attempts = 0;
             while !here.is_empty() {
                 attempts += 1;
                 let ends = self.attempt(&place_key, &here, attempts).await;
@@ -125,14 +126,17 @@ impl StepRunner {
     ) -> Vec<Option<BatchItem>> {
         let world = self.worlds.get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
-        let (began, started) = (self.clock.now(), Instant::now());
+        let began = self.clock.now();
+        let started = Instant::now();
         let mut cached = self.place_cache.lock(place_key).await;
         let (incoming, is_sure) = self
             .load_place(&mut cached, place_key, arrivals, attempts)
             .await;
         let took = started.elapsed();
         let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
-        let (mut prepared, mut at, mut leaving) = (Vec::new(), Vec::new(), Vec::new());
+        let mut prepared = Vec::new();
+        let mut at = Vec::new();
+        let mut leaving = Vec::new();
         for (n, ((_, arrival), group)) in arrivals.iter().zip(incoming).enumerate() {
             cached.receive(group);
             let mut arrival = arrival.clone();
@@ -356,11 +360,11 @@ impl StepRunner {
         let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
             return String::new();
         };
-        let lately = self.store.lately(past).await.unwrap_or_else(|error| {
+        let recent = self.store.recent_moves(past).await.unwrap_or_else(|error| {
             tracing::debug!(%error, "a place decides without what happened before");
             Vec::new()
         });
-        travel::past(made, &lately, past.limit)
+        travel::past(made, &recent, past.limit)
     }
 
     /// Writes moves. Returns `None` for those whose guard did not hold, which must be retried. On the last attempt

@@ -14,7 +14,8 @@ pub(crate) async fn admit(
     world: &Slug,
     spending: Option<GuestSpending>,
 ) -> Result<(), ChatError> {
-    let (store, guest) = (runner.store(), AccountId(guest));
+    let store = runner.store();
+    let guest = AccountId(guest);
     if store.guest_lines(guest).await?.is_none() {
         let account = store.account(guest).await?;
         return account.map(drop).ok_or(ChatError::NoAccount);

@@ -6,7 +6,7 @@ use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::shown_help::HelpThrottle;
 use parlor_model::{Slug, World};
 use parlor_ports::talk::connection::TalkSlot;
-use parlor_ports::usage::count_crisis_help;
+use parlor_telemetry::count_crisis_help;
 
 /// For a line that was just said on this connection.
 pub(crate) async fn count_for_line<Source>(

@@ -64,7 +64,8 @@ impl WitnessedLines {
         store: &dyn Store,
         context: &TurnContext<'_>,
     ) -> PortResult<TalkHistory> {
-        let (after, care) = (self.start(), self.care_owed(context));
+        let after = self.start();
+        let care = self.care_owed(context);
         let Self {
             span,
             mut lines,

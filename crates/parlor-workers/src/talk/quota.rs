@@ -167,7 +167,8 @@ mod tests {
 
     #[test]
     fn what_was_counted_in_advance_is_taken_once_and_for_a_while() {
-        let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
+        let ann = Uuid::from_u128(1);
+        let ben = Uuid::from_u128(2);
         let mut allowances = Allowances::default();
         assert!(!allowances.take(ann));
         allowances.give(ann, 1, WINDOW);

@@ -9,7 +9,8 @@ use crate::worker::slow::SlowPath;
 use parlor_model::world::InboxKind;
 use parlor_model::{Envelope, EventId, OutboxRow, Slug, World};
 use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, Verdict};
-use parlor_ports::{PortError, PortResult, metric};
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};
@@ -226,7 +227,8 @@ async fn hand_out(
         not_before = Instant::now() + load.apart;
         match deliveries {
             Ok(deliveries) => {
-                let (lane, slow) = (lane.clone(), slow.clone());
+                let lane = lane.clone();
+                let slow = slow.clone();
                 tasks.spawn(async move {
                     lane.handle(deliveries, &slow).await;
                     drop(permit);
@@ -491,7 +493,8 @@ pub(crate) fn envelope_of<'a>(
 fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String> {
     let envelope = envelope_of(&world.name, delivery)?;
     let wrong_inbox = |inbox: String| {
-        let (who, found) = (&envelope.recipient, &delivery.inbox);
+        let who = &envelope.recipient;
+        let found = &delivery.inbox;
         format!("it is for '{who}', whose inbox is '{inbox}', not '{found}'")
     };
     if envelope.arriving().is_some() {

@@ -7,7 +7,7 @@
 
 use crate::step::{DeferredStep, PreparedStep, StepRunner};
 use parlor_ports::bus::Delivery;
-use parlor_ports::metric;
+use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};
@@ -69,8 +69,10 @@ impl SlowPath {
 
     /// Speaks a line on its own task, then has it written and its delivery settled.
     pub(crate) fn start(&self, delivery: Delivery, deferred: Box<DeferredStep>) {
-        let (runner, spoken) = (self.runner.clone(), self.spoken.clone());
-        let (speaking, give_up) = (self.speaking.clone(), self.give_up.clone());
+        let runner = self.runner.clone();
+        let spoken = self.spoken.clone();
+        let speaking = self.speaking.clone();
+        let give_up = self.give_up.clone();
         self.tasks.spawn(async move {
             let speak = async {
                 let _permit = speaking.acquire_owned().await.expect("never closed");

@@ -1,15 +1,12 @@
 //! `parlor account`: the people who sign in. Works beside a running server.
 
 use super::open_store;
-use crate::ExitStatus;
-use crate::config::Config;
-use crate::ids::random_id;
-use crate::output::say;
-use crate::render::{Terminal, minute, plain, timestamp};
-use crate::server::resolve;
 use anyhow::{Context, bail};
 use chrono::TimeDelta;
 use clap::Subcommand;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::{Terminal, minute, plain, timestamp};
 use parlor_gateway::auth::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_model::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
 use parlor_model::name::is_hidden;
@@ -18,6 +15,9 @@ use parlor_ports::accounts::{ACCOUNTS_MAX, CreateResult};
 use parlor_ports::cache::Cache;
 use parlor_ports::invitations;
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::ids::random_id;
+use parlor_server::process::resolve;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Read, Stdin};
@@ -98,7 +98,7 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         AccountCommand::Remove { username, .. } => remove(&*store, &*cache, &username).await,
     };
     store.close().await;
-    done.map(|()| ExitStatus::Well)
+    done.map(|()| ExitStatus::Success)
 }
 
 async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()> {

@@ -6,14 +6,15 @@ mod requeue;
 mod transfer;
 
 use super::open_store;
-use crate::config::{Config, redact};
-use crate::output::{say, unwritable};
-use crate::server::{resolve, wiring};
-use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::{say, unwritable};
+use parlor_model::private;
 use parlor_model::{SystemClock, World};
-use parlor_ports::private;
 use parlor_ports::store::Store;
+use parlor_server::config::{Config, redact};
+use parlor_server::process::{resolve, wiring};
+use parlor_server::worlds;
 use parlor_store_sqlite::{Location, SqliteOptions, check_file};
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -67,7 +68,7 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
          that signs tokens (usually {}), without which people's tokens must be renewed",
         key.display()
     );
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> {
@@ -83,7 +84,8 @@ async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> 
 /// Replaces the store's contents with a backup, and resumes the conversations that were active. Without a file it
 /// only resumes them.
 pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
-    let (file, replace) = (args.file.as_deref(), args.replace);
+    let file = args.file.as_deref();
+    let replace = args.replace;
     let named = args.worlds.iter().map(|name| worlds::load(name));
     let mut worlds = named.collect::<anyhow::Result<Vec<_>>>()?;
     if let Some(file) = file.filter(|file| !file.is_file()) {
@@ -125,7 +127,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
     report_other_worlds(&*store, &worlds).await?;
     store.close().await;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Reports active conversations in worlds that were not named.

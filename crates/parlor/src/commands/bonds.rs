@@ -2,11 +2,12 @@
 //! server.
 
 use super::open_store;
-use crate::config::Config;
-use crate::{ExitStatus, known_world};
+use crate::known_world;
 use anyhow::bail;
 use chrono::{DateTime, Utc};
+use parlor_console::ExitStatus;
 use parlor_gateway::{BondsEvery, BondsRequest, WorldBonds};
+use parlor_server::config::Config;
 use std::io::{BufWriter, Write};
 
 /// Most lines read, counting back from the latest.
@@ -79,7 +80,7 @@ pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<Exit
     if !bonds.complete {
         eprintln!("only the latest {LINES_MAX} lines were read");
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 fn table(bonds: &WorldBonds, out: &mut impl Write) -> std::io::Result<()> {

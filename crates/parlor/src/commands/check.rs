@@ -1,18 +1,18 @@
 //! `parlor check`: everything that is wrong with the files of worlds and experiments.
 
 use super::card::printable_note;
-use super::experiment;
-use crate::output::say;
-use crate::render::plural;
-use crate::server::models;
-use crate::{ExitStatus, worlds};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::plural;
+use parlor_server::process::models;
+use parlor_server::worlds;
 
 /// Checks each file and reports all its problems. Settings that are merely unwise only cause a warning.
 pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
     let mut all = Vec::new();
     for name in names {
-        let problems = if experiment::is_experiment(name) {
-            experiment::problems(name)?
+        let problems = if parlor_studies::is_experiment(name) {
+            parlor_studies::problems(name)?
         } else {
             let checked = worlds::checked(name)?;
             if let Ok(world) = &checked {
@@ -38,5 +38,5 @@ pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
             eprintln!("{} problem{}", all.len(), plural(all.len()));
         }
     }
-    Ok(ExitStatus::well_if(all.is_empty()))
+    Ok(ExitStatus::success_if(all.is_empty()))
 }

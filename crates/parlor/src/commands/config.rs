@@ -1,9 +1,9 @@
 //! `parlor config`: the settings in force and where each comes from.
 
-use crate::ExitStatus;
-use crate::config::{Config, connected_model};
-use crate::output::say;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
 use parlor_dialect::llm::Provider;
+use parlor_server::config::{Config, connected_model};
 
 /// Prints the settings, with secrets redacted.
 pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
@@ -15,15 +15,16 @@ pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
             .map(|(key, value, origin)| serde_json::json!({ "key": key, "value": value, "from": origin }))
             .collect();
         say(&serde_json::to_string_pretty(&items)?)?;
-        return Ok(ExitStatus::Well);
+        return Ok(ExitStatus::Success);
     }
     let width =
         |pick: fn(&(String, String, String)) -> usize| rows.iter().map(pick).max().unwrap_or(0);
-    let (keys, values) = (width(|r| r.0.len()), width(|r| r.1.len()));
+    let keys = width(|r| r.0.len());
+    let values = width(|r| r.1.len());
     for (key, value, origin) in &rows {
         say(format!("{key:keys$}  {value:values$}  {origin}").trim_end())?;
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Which language model keys are set, and where. Never shows their values.

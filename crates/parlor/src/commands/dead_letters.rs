@@ -2,12 +2,13 @@
 
 use super::open_store;
 use crate::args::{DeadLetterSelection, DeadLetters};
-use crate::config::Config;
-use crate::output::say;
-use crate::server::resolve;
-use crate::{ExitStatus, worlds};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
 use parlor_model::{SystemClock, World};
 use parlor_ports::bus::Bus;
+use parlor_server::config::Config;
+use parlor_server::process::resolve;
+use parlor_server::worlds;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
     };
     let world = config.settings.bus_prefix.on_one(worlds::load(name)?);
     let bus = open(config, &world).await?;
-    let mut ended = ExitStatus::Well;
+    let mut ended = ExitStatus::Success;
     match which {
         DeadLetters::List { json, limit, .. } => list(&*bus, &world, json, limit).await?,
         DeadLetters::Replay(selection) => {
@@ -48,7 +49,7 @@ fn distinct(selection: DeadLetterSelection) -> Vec<String> {
 fn exit_status(world: &World, done: u64, ids: &[String]) -> ExitStatus {
     let wanted = u64::try_from(ids.len()).unwrap_or(u64::MAX);
     if done >= wanted {
-        return ExitStatus::Well;
+        return ExitStatus::Success;
     }
     let wrong = match ids {
         [id] => format!("'{id}'"),
@@ -76,7 +77,7 @@ async fn list(bus: &dyn Bus, world: &World, json: bool, limit: usize) -> anyhow:
             say(&serde_json::to_string(letter)?)?;
         } else {
             let at = letter.at.format("%Y-%m-%d %H:%M:%S");
-            let reason = crate::render::plain(&letter.reason);
+            let reason = parlor_console::render::plain(&letter.reason);
             say(&format!("{}  {at}  {}  {reason}", letter.id, letter.inbox))?;
         }
     }

@@ -4,13 +4,11 @@ mod disk;
 mod models;
 mod people;
 mod roles;
+mod storage;
 
-use crate::args::ServerArgs;
-use crate::config::Config;
-use crate::output::say;
-use crate::render::{Terminal, minute};
-use crate::server::resolve;
-use crate::{ExitStatus, worlds};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::{Terminal, minute};
 use parlor_model::world::InboxKind;
 use parlor_model::{Clock, SystemClock, World};
 use parlor_ports::PortResult;
@@ -18,6 +16,10 @@ use parlor_ports::bus::{Bus, InboxStatus, Ownership};
 use parlor_ports::recall::Recall;
 use parlor_ports::server::ServerReport;
 use parlor_ports::store::{OutboxStore, Store, StoreIdentity};
+use parlor_server::config::Config;
+use parlor_server::flags::ServerArgs;
+use parlor_server::process::resolve;
+use parlor_server::worlds;
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
@@ -115,6 +117,9 @@ pub(crate) async fn run(
             findings.extend(of_store);
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
             if is_well {
+                findings.extend(
+                    storage::findings(&config.settings, &*store, &worlds, clock.now()).await,
+                );
                 match roles::RunningRoles::read(&*store, clock.now()).await {
                     Ok(roles) => usable_store = Some((store, roles)),
                     Err(finding) => findings.push(finding),
@@ -339,7 +344,8 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
         let names: Vec<_> = picked.map(|inbox| inbox.name.as_str()).collect();
         names.join(", ")
     };
-    let (missing, idle) = (list(|i| !i.exists), list(|i| i.exists && i.consumers == 0));
+    let missing = list(|i| !i.exists);
+    let idle = list(|i| i.exists && i.consumers == 0);
     let waiting: u64 = inboxes.iter().map(|i| i.ready).sum();
     let declared = if missing.is_empty() {
         let detail = format!("{} declared, {waiting} messages wait", inboxes.len());
@@ -396,14 +402,15 @@ async fn gateway(url: &str) -> Finding {
 /// Prints the findings. The exit status shows problems if any check failed.
 fn report(findings: &[Finding], json: bool) -> anyhow::Result<ExitStatus> {
     let is_well = findings.iter().all(|finding| finding.ok);
-    let status = ExitStatus::well_if(is_well);
+    let status = ExitStatus::success_if(is_well);
     if json {
         return say(&serde_json::to_string_pretty(findings)?).map(|()| status);
     }
     let terminal = Terminal::stdout();
     for finding in findings {
         let mark = if finding.ok { "ok  " } else { "FAIL" };
-        let (mark, check) = (terminal.bold(mark), finding.check);
+        let mark = terminal.bold(mark);
+        let check = finding.check;
         say(&format!("{mark} {check:<10} {}", finding.detail))?;
         if !finding.ok {
             say(&format!("      → {}", finding.remedy))?;

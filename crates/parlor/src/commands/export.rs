@@ -3,12 +3,14 @@
 
 use super::open_store;
 use crate::args::ExportFormat;
-use crate::config::Config;
-use crate::{ExitStatus, known_world, render, short_id};
+use crate::{known_world, short_id};
 use anyhow::bail;
+use parlor_console::{ExitStatus, render};
 use parlor_model::{Conversation, ConversationId, Message, Name, Slug};
+use parlor_ports::archive::HistoryKind;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
+use parlor_server::config::Config;
 use serde::Serialize;
 use std::collections::HashMap;
 use std::io::{BufWriter, Write};
@@ -57,14 +59,33 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
         }
         (Some(world), _) | (None, Some(world)) => {
             let world = known_world::find(&*store, world).await?.name;
-            if whole(&*store, &world, &args, &mut out).await? == 0 {
+            let has_gaps = report_gaps(&*store, &world).await?;
+            if whole(&*store, &world, &args, &mut out).await? == 0 && !has_gaps {
                 eprintln!("nothing has been said in {world} yet: the export is empty");
             }
         }
         (None, None) => bail!("say what to export: a conversation's id, or --world NAME"),
     }
     out.flush()?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
+}
+
+/// Says what an export of the world lacks, and returns whether there is anything.
+async fn report_gaps(store: &dyn Store, world: &Slug) -> anyhow::Result<bool> {
+    let mut has_gaps = false;
+    for kind in [HistoryKind::Conversations, HistoryKind::Posts] {
+        for gap in store.removed_months(world, kind).await? {
+            eprintln!(
+                "{} {} of {} have left the store; {} of them are archived (`parlor archive --restore`)",
+                gap.removed,
+                kind.as_str(),
+                gap.month,
+                gap.archived
+            );
+            has_gaps = true;
+        }
+    }
+    Ok(has_gaps)
 }
 
 /// Writes all conversations of a world and returns their number.

@@ -1,12 +1,12 @@
 //! `parlor fault`: switches a fault of a running server on or off, or lists them.
 
 use super::direct_client;
-use crate::ExitStatus;
-use crate::args::ServerArgs;
-use crate::output::say;
-use crate::render::plain;
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::plain;
 use parlor_model::injected_fault::FaultKind;
+use parlor_server::flags::ServerArgs;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -91,5 +91,5 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
             line.kind, line.about
         )))?;
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }

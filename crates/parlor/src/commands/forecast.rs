@@ -7,18 +7,19 @@
 mod people;
 mod report;
 
-use super::bar::ProgressBar;
-use crate::config::{Config, Settings};
-use crate::ids::random_id;
-use crate::output::say;
-use crate::server::{resolve, wiring};
-use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use chrono::{DateTime, Datelike, Days, NaiveDate, TimeDelta, Utc};
 use clap::Args;
+use parlor_console::ExitStatus;
+use parlor_console::bar::ProgressBar;
+use parlor_console::output::say;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::world::{DEFAULT_BATCH, Schedule};
 use parlor_model::{Clock, ManualClock, SystemClock, World};
+use parlor_server::config::{Config, Settings};
+use parlor_server::ids::random_id;
+use parlor_server::process::{resolve, wiring};
+use parlor_server::{topics, worlds};
 use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{GenerationOptions, TopicSource};
 use people::SimulatedPeople;
@@ -57,7 +58,7 @@ pub(crate) struct ForecastArgs {
 /// Runs the simulation and prints its report.
 pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
-    let producer = Arc::new(crate::server::schedule::producer(&world)?);
+    let producer = Arc::new(parlor_server::process::schedule::producer(&world)?);
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
     let year = SystemClock.now().year();
     let first = args.from.or(NaiveDate::from_ymd_opt(year, 1, 1));
@@ -104,7 +105,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     } else {
         report.print()?;
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// A temporary directory, deleted on drop.

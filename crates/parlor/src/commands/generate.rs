@@ -1,15 +1,11 @@
 //! `parlor generate`: lets the companions of a world talk, now, once.
 
-use super::bar::{DRAWN_EVERY, ProgressBar};
 use super::{named_account, open_store};
-use crate::config::Config;
-use crate::output::say;
-use crate::server::models::{self, ModelUse};
-use crate::server::schedule::producer;
-use crate::server::wiring;
-use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use clap::Args;
+use parlor_console::ExitStatus;
+use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
+use parlor_console::output::say;
 use parlor_dialect::llm::UsageMeter;
 use parlor_dialect::registry;
 use parlor_model::world::DialectKind;
@@ -17,6 +13,11 @@ use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::process::models::{self, ModelUse};
+use parlor_server::process::schedule::producer;
+use parlor_server::process::wiring;
+use parlor_server::{topics, worlds};
 use parlor_workers::companions::{
     Authors, CurrentAuthors, GenerationOptions, Producer, TopicSource, work,
 };
@@ -101,7 +102,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
         let run = dry_run(&*store, &producer, source.as_deref(), new).await?;
         print_summary(&run, begun, args.json, "would be written")?;
         store.close().await;
-        return Ok(ExitStatus::Well);
+        return Ok(ExitStatus::Success);
     }
     let run = if args.resume {
         let latest = store.runs(&world.name, 1).await?.pop();
@@ -115,12 +116,13 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let done = if run.status == RunStatus::Done {
         run
     } else {
-        generate(&producer, &store, &clock, run, &args).await?
+        let options = GenerationOptions::with_lease(config.settings.tuning.run_lease_seconds);
+        generate(&producer, &store, &clock, run, options, &args).await?
     };
     print_summary(&done, begun, args.json, "written")?;
     meter.close().await;
     store.close().await;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// The language models that write the conversations, if the world has such a dialect.
@@ -185,16 +187,14 @@ async fn generate(
     store: &Arc<dyn Store>,
     clock: &Arc<dyn Clock>,
     run: GenerationRun,
+    options: GenerationOptions,
     args: &GenerateArgs,
 ) -> anyhow::Result<GenerationRun> {
     let workers = match args.workers {
         Some(workers) => usize::try_from(workers).unwrap_or(1),
         None => usual_workers(&**store, &**clock).await?,
     };
-    let options = GenerationOptions {
-        workers,
-        ..GenerationOptions::default()
-    };
+    let options = GenerationOptions { workers, ..options };
     let (sender, receiver) = mpsc::channel(64);
     let work = work(producer, store, clock, &run, options, sender);
     let (done, ()) = tokio::join!(work, show_progress(&run, receiver, !args.json));
@@ -203,7 +203,8 @@ async fn generate(
 
 /// Enough workers to keep the store busy; or, while a server's people read from it, few enough that they don't wait.
 async fn usual_workers(store: &dyn Store, clock: &dyn Clock) -> anyhow::Result<usize> {
-    let (roles, now) = (store.roles(ROLES_MAX).await?, clock.now());
+    let roles = store.roles(ROLES_MAX).await?;
+    let now = clock.now();
     let is_served = roles.iter().any(|role| role.status(now) == RoleStatus::Up);
     Ok(if is_served {
         GenerationOptions::default().workers
@@ -237,7 +238,8 @@ async fn dry_run(
     };
     let pool = producer.pool_after_refresh(store, source, new.at).await?;
     let agenda = producer.agenda(&pool, new.at);
-    let (mut tally, mut after) = (RunTotals::default(), None);
+    let mut tally = RunTotals::default();
+    let mut after = None;
     let most = new.accounts_max.unwrap_or(u64::MAX);
     while tally.accounts < most {
         let limit = u32::try_from(most - tally.accounts).unwrap_or(u32::MAX);

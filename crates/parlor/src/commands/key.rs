@@ -2,16 +2,17 @@
 //! every change at once.
 
 use super::open_store;
-use crate::config::Config;
-use crate::output::say;
-use crate::render::{Terminal, minute, timestamp};
-use crate::{ExitStatus, known_world};
+use crate::known_world;
 use anyhow::{Context, bail};
 use chrono::{DateTime, TimeDelta, Utc};
 use clap::Subcommand;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::{Terminal, minute, timestamp};
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KEY_NAME_CHARS_MAX, KEYS_MAX, KeyRecord};
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
 use serde_json::{Value, json};
 
 /// Prefixes tried before giving up; collisions are rare.
@@ -68,7 +69,7 @@ pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<
         KeyCommand::Revoke { prefix } => revoke(&*store, &prefix).await,
     };
     store.close().await;
-    done.map(|()| ExitStatus::Well)
+    done.map(|()| ExitStatus::Success)
 }
 
 async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
@@ -126,7 +127,8 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     if records.is_empty() && !as_json {
         return say("there are no keys: 'parlor key create' makes one");
     }
-    let (terminal, now) = (Terminal::stdout(), SystemClock.now());
+    let terminal = Terminal::stdout();
+    let now = SystemClock.now();
     records.iter().try_for_each(|record| match as_json {
         true => say(&to_json(record).to_string()),
         false => say(&line(record, now, terminal)),
@@ -228,7 +230,8 @@ mod tests {
 
     #[test]
     fn no_two_keys_are_the_same_and_a_list_has_no_secret() {
-        let (one, other) = (random_key().unwrap(), random_key().unwrap());
+        let one = random_key().unwrap();
+        let other = random_key().unwrap();
         assert_ne!(one.reveal(), other.reveal());
         let record = KeyRecord {
             prefix: one.prefix().to_owned(),

@@ -2,14 +2,15 @@
 //! running server.
 
 use super::open_store;
-use crate::config::Config;
-use crate::render::plain;
-use crate::{ExitStatus, known_world};
+use crate::known_world;
 use anyhow::{Context, anyhow, bail};
+use parlor_console::ExitStatus;
+use parlor_console::render::plain;
 use parlor_gateway::{Knowledge, KnowledgeRequest, WitnessedLineShape};
 use parlor_model::text::shorten;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
 use std::collections::HashMap;
 use std::io::{self, BufWriter, Write};
 use uuid::Uuid;
@@ -54,7 +55,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
     if args.searches {
         list_searches(&*store, &mut out).await?;
         out.flush()?;
-        return Ok(ExitStatus::Well);
+        return Ok(ExitStatus::Success);
     }
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there is nothing to search: see --store");
@@ -90,7 +91,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
             "not all matching lines were read, so some may have known it earlier: add more words, or ask again"
         );
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 async fn list_searches(store: &dyn Store, out: &mut impl Write) -> anyhow::Result<()> {
@@ -109,10 +110,15 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
     writeln!(out, "Who knows it, and since when (UTC):")?;
     for witness in &knowledge.witnesses {
         let from = match witness.heard_from.as_slice() {
+            [] if witness.conversation_id.is_nil() => "witnessed it".to_owned(),
             [] => "said it".to_owned(),
             chain => format!("from {}", chain.join(", who has it from ")),
         };
-        let (at, name) = (witness.at.format(TIME), plain(&witness.name));
+        let at = match witness.at.timestamp() {
+            0 => "from the start".to_owned(),
+            _ => witness.at.format(TIME).to_string(),
+        };
+        let name = plain(&witness.name);
         writeln!(out, "  {at}  {name}: {}", plain(&from))?;
     }
     writeln!(out, "\nHow it got around:")?;
@@ -138,14 +144,15 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
 fn print_line(line: &WitnessedLineShape, depth: usize, out: &mut impl Write) -> io::Result<()> {
     let hearers = line.audience.iter().filter(|name| **name != line.from);
     let hearers: Vec<_> = hearers.map(String::as_str).collect();
-    let (from, to) = (plain(&line.from), plain(&hearers.join(", ")));
+    let from = plain(&line.from);
+    let to = plain(&hearers.join(", "));
     let indent = "   ".repeat(depth.saturating_sub(1));
     let branch = if depth > 0 { "└─ " } else { "" };
-    let talk = match line.talk {
-        "world" => "conversation",
-        other => other,
+    let place = match line.talk {
+        "fact" => format!("fact {}", line.id),
+        "world" => format!("conversation {}, line {}", line.conversation_id, line.order),
+        talk => format!("{talk} {}, line {}", line.conversation_id, line.order),
     };
-    let place = format!("{talk} {}, line {}", line.conversation_id, line.order);
     writeln!(out, "  {indent}{branch}{from} → {to}  ({place})")?;
     let text = plain(&shorten(&line.text, SHOWN_CHARS_MAX));
     writeln!(out, "  {}  {text}", "   ".repeat(depth))

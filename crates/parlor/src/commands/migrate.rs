@@ -1,10 +1,11 @@
 //! `parlor migrate`: brings the store and the bus up to what this program expects, and exits.
 
-use crate::config::Config;
-use crate::output::say;
-use crate::server::{ownership, resolve};
-use crate::{ExitStatus, worlds};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock};
+use parlor_server::config::Config;
+use parlor_server::process::{ownership, resolve};
+use parlor_server::worlds;
 use std::sync::Arc;
 
 #[derive(Debug, clap::Args)]
@@ -35,7 +36,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     if args.check {
         store.close().await;
         report("pending")?;
-        return Ok(ExitStatus::well_if(pending.is_empty()));
+        return Ok(ExitStatus::success_if(pending.is_empty()));
     }
     store.migrate().await?;
     report("applied")?;
@@ -52,5 +53,5 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     }
     bus.close().await;
     store.close().await;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }

@@ -3,7 +3,6 @@
 pub(crate) mod account;
 pub(crate) mod archive;
 pub(crate) mod backup;
-pub(crate) mod bar;
 pub(crate) mod bonds;
 pub(crate) mod card;
 pub(crate) mod check;
@@ -11,14 +10,12 @@ pub(crate) mod config;
 pub(crate) mod dead_letters;
 pub(crate) mod dialect;
 pub(crate) mod doctor;
-pub(crate) mod experiment;
 pub(crate) mod export;
 pub(crate) mod fault;
 pub(crate) mod forecast;
 pub(crate) mod generate;
 pub(crate) mod key;
 pub(crate) mod knows;
-pub(crate) mod lesson;
 pub(crate) mod load;
 pub(crate) mod migrate;
 pub(crate) mod plain;
@@ -30,21 +27,20 @@ mod role_names;
 pub(crate) mod run;
 pub(crate) mod seed;
 pub(crate) mod service;
-pub(crate) mod top;
 pub(crate) mod up;
 pub(crate) mod usage;
 pub(crate) mod watch;
 pub(crate) mod webhook;
 pub(crate) mod world;
 
-use crate::config::Config;
-use crate::server::resolve;
 use anyhow::Context;
+use parlor_console::direct_client;
 use parlor_model::SystemClock;
 use parlor_model::account::{Account, Username};
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::process::resolve;
 use std::sync::Arc;
-use std::time::Duration;
 
 /// Opens the store and brings its schema up to date.
 async fn open_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
@@ -59,10 +55,4 @@ async fn named_account(store: &dyn Store, username: &str) -> anyhow::Result<Acco
     let found = store.account_named(&username).await?;
     let (account, _) = found.with_context(|| format!("there is no account '{username}'"))?;
     Ok(account)
-}
-
-/// An HTTP client that ignores the proxies in the environment.
-fn direct_client(timeout: Duration) -> reqwest::Result<reqwest::Client> {
-    let builder = reqwest::Client::builder();
-    builder.timeout(timeout).no_proxy().build()
 }

@@ -1,11 +1,12 @@
 //! `schema`, `openapi`, `new`, `completions`: need no settings and no server.
 
 use crate::args::SchemaKind;
-use crate::output::{create, say};
-use crate::{ExitStatus, bundled, worlds};
 use anyhow::Context;
+use parlor_console::ExitStatus;
+use parlor_console::output::{create, say};
 use parlor_model::Slug;
 use parlor_model::world::check;
+use parlor_server::{bundled, worlds};
 use std::io::Write;
 use std::path::PathBuf;
 
@@ -15,14 +16,14 @@ pub(crate) fn schema(what: SchemaKind) -> anyhow::Result<ExitStatus> {
         SchemaKind::Experiment => parlor_experiments::schema(),
     };
     say(&serde_json::to_string_pretty(&schema)?)?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Prints the OpenAPI document of a gateway that shows these worlds.
 pub(crate) fn openapi(names: &[String]) -> anyhow::Result<ExitStatus> {
     let document = parlor_gateway::document(&worlds::load_all(names)?);
     say(&serde_json::to_string_pretty(&document)?)?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Writes a small world.
@@ -63,7 +64,7 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
         "wrote {file}\n  check it:   parlor check {file}\n{next}\n  a model:    add --llm ollama:MODEL, \
          --llm gemini:MODEL or --llm openai:MODEL@http://HOST/v1"
     ))?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 fn title_of(slug: &str) -> String {
@@ -81,5 +82,5 @@ pub(crate) fn completions(
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut command, "parlor", &mut script);
     std::io::stdout().lock().write_all(&script)?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }

@@ -4,18 +4,19 @@ pub(super) mod fresh;
 mod time_lapse;
 
 use crate::args::{PlayArgs, TranscriptFormat};
-use crate::config::Config;
-use crate::early_end::EarlyEnd;
-use crate::output::say;
-use crate::render::Terminal;
-use crate::server::{models, recording, wiring};
-use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use chrono::DateTime;
 use fresh::FirstLines;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Character, ManualClock, MoveState, World};
 use parlor_ports::store::{Change, Happening, Store, Upkeep};
+use parlor_server::config::Config;
+use parlor_server::early_end::EarlyEnd;
+use parlor_server::process::{models, recording, wiring};
+use parlor_server::worlds;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
 use parlor_workers::play::{play, play_travel};
@@ -118,7 +119,8 @@ pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result
 fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
     let Some(name) = name else { return Ok(None) };
     let found = world.find(name).with_context(|| {
-        let (world, cast) = (&world.name, worlds::cast_list(world));
+        let cast = worlds::cast_list(world);
+        let world = &world.name;
         format!("there is no character '{name}' in '{world}'; its cast: {cast}")
     })?;
     Ok(Some(found.clone()))

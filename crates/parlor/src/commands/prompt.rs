@@ -2,17 +2,18 @@
 //! and works alongside a running server.
 
 use super::open_store;
-use crate::config::Config;
-use crate::output::say;
-use crate::render::Terminal;
-use crate::server::{models, wiring};
-use crate::{ExitStatus, worlds};
 use anyhow::Context;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
 use parlor_dialect::llm::model::{PromptTurn, TurnRole};
 use parlor_dialect::llm::prompt::{FittedRequest, PromptLimits, PromptSize, build};
 use parlor_engine::Engine;
 use parlor_model::world::DialectKind;
 use parlor_model::{Character, Conversation, World};
+use parlor_server::config::Config;
+use parlor_server::process::{models, wiring};
+use parlor_server::worlds;
 use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
 use serde_json::json;
 use std::sync::Arc;
@@ -55,7 +56,7 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     let model = model_of(config, &world, &preview.prompt.speaker)?;
     let print = if args.json { print_json } else { print_text };
     print(&conversation, &preview, &built, &world, model.as_deref())?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<Arc<World>> {

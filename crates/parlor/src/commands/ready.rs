@@ -2,9 +2,9 @@
 //! do it.
 
 use super::direct_client;
-use crate::ExitStatus;
-use crate::output::say;
 use anyhow::Context;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
 use std::time::Duration;
 
 /// How long the server may take to answer.
@@ -17,5 +17,5 @@ pub(crate) async fn run(url: &str) -> anyhow::Result<ExitStatus> {
     let answer = answer.with_context(|| format!("nobody answers at {url}"))?;
     let ready = answer.status().is_success();
     say(&answer.text().await?)?;
-    Ok(ExitStatus::well_if(ready))
+    Ok(ExitStatus::success_if(ready))
 }

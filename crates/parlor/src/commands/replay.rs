@@ -2,17 +2,17 @@
 
 use super::play::fresh::FirstLines;
 use super::play::{PLAY, show, simulated_store};
-use crate::ExitStatus;
 use crate::args::{ReplayArgs, TranscriptFormat};
-use crate::config::Config;
-use crate::early_end::EarlyEnd;
-use crate::output::unwritable;
-use crate::server::{models, recording, wiring};
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::unwritable;
 use parlor_engine::Engine;
+use parlor_model::private;
 use parlor_model::{ManualClock, MessageId, World};
-use parlor_ports::private;
 use parlor_ports::store::{Change, Happening, Store};
+use parlor_server::config::Config;
+use parlor_server::early_end::EarlyEnd;
+use parlor_server::process::{models, recording, wiring};
 use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::replay::{Playback, Player, PromptNotes, Recorder, Recording};
 use parlor_workers::{Dialects, StepRunner, WorldRuntime};
@@ -57,7 +57,8 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
 
 impl ReplayContext<'_> {
     async fn replay(&self) -> anyhow::Result<()> {
-        let (args, clock) = (self.args, &*self.clock);
+        let args = self.args;
+        let clock = &*self.clock;
         let mut player = Player::new(self.recording);
         let last = args.until.as_ref().or(args.fork.as_ref());
         let playback = Playback {
@@ -96,7 +97,9 @@ impl ReplayContext<'_> {
         player: &mut Player<'_>,
         printer: &mut Printer<'_>,
     ) -> anyhow::Result<()> {
-        let (file, header, clock) = (&self.args.file, &self.recording.header, &*self.clock);
+        let file = &self.args.file;
+        let header = &self.recording.header;
+        let clock = &*self.clock;
         let context = || unwritable(file);
         let anew = file.with_added_extension("resumed");
         private::create(&anew).with_context(context)?;

@@ -1,12 +1,13 @@
 //! What the word after `parlor run` stands for. Deployments name their services after a role, or after the place, the
 //! character or the bots' dialect that a service is for, and each of those names starts the same thing here.
 
-use crate::args::{RoleName, RunArgs};
-use crate::worlds;
+use crate::args::RunArgs;
 use anyhow::bail;
 use clap::ValueEnum;
 use parlor_model::World;
 use parlor_model::spelling::suggest;
+use parlor_server::process::one_role::RoleName;
+use parlor_server::worlds;
 
 /// The role that `args` ask for. If they name it after a member of a world, that member is added to them.
 ///
@@ -85,7 +86,8 @@ mod tests {
     /// The services of a Compose file, or the objects of a Kubernetes file, that lead up to a `parlor run`: each name
     /// with the words after `run`.
     fn services(text: &str) -> Vec<(&str, Vec<&str>)> {
-        let (mut found, mut names) = (Vec::new(), Vec::new());
+        let mut found = Vec::new();
+        let mut names = Vec::new();
         let mut is_named_kind = false;
         for line in text.lines() {
             if let Some(kind) = line.strip_prefix("kind: ") {

@@ -1,14 +1,15 @@
 //! `parlor seed`: makes people with companions, for trials. Nobody can sign in as one of them.
 
 use super::{named_account, open_store};
-use crate::config::Config;
-use crate::ids::random_id;
-use crate::output::say;
-use crate::{ExitStatus, worlds};
 use clap::Args;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
 use parlor_engine::companions::newcomers;
 use parlor_model::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, SystemClock};
+use parlor_server::config::Config;
+use parlor_server::ids::random_id;
+use parlor_server::worlds;
 use uuid::Uuid;
 
 /// People that are written at a time.
@@ -37,7 +38,7 @@ pub(crate) struct SeedArgs {
 pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
-    let producer = crate::server::schedule::producer(&world)?;
+    let producer = parlor_server::process::schedule::producer(&world)?;
     let rules = producer.generator().rules();
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
     let count = usize::try_from(args.companions)?;
@@ -45,7 +46,8 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     let store = open_store(config).await?;
     if let Some(username) = &args.account {
         let account = named_account(&*store, username).await?;
-        let (companions, now) = (companions_of(account.id.0), SystemClock.now());
+        let companions = companions_of(account.id.0);
+        let now = SystemClock.now();
         let household = store
             .give_companions(&world.name, account.id, &companions, now)
             .await?;
@@ -60,7 +62,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
             household.companions.len(),
             world.name
         ))?;
-        return Ok(ExitStatus::Well);
+        return Ok(ExitStatus::Success);
     }
     let person = |number: u64| {
         let name = format!("parlor seed {seed} {number}");
@@ -81,5 +83,5 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         "{} people with {} companions each are in world '{}'",
         args.users, args.companions, world.name
     ))?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }

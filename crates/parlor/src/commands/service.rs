@@ -1,10 +1,11 @@
 //! `parlor service`: what systemd or launchd needs to start a server with the machine.
 
-use crate::args::SettingsArgs;
-use crate::config::Config;
-use crate::output::say;
-use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_server::config::Config;
+use parlor_server::flags::SettingsArgs;
+use parlor_server::worlds;
 use quick_xml::escape::escape;
 use std::path::{Path, absolute};
 
@@ -69,7 +70,7 @@ pub(crate) fn run(
             "note: the service will not have '{key}' as it is now: write it into parlor.toml or .env here"
         );
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 fn start_of(

@@ -2,10 +2,10 @@
 //! store, so it works with and without a running server.
 
 use super::open_store;
-use crate::config::Config;
-use crate::output::say;
-use crate::render::Terminal;
-use crate::{ExitStatus, known_world, worlds};
+use crate::known_world;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
 use parlor_gateway::person_usage::{self, PersonDayUsage};
 use parlor_gateway::usage::{
     self, Budget, CrisisHelpShown, DayUsage, LatestFailure, Share, UsageFilter, UsageReport,
@@ -13,6 +13,8 @@ use parlor_gateway::usage::{
 use parlor_model::text::grouped;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::usage::DailyLimits;
+use parlor_server::config::Config;
+use parlor_server::worlds;
 use std::collections::BTreeMap;
 
 const HEADS: [&str; 17] = [
@@ -105,7 +107,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
             say(&line)?;
         }
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Prints what each person has spent in the last `days`.
@@ -123,7 +125,7 @@ async fn of_people(config: &Config, args: &UsageArgs) -> anyhow::Result<ExitStat
     } else {
         table(&PEOPLE_HEADS, &rows, Terminal::stdout()).join("\n")
     };
-    say(&text).map(|()| ExitStatus::Well)
+    say(&text).map(|()| ExitStatus::Success)
 }
 
 fn person_cells(item: &PersonDayUsage) -> Vec<String> {

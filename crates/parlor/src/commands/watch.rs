@@ -1,23 +1,23 @@
 //! `parlor watch`: follows a running server's live events, reconnecting after an interruption.
 
-use crate::ExitStatus;
-use crate::args::{ServerArgs, TranscriptFormat};
-use crate::output::say;
-use crate::reader;
-use crate::render::Terminal;
+use crate::args::TranscriptFormat;
 use crate::short_id;
 use anyhow::{Context, bail};
 use futures::StreamExt;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::reader;
+use parlor_console::render::Terminal;
+use parlor_console::sse::{SseEvent, SseParser};
 use parlor_model::world::Pace;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::Happening;
+use parlor_server::flags::ServerArgs;
 use serde::Deserialize;
 use std::time::Duration;
 
 /// Pause before reconnecting.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// Longest line of an event stream that is read.
-const LINE_BYTES_MAX: usize = 4 << 20;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct WatchArgs {
@@ -43,13 +43,6 @@ struct WatchTarget {
     format: TranscriptFormat,
     last_id: Option<String>,
     left: Option<u64>,
-}
-
-#[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct SseEvent {
-    pub(crate) id: Option<String>,
-    pub(crate) kind: String,
-    pub(crate) data: String,
 }
 
 /// Follows until stopped, or until `count` messages have been printed.
@@ -99,7 +92,7 @@ impl WatchTarget {
         let mut connected_before = false;
         loop {
             match self.follow(&mut connected_before).await {
-                Ok(true) => return Ok(ExitStatus::Well),
+                Ok(true) => return Ok(ExitStatus::Success),
                 Ok(false) => eprintln!("the server ended the stream; trying again"),
                 Err(error)
                     if connected_before && error.downcast_ref::<reqwest::Error>().is_some() =>
@@ -213,72 +206,4 @@ fn happening(kind: &str, data: &str) -> anyhow::Result<Option<Happening>> {
 fn pace(data: &str) -> anyhow::Result<Pace> {
     let data: serde_json::Value = serde_json::from_str(data)?;
     Ok(data["pace"].as_str().unwrap_or_default().parse()?)
-}
-
-/// Parses an event stream (WHATWG HTML, "Server-sent events").
-#[derive(Default)]
-pub(crate) struct SseParser {
-    buffer: Vec<u8>,
-    event: SseEvent,
-}
-
-impl SseParser {
-    pub(crate) fn feed(&mut self, chunk: &[u8]) -> anyhow::Result<Vec<SseEvent>> {
-        self.buffer.extend_from_slice(chunk);
-        let mut events = Vec::new();
-        while let Some(end) = self.buffer.iter().position(|b| *b == b'\n') {
-            let line: Vec<u8> = self.buffer.drain(..=end).collect();
-            let line = String::from_utf8_lossy(&line);
-            let line = line.trim_end_matches(['\r', '\n']);
-            if line.is_empty() {
-                let event = std::mem::take(&mut self.event);
-                if !event.data.is_empty() {
-                    events.push(event);
-                }
-            } else {
-                self.field(line);
-            }
-        }
-        if self.buffer.len() > LINE_BYTES_MAX {
-            bail!("the server sends a line of over {LINE_BYTES_MAX} bytes");
-        }
-        Ok(events)
-    }
-
-    fn field(&mut self, line: &str) {
-        let (name, value) = line.split_once(':').unwrap_or((line, ""));
-        let value = value.strip_prefix(' ').unwrap_or(value);
-        match name {
-            "id" => self.event.id = Some(value.to_owned()),
-            "event" => value.clone_into(&mut self.event.kind),
-            "data" => {
-                if !self.event.data.is_empty() {
-                    self.event.data.push('\n');
-                }
-                self.event.data.push_str(value);
-            }
-            _ => {}
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn events_are_taken_apart_wherever_the_chunks_end() {
-        let stream = b": hello\n\nid: 1-2\nevent: message\ndata: {\"a\":\ndata: 1}\r\n\r\nid: 3\ndata: x\n\n";
-        for size in 1..stream.len() {
-            let mut parser = SseParser::default();
-            let events: Vec<_> = stream
-                .chunks(size)
-                .flat_map(|chunk| parser.feed(chunk).unwrap())
-                .collect();
-            assert_eq!(events.len(), 2, "chunks of {size}");
-            assert_eq!(events[0].data, "{\"a\":\n1}");
-            assert_eq!(events[0].id.as_deref(), Some("1-2"));
-            assert_eq!(events[0].kind, "message");
-        }
-    }
 }

@@ -1,17 +1,18 @@
 //! `parlor webhook`: URLs that are notified of events in people's chats. Works alongside a running server.
 
 use super::open_store;
-use crate::config::{Config, redact};
-use crate::ids::random_id;
-use crate::output::say;
-use crate::{ExitStatus, known_world};
+use crate::known_world;
 use anyhow::{Context, bail};
 use clap::Subcommand;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_gateway::webhooks::{is_url, secret_text};
 use parlor_model::Slug;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::Webhook;
+use parlor_server::config::{Config, redact};
+use parlor_server::ids::random_id;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -54,7 +55,7 @@ pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Res
         WebhookCommand::Remove { id } => remove(&*store, id).await,
     };
     store.close().await;
-    done.map(|()| ExitStatus::Well)
+    done.map(|()| ExitStatus::Success)
 }
 
 async fn add(

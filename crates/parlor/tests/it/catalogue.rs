@@ -179,7 +179,8 @@ fn a_character_of_the_catalogue_acts_after_the_next_start() {
 
 #[test]
 fn a_world_goes_into_one_file_and_comes_out_of_it_with_its_catalogue() {
-    let (here, there) = (dir(), dir());
+    let here = dir();
+    let there = dir();
     coast(here.path());
     let own = [
         COAST,

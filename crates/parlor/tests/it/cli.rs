@@ -47,7 +47,7 @@ fn the_same_seed_prints_the_same_bytes() {
 }
 
 #[test]
-fn a_play_is_ten_lines_in_order_and_starts_as_asked_fr19() {
+fn a_play_is_ten_lines_in_order_and_starts_as_asked() {
     let dir = dir();
     let args = [
         "play", "--from", "ross", "--to", "Rachel", "--seed", "7", "--format", "jsonl",
@@ -163,7 +163,7 @@ fn a_world_cannot_read_files_outside_its_directory() {
 }
 
 #[test]
-fn settings_say_where_they_come_from_and_flags_win_fr23_fr25() {
+fn settings_say_where_they_come_from_and_flags_win() {
     let dir = dir();
     fs::write(
         dir.path().join(".env"),
@@ -361,7 +361,7 @@ fn a_key_in_the_environment_does_not_change_a_play() {
 }
 
 #[test]
-fn a_key_is_never_printed_wherever_it_comes_from_fr22() {
+fn a_key_is_never_printed_wherever_it_comes_from() {
     let dir = dir();
     fs::write(dir.path().join("key"), "sk-very-secret\n").unwrap();
     for variable in [

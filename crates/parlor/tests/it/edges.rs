@@ -4,79 +4,73 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-const MODEL: &[&str] = &[];
-const ENGINE: &[&str] = &["parlor-model"];
-const TESTKIT: &[&str] = &["parlor-model", "parlor-ports"];
-const ADAPTER: &[&str] = &["parlor-model", "parlor-ports"];
-const DIALECT: &[&str] = &["parlor-model", "parlor-ports", "parlor-import"];
-const EXPERIMENTS: &[&str] = &["parlor-model", "parlor-engine", "parlor-import"];
-const WORKERS: &[&str] = &["parlor-model", "parlor-engine", "parlor-ports"];
-const GATEWAY: &[&str] = &[
-    "parlor-model",
-    "parlor-engine",
-    "parlor-ports",
-    "parlor-import",
-];
-const BINARY: &[&str] = &[
-    "parlor-model",
-    "parlor-engine",
-    "parlor-ports",
-    "parlor-bus",
-    "parlor-cache",
-    "parlor-store-sqlite",
-    "parlor-store-postgres",
-    "parlor-dialect",
-    "parlor-workers",
-    "parlor-gateway",
-    "parlor-experiments",
-    "parlor-import",
-];
-
-/// What each crate may depend on, for building and for its tests alike; on itself too, where its
-/// tests want one of its features.
-const ALLOWED: &[(&str, &[&str])] = &[
-    ("parlor-model", MODEL),
-    ("parlor-engine", ENGINE),
-    ("parlor-ports", ENGINE),
-    ("parlor-bus", ADAPTER),
-    ("parlor-cache", ADAPTER),
-    ("parlor-store-sqlite", ADAPTER),
-    ("parlor-store-postgres", ADAPTER),
-    ("parlor-dialect", DIALECT),
-    ("parlor-import", ENGINE),
-    ("parlor-experiments", EXPERIMENTS),
-    ("parlor-testkit", TESTKIT),
-    ("parlor-workers", WORKERS),
-    ("parlor-gateway", GATEWAY),
-    ("parlor", BINARY),
+/// What each crate may depend on besides `model`, for building and for its tests alike. Names lack their `parlor-`.
+const ALLOWED: &[(&str, &str)] = &[
+    ("model", ""),
+    ("macros", ""),
+    ("engine", ""),
+    ("ports", "macros"),
+    ("telemetry", "ports"),
+    ("import", "ports"),
+    ("bus", "ports"),
+    ("cache", "ports"),
+    ("store-sql", "ports"),
+    ("store-memory", "ports"),
+    ("store-sqlite", "ports store-sql store-memory"),
+    ("store-postgres", "ports store-sql"),
+    ("dialect", "ports telemetry import"),
+    ("experiments", "engine import"),
+    ("testkit", "ports import"),
+    ("workers", "engine ports telemetry"),
+    ("gateway", "engine ports telemetry import"),
+    ("console", "ports"),
+    (
+        "server",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect workers gateway console",
+    ),
+    ("top", "console server"),
+    ("lesson", "console server ports store-postgres gateway"),
+    (
+        "studies",
+        "console server engine dialect experiments import",
+    ),
 ];
 
-/// Crates for development, which may depend on any crate, and on which none may depend.
-const DEVELOPMENT: &[&str] = &["parlor-sandbox", "parlor-blackbox", "parlor-bench"];
+/// What the tests of any crate may use.
+const FOR_TESTS: &[&str] = &["parlor-testkit", "parlor-store-sqlite"];
+
+/// The binary and the crates for development, which may depend on any crate, and on which none may depend.
+const ON_TOP: &[&str] = &[
+    "parlor",
+    "parlor-sandbox",
+    "parlor-blackbox",
+    "parlor-bench",
+];
 
 #[test]
 fn no_crate_knows_more_than_the_house_allows() {
     let allowed: BTreeMap<_, _> = ALLOWED.iter().copied().collect();
     let mut wrong = Vec::new();
     for (name, dependencies) in workspace() {
-        if DEVELOPMENT.contains(&name.as_str()) {
+        if ON_TOP.contains(&name.as_str()) {
             continue;
         }
-        let Some(allowed) = allowed.get(name.as_str()) else {
+        let Some(allowed) = allowed.get(name.trim_start_matches("parlor-")) else {
             wrong.push(format!("{name} is not in the list of crates"));
             continue;
         };
+        let allowed: Vec<_> = allowed.split(' ').chain(["model"]).collect();
         wrong.extend(
             dependencies
                 .iter()
-                .filter(|d| **d != name && !allowed.contains(&d.as_str()))
+                .filter(|d| **d != name && !allowed.contains(&d.trim_start_matches("parlor-")))
                 .map(|d| format!("{name} must not depend on {d}")),
         );
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// Each workspace crate with the workspace crates that it depends on; tests may use the test kit, and only they.
+/// Each workspace crate with the workspace crates that it depends on, except for [`FOR_TESTS`] in its tests.
 fn workspace() -> BTreeMap<String, BTreeSet<String>> {
     let output = Command::new(env!("CARGO"))
         .args([
@@ -110,7 +104,7 @@ fn workspace() -> BTreeMap<String, BTreeSet<String>> {
                 name(package),
                 dependencies
                     .iter()
-                    .filter(|d| d["name"] != "parlor-testkit" || d["kind"] != "dev")
+                    .filter(|d| !FOR_TESTS.contains(&name(d).as_str()) || d["kind"] != "dev")
                     .map(name)
                     .filter(|d| ours.contains(d))
                     .collect(),

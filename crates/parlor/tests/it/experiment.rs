@@ -36,7 +36,7 @@ fn files(dir: &Path) -> BTreeMap<String, Vec<u8>> {
 }
 
 #[test]
-fn the_results_are_the_same_to_the_byte_on_any_number_of_threads_rc9() {
+fn the_results_are_the_same_to_the_byte_on_any_number_of_threads() {
     let dir = dir();
     fs::write(dir.path().join("small.toml"), SMALL).unwrap();
     let run = |out: &str, more: &[&str]| {

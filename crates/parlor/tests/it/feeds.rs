@@ -10,7 +10,8 @@ const WORLD: &str = "[world]\nname = \"lake\"\n[mechanics.pool]\nsource = \"news
 #[test]
 fn a_feeds_file_is_beside_the_world_file_and_goes_along_with_it() {
     let dir = dir();
-    let (home, away) = (dir.path().join("home"), dir.path().join("away"));
+    let home = dir.path().join("home");
+    let away = dir.path().join("away");
     fs::create_dir_all(&home).unwrap();
     fs::create_dir_all(&away).unwrap();
     fs::write(home.join("lake.toml"), WORLD).unwrap();

@@ -17,6 +17,7 @@ export type Profile = Schemas['Profile'];
 export type RoleProcess = Schemas['Role'];
 /** `messagesLost`: delivered by the broker but never processed, in a world that acknowledges automatically. */
 export type Stats = Schemas['Stats'] & { messagesLost?: number };
+export type StorageReport = Schemas['StorageReport'];
 export type Trend = Schemas['Trend'];
 export type UsageReport = Schemas['UsageReport'];
 
@@ -73,5 +74,6 @@ export const questions = {
     );
   },
   usage: (days: number) => ask(client.GET('/api/usage', { params: { query: { days } } })),
+  storage: (): Promise<StorageReport> => ask(client.GET('/api/storage')),
   stats: (world = ''): Promise<Stats> => ask(client.GET('/api/stats', { params: { query: query<'stats'>({ world }) } })),
 };

@@ -16,7 +16,7 @@ describe('a conversation that is played', () => {
   beforeEach(() => vi.useFakeTimers());
   afterEach(() => vi.useRealTimers());
 
-  it('types for a second before each line, then leaves time to read (CL-38, CL-39, CL-44)', () => {
+  it('types for a second before each line, then leaves time to read', () => {
     const ends = vi.fn();
     const playback = new Playback(talk(['One.', 'Two.']), ends);
     playback.play();
@@ -61,7 +61,7 @@ describe('a conversation that is played', () => {
 });
 
 describe('how a companion looks', () => {
-  it('is always the same, of one sort for a character, and its own for each creature (CL-40)', () => {
+  it('is always the same, of one sort for a character, and its own for each creature', () => {
     expect(looksOf('ember', 'a')).toEqual(looksOf('ember', 'a'));
     const copies = Array.from({ length: 8 }, (_, i) => looksOf('ember', `f0a1b2c3-0000-4000-8000-00000000000${i}`));
     expect(new Set(copies.map((looks) => JSON.stringify(looks))).size).toBe(copies.length);

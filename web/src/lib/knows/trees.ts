@@ -38,3 +38,9 @@ export function wayTo(id: string, lines: readonly KnownLine[]): KnownLine[] {
   for (let line = byId.get(id); line && !way.has(line); line = byId.get(line.passesOn ?? '')) way.add(line);
   return [...way].reverse();
 }
+
+/** A fact of the world file has always been so. */
+export const hasTime = ({ at }: { at: string }): boolean => Date.parse(at) > 0;
+
+/** A fact belongs to no conversation. */
+export const isFirstWitness = ({ conversationId }: Witness): boolean => /^[0-]+$/.test(conversationId);

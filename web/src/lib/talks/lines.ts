@@ -14,7 +14,8 @@ export interface Seating {
 export interface TalkLine {
   id: string;
   order: number;
-  role: 'user' | 'ai';
+  /** `narrator`: nobody said it, it is something that happened. */
+  role: 'user' | 'ai' | 'narrator';
   text: string;
   at: string;
   /** A script spoke in place of a language model. */
@@ -37,6 +38,7 @@ export interface WireLine {
   content: string;
   timestamp: string;
   fallback?: boolean;
+  narration?: boolean;
   deleted?: boolean | null;
   versions?: readonly string[] | null;
   chosen?: number | null;
@@ -54,7 +56,7 @@ export function lineOf(wire: WireLine): TalkLine {
   return {
     id: wire.id,
     order: wire.order,
-    role: wire.role === 'ai' ? 'ai' : 'user',
+    role: wire.narration ? 'narrator' : wire.role === 'ai' ? 'ai' : 'user',
     text: wire.content,
     at: wire.timestamp,
     isFallback: wire.fallback === true,

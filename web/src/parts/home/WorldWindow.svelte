@@ -13,6 +13,7 @@
   let { world, isWide }: { world: World; isWide: boolean } = $props();
 
   const FACES = 4;
+  const INVITATIONS: Partial<Record<World['stage'], string>> = { nest: 'Visit the nest', case: 'Take the case' };
   const MARKS = { now: 'Live', replay: 'Replay', saying: '' };
 
   const stage = $derived(stageOf(world));
@@ -30,7 +31,7 @@
     return before;
   });
   const mark = $derived(world.paused ? 'Paused' : MARKS[line?.when ?? 'saying']);
-  const action = $derived(isWatched(world) ? 'Look in' : stage === 'nest' ? 'Visit the nest' : world.talk ? 'Talk with one' : 'See who lives here');
+  const action = $derived(isWatched(world) ? 'Look in' : (INVITATIONS[stage] ?? (world.talk ? 'Talk with one' : 'See who lives here')));
   const quiet = $derived(stage === 'nest' ? 'Here creatures of your own talk about you while you are away.' : '');
 
   offerPictures((name) => casts.picture(world.name, name));

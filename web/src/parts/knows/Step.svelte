@@ -1,7 +1,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { fullTime, moment, plural } from '../../lib/format';
-  import type { Branch } from '../../lib/knows/trees';
+  import { type Branch, hasTime } from '../../lib/knows/trees';
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';
   import Names from '../Names.svelte';
@@ -15,29 +15,32 @@
   const NAMES_MAX = 8;
 
   const { line, newTo, branches } = $derived(branch);
+  const isFact = $derived(line.talk === 'fact');
   const hearers = $derived(line.audience.filter((name) => name !== line.from));
   const some = (names: readonly string[]): readonly string[] =>
     names.length <= NAMES_MAX ? names : [...names.slice(0, NAMES_MAX - 1), plural(names.length - NAMES_MAX + 1, 'other')];
 </script>
 
 <li class="step" class:first={depth === 0} class:below={depth > INDENT_DEPTH_MAX}>
-  <Face name={line.from} size="2.25rem" />
+  <Face name={isFact ? '!' : line.from} plain={isFact} size="2.25rem" />
   <div class="told">
     <p>
-      <b class="from">{line.from}</b>
-      {depth === 0 ? 'said it to' : 'told'}
+      <b class="from">{isFact ? 'A fact' : line.from}</b>
+      {isFact ? 'witnessed by' : depth === 0 ? 'said it to' : 'told'}
       <Names names={some(hearers)} />
-      <time class="soft small figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, clock.now)}</time>
+      {#if hasTime(line)}<time class="soft small figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, clock.now)}</time>{/if}
     </p>
     {#if line.talk === 'world'}
       <a class="speech words" dir="auto" href={to.message(line.conversationId, line.id)} title="Open the line in its conversation">{line.text}</a>
+    {:else if isFact}
+      <p class="speech words" dir="auto">{line.text}</p>
     {:else}
       <details>
         <summary class="soft">Open the line, from a private {line.talk === 'room' ? 'room' : 'talk'}</summary>
         <p class="speech words" dir="auto">{line.text}</p>
       </details>
     {/if}
-    {#if newTo.length > 0}<p class="small news">News to <Names names={some(newTo)} /></p>{/if}
+    {#if newTo.length > 0 && !isFact}<p class="small news">News to <Names names={some(newTo)} /></p>{/if}
   </div>
   {#if branches.length > 0}
     <ol class="branches" class:flat={depth >= INDENT_DEPTH_MAX} aria-label="Passed on from what {line.from} said">

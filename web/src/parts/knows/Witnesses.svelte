@@ -1,7 +1,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { count, fullTime, moment } from '../../lib/format';
-  import type { Witness } from '../../lib/knows/trees';
+  import { hasTime, isFirstWitness, type Witness } from '../../lib/knows/trees';
   import Face from '../Face.svelte';
 
   interface Props {
@@ -28,8 +28,8 @@
           <span class="text">
             <span class="name">{witness.name}</span>
             <span class="soft small">
-              {#if teller === undefined}said it first{:else}from <span class="who">{teller}</span>{/if},
-              <time class="figure" datetime={witness.at} title={fullTime(witness.at)}>{moment(witness.at, clock.now)}</time>
+              {#if isFirstWitness(witness)}witnessed it{:else if teller === undefined}said it first{:else}from <span class="who">{teller}</span>{/if},
+              {#if hasTime(witness)}<time class="figure" datetime={witness.at} title={fullTime(witness.at)}>{moment(witness.at, clock.now)}</time>{:else}from the start{/if}
             </span>
           </span>
         </button>

@@ -33,7 +33,7 @@
   {#if isForTwo && cast[0]?.about}<p class="speech about">{cast[0].about}</p>{/if}
   <p class="soft note">
     {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
-    {#if world?.model === null}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
+    {#if world?.model === null && !world.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
     {#if world && !world.takesModel}This world is made that way, whichever model is connected.{/if}
     {advice}
     {#if talk.details?.blank}This talk began blank: nothing from other talks is recalled in it.{/if}
@@ -41,7 +41,7 @@
   {#if world?.model === null && world.takesModel}<ConnectButton />{/if}
 </li>
 <Greeting {talk} {company} />
-{#if talk.isFresh && talk.state !== 'ended'}
+{#if talk.isFresh && talk.state !== 'ended' && !world?.mystery}
   <li class="openers">
     {#each openers as opener (opener)}<button type="button" class="button small" onclick={() => begin(opener)}>{opener}</button>{/each}
   </li>

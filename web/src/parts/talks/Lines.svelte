@@ -33,7 +33,7 @@
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
-  const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted }) => !isDeleted));
+  const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
   const remedy = $derived(talk.troubleState === 'cut_off' ? 'continue' : 'regenerate');
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
@@ -102,7 +102,11 @@
     {#if table && one.order > (before?.order ?? (talk.hasEarlier ? one.order : 0)) + 1}
       <li class="missed soft">Something was said that you didn’t hear</li>
     {/if}
-    {#if !one.isDeleted}{@render said(one)}{/if}
+    {#if !one.isDeleted && one.role === 'narrator'}
+      <li id={anchorOf(one.id)} class="narration speech" dir="auto">{one.text}</li>
+    {:else if !one.isDeleted}
+      {@render said(one)}
+    {/if}
   {/snippet}
   {#snippet typing()}
     {#if talk.typing}
@@ -159,6 +163,14 @@
   }
   .help {
     justify-self: center;
+  }
+  .narration {
+    justify-self: center;
+    max-width: 34rem;
+    font-size: var(--text-m);
+    font-style: italic;
+    text-align: center;
+    overflow-wrap: anywhere;
   }
   .missed {
     display: flex;

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import Users from '@lucide/svelte/icons/users';
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
@@ -9,6 +10,8 @@
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { invitationLinks } from '../../lib/talks/rooms';
+  import CasePanel from '../case/CasePanel.svelte';
+  import Questions from '../case/Questions.svelte';
   import Sheet from '../Sheet.svelte';
   import CheckInNote from './CheckInNote.svelte';
   import Composer from './Composer.svelte';
@@ -31,8 +34,13 @@
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
   /** Who has just asked for an invitation link gets to see it. */
-  let showsSeats = $state(untrack(() => !isWide.current && talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
+  let showsSeats = $state(untrack(() => (!isWide.current || company.world?.mystery !== undefined) && talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
 
+  let showsNotes = $state(false);
+
+  /** In a mystery the notebook has the place beside the talk. */
+  const caseWorld = $derived(company.world?.mystery ? company.world : null);
+  const hasSeatsBeside = $derived(isWide.current && !caseWorld);
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
   const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId));
@@ -54,12 +62,21 @@
     else talk.say(text);
     lines?.follow();
   }
+
+  /** Puts a question or a note to all who are there. */
+  function put(words: string): void {
+    showsNotes = false;
+    say(table ? `Everybody: ${words}` : words);
+  }
 </script>
 
-<div class="room" class:seated={table && isWide.current}>
+<div class="room" class:seated={(table || caseWorld) && isWide.current}>
   <section class="talk" aria-labelledby="talk-title">
     <RoomHead {talk} {company}>
-      {#if table && !isWide.current}
+      {#if caseWorld && !isWide.current}
+        <button type="button" class="button small" onclick={() => (showsNotes = true)}><NotebookPen size={16} aria-hidden="true" /> Notes</button>
+      {/if}
+      {#if table && !hasSeatsBeside}
         <button type="button" class="button small" aria-label="Seats and invitation" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats</button>
       {/if}
       <TalkTools {talk} {company} {acquaintance} />
@@ -69,15 +86,23 @@
       <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
       <Composer {talk} {label} {isHeld} onsay={say}>
+        {#if caseWorld?.mystery}<Questions questions={caseWorld.mystery.questions} {isHeld} onask={put} />{/if}
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
-        {#if acquaintance && !me.isGuest}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
+        {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
       </Composer>
     {/if}
   </section>
-  {#if table?.room && isWide.current}
+  {#if caseWorld && isWide.current}
+    <aside aria-label="Your notebook"><CasePanel world={caseWorld} {talk} onconfront={isHeld ? undefined : put} /></aside>
+  {:else if caseWorld && showsNotes}
+    <Sheet title="The case" about={caseWorld.title} onclose={() => (showsNotes = false)}>
+      <CasePanel world={caseWorld} {talk} onconfront={isHeld ? undefined : put} />
+    </Sheet>
+  {/if}
+  {#if table?.room && hasSeatsBeside}
     <aside aria-label="Seats and invitation"><SeatsPanel talk={table} room={table.room} level={2} /></aside>
   {:else if table?.room && showsSeats}
     <Sheet title="Seats and invitation" about="Only those at the table hear what is said" onclose={() => (showsSeats = false)}>

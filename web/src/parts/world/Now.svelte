@@ -10,11 +10,13 @@
   let { world, isMap }: { world: World; isMap: boolean } = $props();
 
   const nest = () => import('../companions/Nest.svelte');
+  const mystery = () => import('../case/CaseNow.svelte');
   const map = () => import('../map/MapNow.svelte');
   const portraits = () => import('../wall/Portraits.svelte');
 
   const load = $derived.by(() => {
     if (stageOf(world) === 'nest') return nest;
+    if (stageOf(world) === 'case') return mystery;
     if (!isWatched(world)) return portraits;
     return world.stage === 'map' || (isMap && world.mechanics.includes('travel')) ? map : null;
   });

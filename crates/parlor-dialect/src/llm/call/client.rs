@@ -51,10 +51,23 @@ impl Call<'_> {
             let reader = JsonReplyReader::new(watcher);
             return Ok(self.ask(request, reader).await?.value);
         }
+        let wanted = LineWanted { watcher, ..wanted };
+        self.line_or_calls(request, wanted, &client.form, has_firm_limit)
+            .await
+    }
+
+    /// Asks for a line, for calls of the tools in `form`, or both.
+    pub(super) async fn line_or_calls(
+        &self,
+        request: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+        form: &ReplyForm,
+        has_firm_limit: bool,
+    ) -> Result<Utterance, ModelError> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
-            line: SpeechReader::new(LineWanted { watcher, ..wanted }, &before),
-            form: &client.form,
+            line: SpeechReader::new(wanted, &before),
+            form,
             has_firm_limit,
             has_line_ended: false,
         };

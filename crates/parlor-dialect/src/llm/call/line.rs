@@ -10,6 +10,7 @@ use parlor_model::{AnswerState, Prompt, Utterance};
 use tokio::sync::mpsc;
 
 /// The line that a caller wants.
+#[derive(Clone, Copy)]
 pub(in crate::llm) struct LineWanted<'a> {
     pub(in crate::llm) prompt: &'a Prompt,
     pub(in crate::llm) speakers: &'a Speakers,

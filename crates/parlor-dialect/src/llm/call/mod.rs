@@ -9,6 +9,7 @@
 //!
 //! The [`Model`] that it asks adds the rules that need no prompt: budgets, retries, cache marks, reading errors.
 
+mod acting;
 mod client;
 mod fence;
 mod line;

@@ -114,7 +114,8 @@ pub(super) fn narrates_speaker(sentence: &str, speakers: &Speakers) -> bool {
 
 fn parts(line: &str) -> Vec<NarrationPart<'_>> {
     let mut parts = Vec::new();
-    let (mut start, mut at) = (0, 0);
+    let mut start = 0;
+    let mut at = 0;
     while let Some(c) = line[at..].chars().next() {
         let inside = at + c.len_utf8();
         let part = match c {

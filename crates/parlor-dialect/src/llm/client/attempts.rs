@@ -7,7 +7,7 @@ use crate::llm::model::{
 use crate::llm::transport::{AttemptError, NextAttempt, Reply};
 use metrics::counter;
 use parlor_model::{Roll, TokenCount};
-use parlor_ports::metric;
+use parlor_telemetry::metric;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -102,7 +102,8 @@ impl<'a> ModelCall<'a> {
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<Reply, AttemptError> {
-        let (client, gate) = (self.client, &self.client.gate);
+        let client = self.client;
+        let gate = &self.client.gate;
         let breaker_open = |wait| {
             let what = "has failed too often, so it is not called for a while";
             let error = client.error(ModelFault::BreakerOpen, what);

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use chrono::{DateTime, Utc};
+use parlor_model::http;
 use reqwest::header::HeaderMap;
 use serde_json::{Map, Value};
 
@@ -138,7 +139,7 @@ impl ProviderError {
         let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
         self.context = context.filter(|tokens| *tokens > 0).or(self.context);
         self.is_daily_quota |= text("quotaId").is_some_and(|id| id.contains("PerDay"));
-        let delay = text("retryDelay").and_then(|delay| seconds(delay.strip_suffix('s')?));
+        let delay = text("retryDelay").and_then(|delay| http::seconds(delay.strip_suffix('s')?));
         self.retry_delay = delay.or(self.retry_delay);
         if let Some(field) = text("param").filter(|field| !field.is_empty()) {
             self.field = Some(field.to_owned());
@@ -153,20 +154,7 @@ pub(super) fn retry_after(headers: &HeaderMap, now: DateTime<Utc>) -> Option<Dur
     if let Some(wait) = text("retry-after-ms").and_then(|ms| ms.trim().parse::<u32>().ok()) {
         return Some(Duration::from_millis(wait.into()));
     }
-    let value = text("retry-after")?.trim();
-    seconds(value).or_else(|| {
-        let date = DateTime::parse_from_rfc2822(value).ok()?;
-        let wait = date.with_timezone(&Utc) - now;
-        Some(wait.to_std().unwrap_or(Duration::ZERO))
-    })
-}
-
-/// Seconds, whole or with a fraction, up to a year.
-fn seconds(text: &str) -> Option<Duration> {
-    let seconds: f64 = text.trim().parse().ok()?;
-    (0.0..31_536_000.0)
-        .contains(&seconds)
-        .then(|| Duration::from_secs_f64(seconds))
+    http::retry_after(text("retry-after")?, now)
 }
 
 fn is_identifier(word: &str) -> bool {

@@ -165,7 +165,8 @@ impl<'a> ChatLayout<'a> {
         let always: usize = always.map(|lore| estimate(&lore.text)).sum();
         let reminder = estimate(&self.reminder());
         let note = self.authors_note().map_or(0, |note| estimate(&note));
-        NOTE_TOKENS + reminder + note + self.memory_tokens + by_keys.min(budget.tokens) + always
+        let lore = by_keys.min(budget.tokens) + always;
+        NOTE_TOKENS + reminder + note + self.memory_tokens + lore + self.plot_tokens()
     }
 
     /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the
@@ -173,7 +174,8 @@ impl<'a> ChatLayout<'a> {
     fn lines_out_of_sight(&self) -> usize {
         let lines = self.prompt.memory.iter().enumerate();
         let costs: Vec<_> = lines.map(|(index, line)| self.cost(index, line)).collect();
-        let (mut first, mut tokens) = (0, 0);
+        let mut first = 0;
+        let mut tokens = 0;
         for (last, cost) in costs.iter().enumerate() {
             tokens += cost;
             let is_full = tokens > self.history_tokens;
@@ -238,7 +240,8 @@ impl<'a> ChatLayout<'a> {
 
     /// Says who is talking and what to write, in the card author's words or else in one default sentence.
     fn instruction(&self) -> String {
-        let (prompt, me) = (self.prompt, &self.me);
+        let prompt = self.prompt;
+        let me = &self.me;
         let mut text = if prompt.to == [NAMELESS] {
             format!("You are {me}. You talk to somebody who has not told you their name.")
         } else {

@@ -16,6 +16,7 @@ pub(super) mod chat;
 pub(super) mod client;
 mod crisis;
 pub mod data;
+mod facts;
 mod forgery;
 mod shaped;
 mod summary;
@@ -305,7 +306,8 @@ impl<'a> PromptDraft<'a> {
     }
 
     fn finish(self) -> FittedRequest {
-        let (system, turns) = (self.parts().text(), self.turns());
+        let system = self.parts().text();
+        let turns = self.turns();
         FittedRequest::of(system, turns, self.limits, self.report)
     }
 }

@@ -18,7 +18,8 @@ pub(in crate::llm) fn summary_rows(
     limits: &PromptLimits,
     lines: &[PromptLine],
 ) -> Vec<String> {
-    let (names, me) = (SpeakerNames::of(prompt), data::name(&prompt.speaker.name));
+    let names = SpeakerNames::of(prompt);
+    let me = data::name(&prompt.speaker.name);
     let whom = data::addressee(prompt, "the user");
     let room =
         (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);

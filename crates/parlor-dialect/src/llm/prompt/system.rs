@@ -2,6 +2,7 @@
 
 use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
+use super::facts;
 use super::{data, labelled, shaped, words};
 use crate::llm::tokens::head;
 use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
@@ -17,6 +18,9 @@ const ITEM_TOKENS_MAX: usize = 16;
 const QUOTE_TOKENS_MAX: usize = 256;
 /// Token limit for a title, a topic, a place or a world's description.
 const FACT_TOKENS_MAX: usize = 96;
+
+/// Token limit for all that the speaker knows of the world's facts.
+const KNOWLEDGE_TOKENS_MAX: usize = 500;
 
 pub(super) struct SystemText<'a> {
     pub(super) prompt: &'a Prompt,
@@ -72,6 +76,7 @@ impl SystemText<'_> {
             lines.push(format!("What it is about: {}", fact(topic)));
         }
         lines.extend(self.texts.scenario.iter().cloned());
+        lines.extend(facts::rows(prompt, self.names, KNOWLEDGE_TOKENS_MAX));
         lines.extend(prompt.note.as_deref().map(scene_note));
         if let Purpose::Gossip(quote) = &prompt.purpose {
             lines.extend(self.gossip(quote));
@@ -187,6 +192,9 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     if let Some(traits) = words::traits(&speaker.traits) {
         lines.push(format!("You are {traits}."));
+    }
+    if !speaker.wants.is_empty() {
+        lines.push(format!("What you want: {}", data::line(&speaker.wants)));
     }
     if !speaker.likes.is_empty() {
         lines.push(format!("You like: {}.", several(&speaker.likes, "; ")));

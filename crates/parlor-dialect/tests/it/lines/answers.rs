@@ -24,7 +24,8 @@ fn answer(reply: &str) -> Option<String> {
 /// Feeds pieces of these sizes, in characters, and returns what was shown.
 fn feed(stream: &mut Stream<'_>, reply: &str, sizes: &[usize]) -> String {
     let chars: Vec<char> = reply.chars().collect();
-    let (mut rest, mut shown) = (chars.as_slice(), String::new());
+    let mut rest = chars.as_slice();
+    let mut shown = String::new();
     for size in sizes.iter().cycle() {
         if rest.is_empty() {
             break;
@@ -247,7 +248,8 @@ fn the_work_grows_with_the_length_and_no_faster() {
                 feed(&mut stream, &reply, &[7]);
                 stream.bytes_read()
             };
-            let (short, long) = (work(2_000), work(20_000));
+            let short = work(2_000);
+            let long = work(20_000);
             assert!(long < 14 * short, "{endless:?}: {short}, then {long}");
         }
     }

@@ -1,4 +1,4 @@
-//! Replies as models write them, and what is left of them (FR-12).
+//! Replies as models write them, and what is left of them.
 
 use parlor_dialect::llm::clean::{CastNames, Speakers, broken_off, clean};
 use proptest::prelude::*;

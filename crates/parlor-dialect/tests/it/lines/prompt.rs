@@ -1,4 +1,4 @@
-//! What a model is asked for a line (FR-11, CC-24): everything the speaker knows, and nothing that
+//! What a model is asked for a line: everything the speaker knows, and nothing that
 //! other people's words can turn into an order.
 
 use chrono::{DateTime, TimeDelta, Utc};

@@ -116,7 +116,8 @@ proptest! {
     fn a_line_that_is_over_is_the_line_of_the_whole_reply(
         words in prop::collection::vec("[a-zA-Z]{1,9}[,.!?]?|Rachel:|Ross:|\\*[a-z]{2,5}\\*|</s>", 1..40),
     ) {
-        let (reply, ross) = (words.join(" "), ross());
+        let reply = words.join(" ");
+        let ross = ross();
         let mut stream = Stream::new(&ross, 60, ThinksAloud::No);
         for piece in reply.split_inclusive(' ') {
             let _ = stream.feed(piece);
@@ -135,7 +136,8 @@ proptest! {
 
 #[test]
 fn an_endless_stream_takes_no_time_and_its_answer_is_found() {
-    let (ross, started) = (ross(), std::time::Instant::now());
+    let ross = ross();
+    let started = std::time::Instant::now();
     for endless in ["a ", "<think>x ", "*", "word. "] {
         let mut stream = Stream::new(&ross, 200, ThinksAloud::No);
         for piece in std::iter::repeat_n(endless, 60_000 / endless.len()) {

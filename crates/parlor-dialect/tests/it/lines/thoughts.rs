@@ -96,7 +96,8 @@ fn shown(reply: &str, sizes: &[usize], thinks: ThinksAloud) -> String {
     let marla = marla();
     let mut stream = Stream::new(&marla, MAX, thinks);
     let chars: Vec<char> = reply.chars().collect();
-    let (mut rest, mut shown) = (chars.as_slice(), String::new());
+    let mut rest = chars.as_slice();
+    let mut shown = String::new();
     for size in sizes.iter().cycle() {
         if rest.is_empty() || stream.ended().is_some() {
             break;

@@ -1,4 +1,4 @@
-//! Decisions (HP-6 as a facility): checked against who and what is there.
+//! Decisions: checked against who and what is there.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -198,7 +198,8 @@ async fn who_thinks_until_no_token_is_left_gets_more_of_them() {
         let model = client(&provider, of, &options());
         let before = provider.count();
 
-        let (first, second) = (watch(&*model).await.0, ask(&*model).await);
+        let first = watch(&*model).await.0;
+        let second = ask(&*model).await;
 
         assert_eq!(first.unwrap().attempts, 2, "{of}: both are paid");
         assert_eq!(second.unwrap().attempts, 1, "{of}: it is remembered");

@@ -141,7 +141,9 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
         .unwrap_or_default();
     let when = when(plan, post.at_ms?, post.when.as_ref());
     let who = who(plan, &post.who);
-    let (name, topic, appeal) = (&post.name, &plan.topics[post.topic], post.appeal);
+    let name = &post.name;
+    let topic = &plan.topics[post.topic];
+    let appeal = post.appeal;
     Some(format!(
         "{when}, {who} posts {name} (topic '{topic}', appeal {appeal}{stance}){}.{seeds}",
         what.unwrap_or_default()
@@ -286,7 +288,8 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
             Some(roster) if !roster.groups.is_empty() => "members by the profiles".to_owned(),
             _ => format!("share {}", group.share),
         };
-        let (name, activity) = (&group.name, group.activity);
+        let name = &group.name;
+        let activity = group.activity;
         format!("Group {name}: {members}, activity {activity}{figures}.")
     }));
     all

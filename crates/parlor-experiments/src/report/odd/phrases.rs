@@ -74,6 +74,7 @@ pub(super) fn when(plan: &Experiment, at_ms: u64, when: Option<&CrowdTrigger>) -
     let opinions =
         opinions.filter_map(|(limit, side)| Some(format!("the mean opinion is {side} {}", limit?)));
     let all = counts.chain(opinions).collect::<Vec<_>>().join(" and ");
-    let (delay, start) = (time(when.delay_ms), time(at_ms));
+    let delay = time(when.delay_ms);
+    let start = time(at_ms);
     format!("{delay} after the first moment from {start} on at which {all}")
 }

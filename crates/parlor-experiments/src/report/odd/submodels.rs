@@ -17,7 +17,8 @@ fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Ex
 }
 
 pub(super) fn reading(plan: &Experiment) -> Vec<String> {
-    let (feed, weights) = (&plan.feed, &plan.feed.weights);
+    let feed = &plan.feed;
+    let weights = &plan.feed.weights;
     let by_interest = format!(
         "by a recommender, out of these and the latest {LATEST_MAX} posts and reposts of anybody, by the score {} · 2^(-age / {} min) + {} · i + {} · \
          log10(1 + likes + replies + reposts) + {} · (1 if it comes from somebody they follow)",

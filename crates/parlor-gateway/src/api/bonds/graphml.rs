@@ -21,14 +21,16 @@ impl WorldBonds {
     pub fn graphml(&self) -> String {
         let mut xml = HEAD.to_owned();
         for node in &self.characters {
-            let (name, lines) = (escaped(&node.name), node.lines);
+            let name = escaped(&node.name);
+            let lines = node.lines;
             let _ = writeln!(
                 xml,
                 r#"    <node id="{name}"><data key="label">{name}</data><data key="said">{lines}</data></node>"#
             );
         }
         for bond in &self.bonds {
-            let (from, to) = (escaped(&bond.from), escaped(&bond.to));
+            let from = escaped(&bond.from);
+            let to = escaped(&bond.to);
             let mut edge = |start: DateTime<Utc>, lines: u32, warmth: f64, affinity: f64| {
                 let start = start.to_rfc3339_opts(SecondsFormat::Secs, true);
                 let _ = writeln!(

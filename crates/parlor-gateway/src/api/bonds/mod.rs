@@ -158,7 +158,9 @@ impl From<BondEdge> for BondEdgeShape {
 impl WorldBonds {
     /// Builds the graph from a world's lines.
     pub async fn read(store: &dyn Store, world: &Slug, request: BondsRequest) -> PortResult<Self> {
-        let (mut graph, mut after, mut read) = (BondGraph::default(), None, 0);
+        let mut graph = BondGraph::default();
+        let mut after = None;
+        let mut read = 0;
         let is_early = |at| request.since.is_some_and(|since| at < since);
         let is_late = |at| request.until.is_some_and(|until| at >= until);
         let mut complete = request.lines_max == 0;

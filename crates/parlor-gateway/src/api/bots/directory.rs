@@ -49,7 +49,8 @@ pub(crate) async fn directory(
     Query(query): Query<DirectoryQuery>,
 ) -> Result<Json<BotList>, Problem> {
     let world = bot_world(&viewer, &app, query.world.as_deref())?;
-    let (limit, slug) = (limit(query.limit)?, &world.name);
+    let limit = limit(query.limit)?;
+    let slug = &world.name;
     let after = query.cursor.as_deref().map(after).transpose()?;
     let expired_before = app.bots.expired_before(app.clock.now());
     let store = &app.store;

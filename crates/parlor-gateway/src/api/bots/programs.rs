@@ -96,6 +96,7 @@ impl BotAsk {
         (status = 400, description = "`invalid_request`, `invalid_name`, `invalid_text`, `invalid_cursor`, `refused`"),
         (status = 401, description = "`unknown_key`"),
         (status = 404, description = "`unknown_bot`, `unknown_conversation`, `unknown_post`"),
+        (status = 410, description = "`archived`"),
         (status = 409, description = "`name_taken`, `stale`"),
         (status = 413, description = "`too_large`"),
         (status = 503, description = "`unavailable`, `full`, `nobody_is_free`, `paused`"),
@@ -174,6 +175,7 @@ impl From<BotError> for Problem {
             "no_bots" | "no_feeds" | "unknown_bot" | "unknown_conversation" | "unknown_post" => {
                 StatusCode::NOT_FOUND
             }
+            "archived" => StatusCode::GONE,
             "name_taken" | "stale" => StatusCode::CONFLICT,
             "full" | "unavailable" | "nobody_is_free" | "paused" => StatusCode::SERVICE_UNAVAILABLE,
             _ => StatusCode::BAD_REQUEST,

@@ -33,8 +33,10 @@ pub(super) async fn known(
         Ok(found) => return Ok(found),
         Err(unknown) => unknown,
     };
-    let (store, owner) = (&app.store, person.account.0);
-    let (memories, check_ins) = (store.memories(owner, None), store.check_ins(owner));
+    let store = &app.store;
+    let owner = person.account.0;
+    let memories = store.memories(owner, None);
+    let check_ins = store.check_ins(owner);
     let remembered = memories.await?.into_iter().map(|(of, _)| of);
     let allowed = check_ins.await?.into_iter().map(|kept| kept.of);
     let is_meant = |of: &Acquaintance| id.parse() == Ok(character_id(&of.world, &of.character));

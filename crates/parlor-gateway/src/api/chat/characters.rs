@@ -15,16 +15,14 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
+use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_model::card::{Card, Picture, Visibility};
 use parlor_model::likeness::NameLook;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::session::character_id;
 use parlor_model::world::Style;
 use parlor_model::{Character, Slug, World};
-use parlor_ports::catalogue::{
-    CardImportError, CardImporter, CatalogueEntry, ImportOptions, PutResult, ReplacePolicy,
-    Requester, SlugChoice,
-};
+use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
@@ -363,7 +361,7 @@ async fn put(
         PutResult::Added | PutResult::Replaced => {}
         PutResult::NameTaken(_) | PutResult::NotTheirs => return Err(taken(visibility)),
         PutResult::Full(why) => return Err(full(&why)),
-        PutResult::Gone | PutResult::SlugTaken => return Ok(false),
+        PutResult::NoAccount | PutResult::SlugTaken => return Ok(false),
     }
     let director = &app.director;
     director.look_for_newcomers(&entry.world).await;
@@ -380,7 +378,8 @@ async fn change(
     picture: Option<Picture>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let store = &app.store;
-    let (of, who) = (&world.name, &character.slug);
+    let of = &world.name;
+    let who = &character.slug;
     for _ in 0..CHANGE_TRIES_MAX {
         let kept = store.kept_card(of, who).await?;
         let kept = kept.ok_or_else(|| unknown(who.as_str()))?;
@@ -527,8 +526,10 @@ pub(crate) async fn delete_character(
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
-    let (world, slug) = (&world.name, &character.slug);
-    let (store, owner) = (&app.store, Some(person.account.0));
+    let world = &world.name;
+    let slug = &character.slug;
+    let store = &app.store;
+    let owner = Some(person.account.0);
     store.remove_character(world, slug, owner).await?;
     app.director.look_for_newcomers(world).await;
     Ok(StatusCode::NO_CONTENT)

@@ -136,7 +136,8 @@ pub(crate) async fn allow_check_ins(
 ) -> Result<Json<CheckInShape>, Problem> {
     person.require_account()?;
     let mut allowed = settings.checked()?;
-    let (of, store) = (present(&app, &person, &id)?, &app.store);
+    let of = present(&app, &person, &id)?;
+    let store = &app.store;
     // Check-ins already sent this week count against the new limit too.
     let all = store.check_ins(of.owner).await?;
     let before = all.into_iter().find(|kept| kept.of == of);

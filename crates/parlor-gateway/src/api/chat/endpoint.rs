@@ -82,6 +82,7 @@ struct ChatQuery {
     session: Option<String>,
     after: Option<String>,
     stream: Option<String>,
+    actions: Option<String>,
     world: Option<String>,
     frames: Option<u32>,
 }
@@ -138,7 +139,8 @@ impl ChatEndpoint {
             tracing::info!(%session, character.slug = %character, "a client joined a session");
         }
         let seat = ChatSeat::new(self, viewer, visitor, &joined, query.has_commands());
-        let client = TalkClient::new(seat, joined.connection, query.frame_set());
+        let client = TalkClient::new(seat, joined.connection, query.frame_set())
+            .with_actions(query.actions.as_deref());
         let connection = TalkSocket::new(socket, client);
         connection.serve(greeting, &signed_in).await;
         if access_log::may_log() {

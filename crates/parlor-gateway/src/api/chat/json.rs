@@ -1,6 +1,7 @@
 //! JSON types for sessions and their lines.
 
 use crate::api::talk::options::TalkOptionsShape;
+use crate::ws::action::ActionShape;
 use chrono::{DateTime, Utc};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{PERSON_SEAT, RoomLine};
@@ -116,6 +117,18 @@ pub(crate) struct LineShape {
     /// Which of them `content` is, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     chosen: Option<usize>,
+    /// True if nobody said it: it is something that happened in the talk.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    narration: bool,
+    /// What the character does with it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    actions: Vec<ActionShape>,
+    /// Ids of the actions that were withdrawn when it was regenerated.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    withdrawn: Vec<Uuid>,
 }
 
 /// Lines of a session.
@@ -134,6 +147,9 @@ impl From<SessionLine> for LineShape {
         let changes = line.changes;
         let has_versions = !changes.versions.is_empty();
         Self {
+            narration: changes.plot.is_narration(),
+            actions: ActionShape::standing(&changes.plot),
+            withdrawn: ActionShape::withdrawn(&changes.plot),
             revision: (!changes.is_none()).then_some(changes.revision),
             deleted: changes.deleted.then_some(true),
             chosen: has_versions.then_some(changes.chosen),

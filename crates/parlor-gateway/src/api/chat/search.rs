@@ -91,7 +91,8 @@ pub(crate) async fn search_own_talks(
         let detail = format!("q must have 1 to {QUERY_CHARS_MAX} characters: say what to look for");
         return Err(invalid_query("q", detail));
     }
-    let (store, owner) = (&app.store, person.account.0);
+    let store = &app.store;
+    let owner = person.account.0;
     let mut search = TalkSearch {
         app: &app,
         words,
@@ -166,7 +167,8 @@ impl TalkSearch<'_> {
 
     async fn in_chat(&mut self, chat: &Session) -> Result<(), Problem> {
         let shape = SessionShape::of(chat.clone(), &self.app.worlds, None);
-        let (mut through, mut at) = (chat.lines, chat.updated_at);
+        let mut through = chat.lines;
+        let mut at = chat.updated_at;
         while through > 0 && !self.is_over(at) {
             let after = through.saturating_sub(LINES_AT_ONCE);
             let store = &self.app.store;

@@ -99,7 +99,8 @@ fn unknown_creature(id: Uuid) -> Problem {
 /// Records that the owner visited their companions. The write happens in the background, so a run that is updating
 /// them can't delay the request.
 fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
-    let (store, now) = (app.store.clone(), app.clock.now());
+    let store = app.store.clone();
+    let now = app.clock.now();
     let world = world.clone();
     tokio::spawn(async move {
         if let Err(error) = store.owner_seen(&world, owner, now).await {
@@ -120,7 +121,8 @@ pub(crate) async fn chatroom_conversations(
     Query(query): Query<PageQuery>,
 ) -> Result<Json<List<Talk>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let (limit, after) = (limit(query.limit)?, query.cursor.as_deref());
+    let limit = limit(query.limit)?;
+    let after = query.cursor.as_deref();
     let after = after.map(cursor).transpose()?;
     let store = &app.store;
     if after.is_none() {
@@ -141,6 +143,7 @@ pub(crate) async fn chatroom_conversations(
         (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_conversation` (also if it belongs to somebody else)"),
+        (status = 410, description = "`archived`"),
     ))]
 pub(crate) async fn chatroom_conversation(
     person: Person,
@@ -150,7 +153,12 @@ pub(crate) async fn chatroom_conversation(
 ) -> Result<Response, Problem> {
     let store = &app.store;
     let talk = store.talk(person.account, ConversationId(id)).await?;
-    let talk = talk.ok_or_else(|| unknown_conversation(id))?;
+    let Some(talk) = talk else {
+        let has_companions = |world: &parlor_model::World| world.mechanics.contains_key("group");
+        app.refuse_if_archived(ConversationId(id), has_companions)
+            .await?;
+        return Err(unknown_conversation(id));
+    };
     etag::json(&headers, &Talk::of(talk))
 }
 
@@ -199,7 +207,8 @@ pub(crate) async fn mark_all_read(
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let (store, now) = (&app.store, app.clock.now());
+    let store = &app.store;
+    let now = app.clock.now();
     let talks = store
         .talks(world.name(), person.account, None, UNREAD_MAX)
         .await?;
@@ -298,7 +307,7 @@ pub(crate) async fn recover(
             "changed_meanwhile",
             "another attempt was made at the same moment: check its outcome",
         )),
-        AttemptOutcome::TooPoor(coins) => {
+        AttemptOutcome::TooFewCoins(coins) => {
             let detail = format!("it costs {} coins, and you have {coins}", attempt.price);
             Err(Problem::refused("not_enough_coins", detail)
                 .with("price", attempt.price)

@@ -111,7 +111,8 @@ pub(crate) async fn choose_first(
         let detail = format!("there is no such companion to choose; there are: {names}");
         return Err(Problem::not_found("unknown_character", detail).with("cast", cast));
     };
-    let (store, now) = (&app.store, app.clock.now());
+    let store = &app.store;
+    let now = app.clock.now();
     let has_companions = || {
         let detail = "you have companions at home: you can only choose again when they are gone";
         Problem::conflict("has_companions", detail)

@@ -113,6 +113,7 @@ pub(crate) async fn latest(
         (status = 200, body = List<Post>, description = "One page of the replies."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_post`"),
+        (status = 410, description = "`archived`"),
         WorldErrors, FeedErrors,
     ))]
 pub(crate) async fn replies(

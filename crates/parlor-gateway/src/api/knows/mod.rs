@@ -1,5 +1,6 @@
 //! Who knows something, since when and from whom. The route and `parlor knows` return the same data.
 
+mod facts;
 mod search;
 
 use super::search::words_of;
@@ -62,7 +63,8 @@ pub struct WitnessedLineShape {
     pub conversation_id: Uuid,
     /// Its order there.
     pub order: u32,
-    /// Which of these it is: `world`, `session` or `room`.
+    /// Which of these it is: `world`, `session` or `room`. Or `fact`: then its audience are the first witnesses, and one
+    /// from the world file has the time 1970-01-01.
     pub talk: &'static str,
     /// Who said it.
     pub from: String,
@@ -87,6 +89,7 @@ impl From<WitnessedLine> for WitnessedLineShape {
                 TalkKind::World => "world",
                 TalkKind::Session => "session",
                 TalkKind::Room => "room",
+                TalkKind::Fact => "fact",
             },
             from: line.from.into(),
             audience: crate::json::strings(line.audience),
@@ -114,12 +117,18 @@ impl Knowledge {
     /// # Errors
     /// Fails if the text has no words or too many, or if the store is unavailable.
     pub async fn find(store: &dyn Store, request: KnowledgeRequest<'_>) -> Result<Self, Problem> {
-        let (words, world) = (words_of(request.text)?, request.world);
+        let words = words_of(request.text)?;
+        let world = request.world;
         let has_companions = request
             .file
             .is_some_and(|file| !matches!(CompanionRules::of(file), Ok(None)));
         let mut search = LineSearch::new(store, world, &words);
         search.in_world(request.now).await?;
+        if let Some(file) = request.file {
+            search
+                .among_facts(file, request.administrator.is_some())
+                .await?;
+        }
         if let Some(searcher) = request.administrator
             && (has_companions || !store.private_talks(world, 1).await?.is_empty())
         {
@@ -168,7 +177,7 @@ pub(crate) struct KnowsQuery {
 /// Who knows it, since when and from whom
 ///
 /// Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is only
-/// searched for a signed-in administrator, and that is logged.
+/// searched for a signed-in administrator, and that is logged. Only an administrator finds secrets.
 #[utoipa::path(get, path = "/api/worlds/{world}/knows", tag = "messages",
     params(("world" = String, Path, description = "Slug of the world."), KnowsQuery),
     responses((status = 200, body = Knowledge), WorldErrors))]

@@ -1,8 +1,10 @@
 //! Finds the lines that carry a piece of information: first by its words, then by following gossip from those lines
 //! in both directions.
 
+use super::facts::TracedFacts;
 use chrono::{DateTime, Utc};
-use parlor_engine::knowledge::{TalkKind, WitnessedLine, put_in_order};
+use parlor_engine::knowledge::{TalkKind, WitnessedLine, link_to_sources, put_in_order};
+use parlor_model::room::NARRATOR;
 use parlor_model::{
     AccountId, Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind,
     Name, Session, Slug, SpeakerRole, World, words,
@@ -35,6 +37,7 @@ pub(super) struct LineSearch<'a> {
     /// Lines of the world whose gossip is still to be followed.
     unfollowed: Vec<Message>,
     talks: HashMap<ConversationId, KnownConversation>,
+    facts: TracedFacts<'a>,
     private_lines: u32,
     is_complete: bool,
 }
@@ -55,6 +58,7 @@ impl<'a> LineSearch<'a> {
             found: HashMap::new(),
             unfollowed: Vec::new(),
             talks: HashMap::new(),
+            facts: TracedFacts::default(),
             private_lines: 0,
             is_complete: true,
         }
@@ -62,15 +66,31 @@ impl<'a> LineSearch<'a> {
 
     /// Returns the lines in the order they were said, and whether the result is complete.
     pub(super) fn finish(self) -> (Vec<WitnessedLine>, bool) {
-        let mut lines: Vec<_> = self.found.into_values().collect();
+        let has_facts = !self.facts.lines.is_empty();
+        let mut lines: Vec<_> = self.found.into_values().chain(self.facts.lines).collect();
         put_in_order(&mut lines);
-        (lines, self.is_complete)
+        if has_facts {
+            link_to_sources(&mut lines);
+        }
+        (lines, self.is_complete && !self.facts.is_cut)
+    }
+
+    /// Searches the world's facts. People's talks are searched after this, for the lines that told them too.
+    pub(super) async fn among_facts(
+        &mut self,
+        world: &'a World,
+        with_secrets: bool,
+    ) -> PortResult<()> {
+        self.facts =
+            TracedFacts::find(self.store, world, |text| self.has_words(text), with_secrets).await?;
+        Ok(())
     }
 
     /// Indexes what was said up to `now`; false if a limit was reached first. In PostgreSQL that may mean waiting: for
     /// another process that is indexing, or for an older transaction that is still open.
     async fn catch_up(&self, now: DateTime<Utc>) -> PortResult<bool> {
-        let (began, mut parts) = (Instant::now(), 0);
+        let began = Instant::now();
+        let mut parts = 0;
         while parts < INDEXED_PARTS_MAX {
             if self.store.index_words(READ_AT_ONCE).await? > 0 {
                 parts += 1;
@@ -205,7 +225,9 @@ impl<'a> LineSearch<'a> {
             parent: Some(id),
             ..ConversationFilter::default()
         };
-        let (store, mut side_threads, mut after) = (self.store, Vec::new(), None);
+        let store = self.store;
+        let mut side_threads = Vec::new();
+        let mut after = None;
         loop {
             let page = store.conversations(&filter, after, READ_AT_ONCE).await?;
             side_threads.extend(page.items);
@@ -239,11 +261,15 @@ impl<'a> LineSearch<'a> {
     }
 
     async fn in_session(&mut self, session: &Session, file: Option<&World>) -> PortResult<()> {
-        let (store, mut found, mut after) = (self.store, Vec::new(), 0);
+        let store = self.store;
+        let mut found = Vec::new();
+        let mut after = 0;
         while after < session.lines {
             let lines = store.session_lines(session.id, after, READ_AT_ONCE).await?;
             after = lines.last().map_or(session.lines, |line| line.order);
-            found.extend(lines.into_iter().filter(|line| self.has_words(&line.text)));
+            found.extend(lines.into_iter().filter(|line| {
+                self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot)
+            }));
         }
         self.private_lines = self.private_lines.saturating_add(session.lines);
         if found.is_empty() {
@@ -256,12 +282,14 @@ impl<'a> LineSearch<'a> {
         let character = character.map(|character| character.name.clone());
         let character = character.unwrap_or_else(|| session.address.as_str().into());
         for line in found {
+            let plot = line.changes.plot;
             let line = WitnessedLine {
                 id: line.id,
                 conversation: session.id,
                 talk: TalkKind::Session,
                 order: line.order,
                 from: match line.role {
+                    _ if plot.is_narration() => NARRATOR.into(),
                     SpeakerRole::User => person.clone(),
                     SpeakerRole::Ai => character.clone(),
                 },
@@ -270,6 +298,7 @@ impl<'a> LineSearch<'a> {
                 at: line.at,
                 passes_on: None,
             };
+            self.facts.add_gossip(&line, &plot);
             self.found.insert((session.id, line.id), line);
         }
         Ok(())
@@ -290,7 +319,7 @@ impl<'a> LineSearch<'a> {
             filter.after = piece.last().map_or(room.state.lines, |line| line.order);
             for line in piece {
                 links.extend(line.passes_on.map(|cause| (line.id, cause)));
-                if self.has_words(&line.text) {
+                if self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot) {
                     lines.insert(line.id, line);
                 }
             }
@@ -323,6 +352,7 @@ impl<'a> LineSearch<'a> {
                 at: named.line.at,
                 passes_on: named.line.passes_on,
             };
+            self.facts.add_gossip(&line, &named.line.changes.plot);
             self.found.insert((line.conversation, line.id), line);
         }
         Ok(())

@@ -85,7 +85,8 @@ pub(crate) async fn begin_fault(
     Path(kind): Path<String>,
     JsonBody(FaultRequest { lasts, by, share }): JsonBody<FaultRequest>,
 ) -> Result<Json<Faults>, Problem> {
-    let (kind, switches) = (kind_named(&kind)?, switches(&app)?);
+    let kind = kind_named(&kind)?;
+    let switches = switches(&app)?;
     let fault = FaultTable {
         kind,
         after: None,

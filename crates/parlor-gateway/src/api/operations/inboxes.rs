@@ -126,7 +126,8 @@ fn part(
     limit: u32,
 ) -> Page<InboxAddress> {
     let from = from.and_then(|cursor| usize::try_from(cursor.minor).ok());
-    let (skip, limit) = (from.unwrap_or(0), limit as usize);
+    let skip = from.unwrap_or(0);
+    let limit = limit as usize;
     let mut rest = all.iter().filter(|inbox| wanted(inbox)).skip(skip);
     let items = rest.by_ref().take(limit).cloned().collect();
     let next = rest.next().and_then(|_| i64::try_from(skip + limit).ok());
@@ -168,7 +169,8 @@ mod tests {
         };
         let all: Vec<_> = of("small", 3).chain(of("large", 100_000)).collect();
         let large = slug("large");
-        let (mut seen, mut from) = (0, None);
+        let mut seen = 0;
+        let mut from = None;
         loop {
             let page = part(&all, |inbox| inbox.world == large, from, 200);
             assert!(page.items.iter().all(|inbox| inbox.world == large));

@@ -65,7 +65,8 @@ pub(crate) struct Role {
 impl Role {
     /// A role as of `now`. Its pid and host are included only if the caller may operate the server.
     pub(crate) fn of(record: RoleRecord, now: DateTime<Utc>, operates: bool) -> Self {
-        let (status, supervised) = (record.status(now), record.is_supervised(now));
+        let status = record.status(now);
+        let supervised = record.is_supervised(now);
         let report = record.report;
         let slugs = |slugs: Vec<model::Slug>| slugs.into_iter().map(Into::into).collect();
         Self {

@@ -11,4 +11,5 @@ pub(crate) mod model;
 pub(crate) mod own_life;
 pub(crate) mod roles;
 pub(crate) mod stats;
+pub(crate) mod storage;
 pub(crate) mod usage;

@@ -119,7 +119,7 @@ async fn set_desired_state(
     role: RoleRecord,
     wanted: DesiredState,
 ) -> Result<(StatusCode, Json<Role>), Problem> {
-    if !app.store.want(role.id, wanted).await? {
+    if !app.store.set_desired_state(role.id, wanted).await? {
         return Err(unknown(role.id));
     }
     let role = RoleRecord { wanted, ..role };

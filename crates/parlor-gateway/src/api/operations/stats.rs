@@ -9,6 +9,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_model::Slug;
+use parlor_ports::archive::HistoryKind;
 use parlor_ports::inspect::COUNTED_MAX;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -51,6 +52,13 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     let store = &app.store;
     let tally = store.tally(worlds).await?;
     let outbox_depth = store.outbox_depth(worlds).await?;
+    let mut closed = u64::from(tally.conversations.saturating_sub(tally.active));
+    for world in worlds {
+        let months = store
+            .removed_months(world, HistoryKind::Conversations)
+            .await?;
+        closed += months.iter().map(|month| month.removed).sum::<u64>();
+    }
     let mut rates = [0.0; 3];
     for report in app.living().await? {
         let stored = report.stored.iter();
@@ -65,7 +73,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
         messages_per_second_over_10s: rates[1],
         messages_per_second_over_60s: rates[2],
         conversations_active: tally.active,
-        conversations_closed: tally.conversations.saturating_sub(tally.active),
+        conversations_closed: u32::try_from(closed).unwrap_or(u32::MAX),
         conversations_at_least: tally.conversations >= COUNTED_MAX,
         outbox_depth,
         messages_lost: store.lost(worlds).await?,

@@ -2,6 +2,7 @@
 
 use crate::api::chat::json::LastWords;
 use crate::api::talk::options::TalkOptionsShape;
+use crate::ws::action::ActionShape;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomMember, SeatNumber};
 use parlor_model::shown_help::HelpThrottle;
@@ -180,6 +181,18 @@ pub(crate) struct RoomLineShape {
     /// Which of them `content` is, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     chosen: Option<usize>,
+    /// True if nobody said it: it is something that happened in the talk.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    narration: bool,
+    /// What the character does with it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    actions: Vec<ActionShape>,
+    /// Ids of the actions that were withdrawn when it was regenerated.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    withdrawn: Vec<Uuid>,
     /// For gossip: the line that it passes on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) passes_on: Option<Uuid>,
@@ -191,8 +204,12 @@ pub(crate) struct RoomLineShape {
 impl From<NamedRoomLine> for RoomLineShape {
     fn from(named: NamedRoomLine) -> Self {
         let line = named.line;
-        let (changes, has_versions) = (&line.changes, !line.changes.versions.is_empty());
+        let changes = &line.changes;
+        let has_versions = !line.changes.versions.is_empty();
         Self {
+            narration: changes.plot.is_narration(),
+            actions: ActionShape::standing(&changes.plot),
+            withdrawn: ActionShape::withdrawn(&changes.plot),
             revision: (!changes.is_none()).then_some(changes.revision),
             deleted: changes.deleted.then_some(true),
             chosen: has_versions.then_some(changes.chosen),

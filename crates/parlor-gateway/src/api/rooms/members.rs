@@ -76,7 +76,8 @@ pub(crate) async fn accept_room_invitation(
     State(app): State<AppState>,
     JsonBody(invitation): JsonBody<RoomInvitation>,
 ) -> Result<Json<RoomShape>, Problem> {
-    let (rooms, visitor) = (app.rooms()?, app.visitor(&person).await?);
+    let rooms = app.rooms()?;
+    let visitor = app.visitor(&person).await?;
     let room = rooms.accept(&visitor, &invitation.invite).await?;
     Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }
@@ -168,7 +169,8 @@ pub(crate) async fn bring_character(
     Id(id): Id<ConversationId>,
     JsonBody(newcomer): JsonBody<RoomNewcomer>,
 ) -> Result<Json<RoomShape>, Problem> {
-    let (account, world) = (person.account, app.room(&person, id).await?.world);
+    let account = person.account;
+    let world = app.room(&person, id).await?.world;
     let (character, name) = newcomer.find(&app, person, &world).await?;
     let bring = RoomCommand::Bring(character, name);
     let room = app.rooms()?.command(account.0, id, bring).await?;
@@ -199,7 +201,8 @@ pub(crate) async fn set_member_present(
     JsonBody(presence): JsonBody<RoomPresence>,
 ) -> Result<Json<RoomShape>, Problem> {
     let command = RoomCommand::SetPresent(Some(seat), presence.present);
-    let (rooms, id) = (app.rooms()?, parse_id(&id)?);
+    let rooms = app.rooms()?;
+    let id = parse_id(&id)?;
     let room = rooms.command(person.account.0, id, command).await?;
     Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }

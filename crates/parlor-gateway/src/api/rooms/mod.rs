@@ -72,7 +72,8 @@ pub(crate) async fn list_rooms(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<RoomList>, Problem> {
-    let (store, account) = (&app.store, person.account.0);
+    let store = &app.store;
+    let account = person.account.0;
     let rooms = store.rooms_of(account, ROOMS_LISTED_MAX).await?;
     let mut items = Vec::new();
     for room in &rooms {

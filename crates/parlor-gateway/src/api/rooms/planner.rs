@@ -144,7 +144,8 @@ impl RoomPlanner<'_> {
     ) -> Result<Vec<NamedCharacter>, Problem> {
         if let Some(companions) = self.companions(world).await? {
             let find = |text: &String| {
-                let (all, name) = (|| companions.iter(), text.to_lowercase());
+                let all = || companions.iter();
+                let name = text.to_lowercase();
                 let by_id = all().find(|one| text.parse() == Ok(one.id));
                 by_id
                     .or_else(|| all().find(|one| one.name.to_lowercase() == name))
@@ -298,11 +299,13 @@ fn rooms_of(world: &World) -> Result<Rooms, RoomError> {
 }
 
 fn of_cast(me: &Arc<Character>) -> NamedCharacter {
-    let (slug, companion) = (me.slug.clone(), None);
+    let slug = me.slug.clone();
+    let companion = None;
     (RoomCharacter { slug, companion }, me.name.clone())
 }
 
 fn of_companion(one: &Companion) -> NamedCharacter {
-    let (slug, companion) = (one.character.clone(), Some(one.id));
+    let slug = one.character.clone();
+    let companion = Some(one.id);
     (RoomCharacter { slug, companion }, one.name.as_str().into())
 }

@@ -33,6 +33,8 @@ pub(crate) struct SaidRoomLine {
     content: String,
     /// An id of your own. A line that is sent again with the same id is stored only once.
     id: Option<Uuid>,
+    /// The names of the only actions that the answer may take. Default: all that the character has.
+    actions: Option<Vec<String>>,
     /// Who is addressed: a name, slug or seat, or a list of them. Without it, the words decide.
     to: Option<Value>,
     /// Who alone hears it, in the form of `to`; or true for those in `to`.
@@ -101,7 +103,7 @@ pub(crate) async fn say_in_room(
     JsonBody(body): JsonBody<SaidRoomLine>,
 ) -> Result<Response, Problem> {
     let id = body.id.map(MessageId);
-    let line = typed(body.content, id, app.limits.text_bytes_max)?;
+    let line = typed(body.content, id, body.actions, app.limits.text_bytes_max)?;
     let line = ClientRequest::of(line, &*app.ids);
     let mut request = said(line, body.to.as_ref(), body.whisper.as_ref())?;
     if let ClientRequest::Line(line) = &mut request {

@@ -2,7 +2,7 @@
 
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine};
-use parlor_model::{AnswerState, MessageId, SessionLine, SpeakerRole};
+use parlor_model::{AnswerState, MessageId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::Store;
@@ -161,7 +161,7 @@ impl AwaitedAnswer {
         let line = &named.line;
         if let AnswerSign::NextLine { others } = &self.sign
             && !self.is_over
-            && line.role == SpeakerRole::Ai
+            && line.is_by_character()
             && line.order > self.line.line.order
             && !line.changes.deleted
             && !others.contains(&line.id)

@@ -58,6 +58,12 @@ impl<Seat: TalkSeat> TalkClient<Seat> {
         }
     }
 
+    /// With frames for actions, if the query's `actions` asks for them.
+    pub(crate) fn with_actions(mut self, wish: Option<&str>) -> Self {
+        self.encoder.actions = matches!(wish, Some("1" | "true")).then(Box::default);
+        self
+    }
+
     /// The next of the lines that it has missed, as many as may be held at once; none once it has all.
     pub(super) async fn missed(&mut self) -> PortResult<Vec<NamedRoomLine>> {
         if let Some(backlog) = &mut self.backlog

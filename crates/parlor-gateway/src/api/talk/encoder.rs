@@ -1,5 +1,6 @@
 //! Turns a talk's updates into frames for one client, over a WebSocket or as server-sent events.
 
+use super::actions::ActionFrames;
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::crisis::CrisisLanguage;
@@ -41,6 +42,8 @@ pub(crate) struct FrameEncoder {
     help_shown: HelpThrottle,
     /// The order of the latest line that was sent, or said before the client came.
     last: u32,
+    /// Set if the client has asked for them.
+    pub(super) actions: Option<Box<ActionFrames>>,
 }
 
 impl FrameEncoder {
@@ -56,6 +59,7 @@ impl FrameEncoder {
             crisis,
             help_shown: HelpThrottle::default(),
             last: connection.room.state.lines,
+            actions: None,
         }
     }
 
@@ -64,14 +68,18 @@ impl FrameEncoder {
         if let TalkUpdate::Lines(lines) = update {
             return lines.iter().flat_map(|line| self.line(line)).collect();
         }
-        match (self.set.notice(self.talk, update), update) {
+        let mut frames = match (self.set.notice(self.talk, update), update) {
             (Some(frame), TalkUpdate::Changed(named)) => {
                 let line = &named.line;
                 let help = HelpThrottle::with_change(self.crisis.as_deref(), self.reader, line);
                 self.with_help(frame, line, help)
             }
             (frame, _) => Vec::from_iter(frame),
+        };
+        if let (Some(actions), TalkUpdate::Changed(named)) = (&mut self.actions, update) {
+            frames.extend(actions.of_change(self.talk, &named.line));
         }
+        frames
     }
 
     /// The frames for a new line.
@@ -80,7 +88,11 @@ impl FrameEncoder {
         self.last = self.last.max(line.order);
         let crisis = self.crisis.as_deref();
         let help = self.help_shown.with_line(crisis, self.reader, line);
-        self.with_help(self.set.line(self.talk, named), line, help)
+        let mut frames = self.with_help(self.set.line(self.talk, named), line, help);
+        if let Some(actions) = &mut self.actions {
+            frames.extend(actions.of_line(self.talk, line));
+        }
+        frames
     }
 
     /// True if no update will bring this line any more.

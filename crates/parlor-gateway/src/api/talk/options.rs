@@ -139,7 +139,8 @@ impl TalkOptionsShape {
 
     /// As this member sees them. The greeting of a room that began as a chat belongs to its story.
     pub(crate) fn of_room(room: &Room, account: Uuid, world: Option<&World>) -> Self {
-        let (is_owner, was_chat) = (room.owner == account, room.state.confided_through > 0);
+        let is_owner = room.owner == account;
+        let was_chat = room.state.confided_through > 0;
         let is_told = |seat| room.state.story_told_to.contains(&seat);
         let has_heard = is_owner || !was_chat || room.seat_of(account).is_some_and(is_told);
         let greeting = world

@@ -30,12 +30,17 @@ impl ClientRequest {
     /// A frame that addresses nobody. `new_id` provides the id for a line without one.
     pub(crate) fn of(frame: ClientFrame, new_id: impl Fn() -> Uuid) -> Self {
         match frame {
-            ClientFrame::Line { content, id } => Self::Line(SentRoomLine {
+            ClientFrame::Line {
+                content,
+                id,
+                actions,
+            } => Self::Line(SentRoomLine {
                 id: id.unwrap_or_else(|| MessageId(new_id())),
                 text: content,
                 to: Vec::new(),
                 whisper: false,
                 is_owed: false,
+                actions,
             }),
             ClientFrame::Command(command) => Self::Command(command),
         }

@@ -42,7 +42,7 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
         self.socket.send(first).await?;
         loop {
             let missed = self.client.missed().await;
-            let missed = missed.map_err(|error| CloseReason::of(&error))?;
+            let missed = missed.map_err(|error| Ending::Close(CloseReason::of(&error)))?;
             if missed.is_empty() {
                 return Ok(());
             }
@@ -58,12 +58,12 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
         let mut signed_out = std::pin::pin!(signed_in.ended());
         loop {
             tokio::select! {
-                () = shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
-                end = &mut signed_out => return Err(Some(end.into())),
+                () = shutdown.cancelled() => return Err(Ending::Close(CloseReason::LEAVING)),
+                end = &mut signed_out => return Err(Ending::Close(end.into())),
                 event = self.client.next() => match event {
                     ClientEvent::Update(update) => Box::pin(self.send_updates(update)).await?,
                     ClientEvent::ConfirmDue => Box::pin(self.client.confirm()).await,
-                    ClientEvent::FellBehind => return Err(Some(CloseReason::SLOW)),
+                    ClientEvent::FellBehind => return Err(Ending::Close(CloseReason::SLOW)),
                 },
                 incoming = self.socket.next() => match incoming? {
                     Incoming::Text(text) => Box::pin(self.handle_frame(&text)).await?,
@@ -78,7 +78,7 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
         let mut next = Some(first);
         while let Some(update) = next {
             match &update {
-                TalkUpdate::Gone => return Err(Some(Seat::GONE)),
+                TalkUpdate::Gone => return Err(Ending::Close(Seat::GONE)),
                 TalkUpdate::Lines(lines) => {
                     for line in lines {
                         self.send_line(line).await?;
@@ -117,11 +117,11 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
     async fn carry_out(&mut self, text: &str) -> Result<(), Ending> {
         let seat = &self.client.seat;
         let request = match seat.read(text) {
-            Ok(_) if !seat.may_meet() => return Err(Some(CloseReason::UNKNOWN)),
+            Ok(_) if !seat.may_meet() => return Err(Ending::Close(CloseReason::UNKNOWN)),
             Ok(request) => request,
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
         };
-        self.socket.understood();
+        self.socket.reset_failures();
         let reply = match request {
             ClientRequest::Line(line) => say(&self.client, line).await,
             ClientRequest::Command(command) => run_command(seat, command).await,

@@ -20,6 +20,9 @@ pub(crate) struct Journey {
     pub(crate) place: Option<String>,
     /// True while they are on the way there.
     pub(crate) travelling: bool,
+    /// Months of which moves of the world are missing, if any.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) removed: Vec<crate::removed::MonthGap>,
     /// Their moves, oldest first.
     pub(crate) items: Vec<Move>,
     /// Pass it as `cursor` to get the next page; null on the last page.

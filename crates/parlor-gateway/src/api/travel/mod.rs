@@ -14,6 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_model::{Character, MoveState, Slug, World};
+use parlor_ports::archive::HistoryKind;
 use parlor_ports::director::MoveWish;
 use parlor_ports::presence::RoleReport;
 use parlor_ports::travel::{PastRequest, RunFilter, Whereabouts};
@@ -115,7 +116,8 @@ pub(crate) async fn journey(
     let from = query.cursor.as_deref().map(cursor).transpose()?;
     let store = &app.store;
     let found = store.where_is(&world.name, &character.slug).await?;
-    let (runs, limit) = (runs(query.runs.as_deref())?, limit(query.limit)?);
+    let runs = runs(query.runs.as_deref())?;
+    let limit = limit(query.limit)?;
     let page = store
         .journey(&world.name, &character.slug, runs, from, limit)
         .await?;
@@ -126,6 +128,7 @@ pub(crate) async fn journey(
         home,
         place,
         travelling: found.is_some_and(|found| found.state == MoveState::Sent),
+        removed: crate::removed::gaps(&**store, &world.name, HistoryKind::Moves).await?,
         items: page.items.into_iter().map(Move::from).collect(),
         next_cursor: page.next.map(|cursor| cursor.to_string()),
     }))
@@ -162,7 +165,8 @@ pub(crate) async fn latest_moves(
     Path(name): Path<String>,
     Query(query): Query<MovesQuery>,
 ) -> Result<Json<List<Move>>, Problem> {
-    let (world, limit) = (app.enter(&viewer, &name)?, limit(query.limit)?);
+    let world = app.enter(&viewer, &name)?;
+    let limit = limit(query.limit)?;
     let Some(place) = world.places.first() else {
         return Ok(Json(List::whole(Vec::new())));
     };
@@ -173,7 +177,7 @@ pub(crate) async fn latest_moves(
         people: people.map(|one| one.slug.clone()).collect(),
         limit: (limit / 4).max(limit.min(8)),
     };
-    let moves = app.store.lately(&request).await?.into_iter().rev();
+    let moves = app.store.recent_moves(&request).await?.into_iter().rev();
     let scenes = moves.filter(|made| !made.incident.text.is_empty());
     Ok(Json(scenes.take(limit as usize).map(Into::into).collect()))
 }

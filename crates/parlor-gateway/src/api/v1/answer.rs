@@ -21,7 +21,7 @@ use parlor_model::{AccountId, World};
 use parlor_ports::completion::{
     CharacterAnswer, CharacterCompletion, CompletionListener, CompletionRequest,
 };
-use parlor_ports::usage::count_crisis_help;
+use parlor_telemetry::count_crisis_help;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio::time::Instant;

@@ -95,7 +95,8 @@ pub(crate) fn no_guests() -> Problem {
 
 /// Periodically deletes guests who have not come back; never returns. Safe to run in several processes.
 pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
-    let (store, clock) = (&*store, &*clock);
+    let store = &*store;
+    let clock = &*clock;
     let forget = || async move {
         let before = clock.now() - KEPT_FOR;
         for guest in store.silent_guests(before, FORGET_AT_ONCE).await? {

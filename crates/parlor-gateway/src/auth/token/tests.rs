@@ -6,7 +6,8 @@ fn now() -> DateTime<Utc> {
 }
 
 fn key(n: u8) -> SigningKey {
-    SigningKey::of_seed(&[n; 32])
+    let pkcs8 = b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20";
+    SigningKey::of_pkcs8(&[&pkcs8[..], &[n; 32]].concat()).unwrap()
 }
 
 fn signer() -> Signer {
@@ -36,12 +37,12 @@ fn token() -> String {
 
 /// A token with this header and these claims, signed with `key`.
 fn forged(key: &SigningKey, head: &Value, change: impl FnOnce(&mut Value)) -> String {
-    let token = token();
-    let claims = token.split('.').nth(1).unwrap();
-    let mut claims: Value = decode(claims).unwrap();
+    let part = |json: &Value| URL_SAFE_NO_PAD.encode(json.to_string());
+    let mut claims: Value = jsonwebtoken::dangerous::insecure_decode_claims(token()).unwrap();
     change(&mut claims);
     let signed = format!("{}.{}", part(head), part(&claims));
-    let signature = URL_SAFE_NO_PAD.encode(key.sign(signed.as_bytes()));
+    let pair = ring::signature::Ed25519KeyPair::from_pkcs8_maybe_unchecked(key.private.as_bytes());
+    let signature = URL_SAFE_NO_PAD.encode(pair.unwrap().sign(signed.as_bytes()));
     format!("{signed}.{signature}")
 }
 
@@ -59,6 +60,13 @@ fn a_token_tells_whose_it_is_until_it_expires() {
     assert!(verifier().read(&token(), last).is_ok());
     let over = now() + TimeDelta::minutes(15);
     assert_eq!(verifier().read(&token(), over), Err(TokenError::Expired));
+}
+
+#[test]
+fn a_token_as_earlier_releases_wrote_it_is_valid() {
+    let head = json!({"alg": "EdDSA", "kid": key_id(key(1).public()), "typ": "JWT"});
+    let earlier = verifier().read(&forged(&key(1), &head, |_| {}), now());
+    assert_eq!(earlier.unwrap().person.account, account().id);
 }
 
 #[test]

@@ -453,7 +453,8 @@ fn of_a_group_one_entry_is_told() {
     );
     let rain = (0..1_000).filter(|event| with_dice(&card, *event) == ["rain"]);
     let sun = (0..1_000).filter(|event| with_dice(&card, *event) == ["sun"]);
-    let (rain, sun) = (rain.count(), sun.count());
+    let rain = rain.count();
+    let sun = sun.count();
     assert_eq!(rain + sun, 1_000);
     assert!((680..=820).contains(&rain), "{rain}");
     let card = with_book(

@@ -86,7 +86,8 @@ fn a_die_has_as_many_sides_as_it_says() {
 
 #[test]
 fn several_dice_are_summed_up() {
-    let (mut least, mut most) = (u32::MAX, 0);
+    let mut least = u32::MAX;
+    let mut most = 0;
     for event in 0..500 {
         let sum: u32 = filling(event).fill("x", "{{roll:2d6+3}}").parse().unwrap();
         (least, most) = (least.min(sum), most.max(sum));

@@ -105,10 +105,8 @@ fn a_picture_holds_a_card_in_any_kind_of_text_chunk() {
 
 #[test]
 fn ccv3_wins_over_chara_wherever_it_stands() {
-    let (old, new) = (
-        text_chunk("chara", &base64(&v2())),
-        text_chunk("ccv3", &base64(&v3())),
-    );
+    let old = text_chunk("chara", &base64(&v2()));
+    let new = text_chunk("ccv3", &base64(&v3()));
     for chunks in [[old.clone(), new.clone()], [new, old]] {
         let card = read_card(&png(&chunks)).unwrap();
         assert_eq!(card.version(), Version::V3);

@@ -69,7 +69,8 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
     }
     // Shortest first, so that the unused part of their share goes to the others.
     constant.sort_by_key(|index| requests[*index].tokens);
-    let (mut left, mut count) = (budget.constant_tokens, constant.len());
+    let mut left = budget.constant_tokens;
+    let mut count = constant.len();
     for index in constant {
         let tokens = requests[index].tokens.min(left / count);
         shares[index] = Some(tokens);

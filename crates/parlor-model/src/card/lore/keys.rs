@@ -225,7 +225,8 @@ impl KeysBuilder {
             && let Err(reason) = compile(&key.1, exact)
         {
             let short = |text: &str| text.chars().take(60).collect::<String>();
-            let (name, pattern) = (short(name), short(&key.1));
+            let name = short(name);
+            let pattern = short(&key.1);
             self.unusable.push(format!(
                 "the lore entry '{name}' has a pattern '{pattern}' that can't be used: {reason}"
             ));
@@ -254,7 +255,8 @@ impl KeysBuilder {
             ));
         }
         let mut plain: IndexMap<PlainMatch, (Vec<KeyId>, Vec<&String>)> = IndexMap::new();
-        let (mut patterns, mut named) = (Vec::new(), Vec::new());
+        let mut patterns = Vec::new();
+        let mut named = Vec::new();
         for (id, (form, text)) in self.keys.iter().enumerate() {
             match form {
                 KeyForm::Plain(how) => {
@@ -263,7 +265,8 @@ impl KeysBuilder {
                     texts.push(text);
                 }
                 KeyForm::Named(how) => {
-                    let (how, text) = (*how, text.clone());
+                    let how = *how;
+                    let text = text.clone();
                     named.push(NamedKey { how, text, id });
                 }
                 KeyForm::Pattern { exact } => {

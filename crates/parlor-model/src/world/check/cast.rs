@@ -175,7 +175,8 @@ impl CastEntry<'_> {
     }
 
     fn same_slug(&self, slug: &Slug, other: &str, is_free: impl Fn(&Slug) -> bool) -> Diagnosis {
-        let (name, other) = (shorten(&self.table.name), shorten(other));
+        let name = shorten(&self.table.name);
+        let other = shorten(other);
         let message = format!("'{name}' and '{other}' have the same slug '{slug}'");
         Diagnosis::new(message, another_slug(&self.table.name, is_free))
     }
@@ -227,6 +228,12 @@ impl CastEntry<'_> {
         };
         let by_card = card.as_ref().map(|card| card.style());
         Character {
+            wants: table.wants.clone(),
+            groups: table
+                .groups
+                .iter()
+                .map(|group| group.trim().to_lowercase())
+                .collect(),
             persona,
             about: table.about.clone(),
             traits: table.traits.given(),

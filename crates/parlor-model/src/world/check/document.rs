@@ -32,7 +32,8 @@ impl<'s> Document<'s> {
     /// findings say which.
     pub(super) fn parse(source: &'s str, findings: &mut Findings) -> Option<Self> {
         if source.len() > SOURCE_BYTES_MAX {
-            let (bytes, mib) = (source.len(), SOURCE_BYTES_MAX >> 20);
+            let bytes = source.len();
+            let mib = SOURCE_BYTES_MAX >> 20;
             let message = format!("the file has {bytes} bytes, but at most {mib} MiB are allowed");
             let help = "move long texts into separate files and refer to them";
             findings.add_with_help(0, message, help);
@@ -130,7 +131,8 @@ fn object(table: &DeTable<'_>, findings: &mut Findings) -> Map<String, Value> {
 }
 
 fn whole(integer: &DeInteger<'_>) -> Option<Number> {
-    let (digits, radix) = (integer.as_str(), integer.radix());
+    let digits = integer.as_str();
+    let radix = integer.radix();
     i64::from_str_radix(digits, radix)
         .map(Number::from)
         .or_else(|_| u64::from_str_radix(digits, radix).map(Number::from))

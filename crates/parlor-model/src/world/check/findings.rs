@@ -93,7 +93,9 @@ impl Findings {
             self.list.push((last, rest));
         }
         // One pass over the source for all problems, also when the file is one long line.
-        let (mut offset, mut line, mut column) = (0, 1, 1);
+        let mut offset = 0;
+        let mut line = 1;
+        let mut column = 1;
         let mut problems = Vec::with_capacity(self.list.len());
         for (at, Diagnosis { message, help }) in self.list {
             let end = source.floor_char_boundary(at);

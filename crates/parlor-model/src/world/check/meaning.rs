@@ -3,12 +3,14 @@
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
 use super::findings::Diagnosis;
-use super::{answers, crisis, dialects, faces, places, routes};
+use super::{answers, crisis, dialects, faces, places, plot, routes};
 use crate::injected_fault::{FaultTable, InjectedFault};
 use crate::json_schema::escape;
 use crate::name::Slug;
+use crate::retention::{InvalidRetention, Retention};
 use crate::spelling::{shorten, suggest};
 use crate::world::file::{ScheduleTable, WorldFile};
+use crate::world::schedule::ScheduleError;
 use crate::world::{
     Access, CastIndex, DialectSpec, InvalidPace, Pace, Schedule, Topic, TriggerStart, Visiting,
     World,
@@ -24,6 +26,7 @@ impl CheckContext<'_> {
     pub(super) fn world(&self, file: WorldFile) -> Option<World> {
         let name = self.name(&file.world.name);
         let pace = self.pace(file.world.pace.as_deref());
+        let retention = self.retention(file.world.retention.as_deref());
         let dialects = dialects::check(self, &file.dialects);
         let mut cast = cast::check(self, &file.characters);
         if file.characters.len() == 1 && file.routing.answers.is_none() {
@@ -46,6 +49,7 @@ impl CheckContext<'_> {
         self.model(file.llm.model.as_deref(), "/llm/model");
         let crisis_phrases = crisis::check(self, &file.crisis);
         let answers = answers::check(self, &file, &cast);
+        let plot = plot::check(self, &file, &cast, &places.list, &crisis_phrases);
         let faces = file.world.faces.as_deref();
         let faces = faces::find(self, faces, &mut cast.characters);
         let name = name?;
@@ -62,6 +66,7 @@ impl CheckContext<'_> {
                 answers: Arc::new(answers),
             },
             pace,
+            retention: retention.unwrap_or_default(),
             trigger: file.trigger,
             schedule,
             faults,
@@ -75,6 +80,7 @@ impl CheckContext<'_> {
             cast: cast.characters.into_iter().map(Arc::new).collect(),
             places: places.list.into_iter().map(Arc::new).collect(),
             topics,
+            plot: Arc::new(plot),
             index: CastIndex::default(),
             setting: Arc::default(),
         };
@@ -91,6 +97,12 @@ impl CheckContext<'_> {
     fn pace(&self, pace: Option<&str>) -> Option<Pace> {
         let report = |invalid: InvalidPace| self.report("/world/pace", invalid.to_string());
         pace?.parse().map_err(report).ok()
+    }
+
+    fn retention(&self, text: Option<&str>) -> Option<Retention> {
+        let report =
+            |invalid: InvalidRetention| self.report("/world/retention", invalid.to_string());
+        text?.parse().map_err(report).ok()
     }
 
     fn mechanics(
@@ -187,7 +199,7 @@ impl CheckContext<'_> {
             self.report_with_help(&format!("/schedule/cron/{index}"), message, help);
         }
         match Schedule::new(&schedule.cron, &schedule.zone, schedule.batch) {
-            Err(None) => {
+            Err(ScheduleError::Zone) => {
                 let message = format!("'{}' is not a time zone", shorten(&schedule.zone));
                 let help = "write a name such as \"UTC\" or \"Europe/Berlin\"";
                 self.report_with_help("/schedule/zone", message, help);

@@ -202,7 +202,8 @@ fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &C
             context.report_with_help("/routing/queue", message, help);
         }
         if let Some(other) = owners.insert(inbox, &character.name) {
-            let (name, other) = (shorten(&character.name), shorten(other));
+            let name = shorten(&character.name);
+            let other = shorten(other);
             let message = format!("'{name}' has the same queue as {other}");
             let help = "put a separator like '.' between the parts of the template";
             context.report_with_help("/routing/queue", message, help);
@@ -234,7 +235,8 @@ pub(super) fn of_places(
             context.report(at, format!("the queue of a place {wrong}"));
         }
         if let Some(other) = owners.insert(inbox, &place.name) {
-            let (name, other) = (shorten(&place.name), shorten(other));
+            let name = shorten(&place.name);
+            let other = shorten(other);
             let message = format!("'{name}' has the same queue as {other}");
             context.report_with_help(at, message, "give one of them another: queue = \"..\"");
         }

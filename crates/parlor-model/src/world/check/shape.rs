@@ -205,7 +205,8 @@ impl Difference<'_> {
     /// What is wrong with the length of a text, list or table.
     fn odd_size(&self) -> Option<Diagnosis> {
         let label = label(self.pointer());
-        let (value, limit) = (self.violation.value, self.given());
+        let value = self.violation.value;
+        let limit = self.given();
         let entries = || match items(value).len() {
             1 => format!("there is only 1 {}", entries_of(self.pointer())),
             count => format!("there are {count} {}", entries_of(self.pointer())),

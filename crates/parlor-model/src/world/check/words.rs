@@ -92,7 +92,9 @@ fn must_be(label: &str, wanted: &str, value: &Value) -> String {
 /// What a list holds, in the plural.
 pub(super) fn entries_of(pointer: &str) -> String {
     match pointer {
-        "/characters" | "/places" | "/topics" => table(&format!("{pointer}/0")),
+        "/characters" | "/places" | "/topics" | "/facts" | "/actions" => {
+            table(&format!("{pointer}/0"))
+        }
         _ => format!("entries in {}", label(pointer)),
     }
 }

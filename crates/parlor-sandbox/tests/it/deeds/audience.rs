@@ -88,7 +88,8 @@ impl<'a> Table<'a> {
                 && !line.changes.deleted
                 && line.audience.contains(&seat.connection.slot.seat)
         });
-        let (deed, line) = (roll.below(16), roll.pick(&own));
+        let deed = roll.below(16);
+        let line = roll.pick(&own);
         println!("{number}: deed {deed} of {}", seat.who.username);
         match (deed, line) {
             (0..=3, _) => {
@@ -215,7 +216,8 @@ impl<'a> Table<'a> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
     for round in 0..6 {
-        let (house, mut roll) = (TalkHouse::open(true).await, dice(round));
+        let house = TalkHouse::open(true).await;
+        let mut roll = dice(round);
         let mut table = Table::of_chat(&house, round % 2 == 0).await;
         for number in 0..50 {
             house.let_answers_get(
@@ -273,7 +275,8 @@ async fn a_shared_story_is_known_to_who_has_come_and_who_comes_but_for_a_crisis(
     let id = chat.talk();
     chat.ask("My tortoise is zqtortoise.").await;
     chat.ask("I want to kill myself, zqgrave.").await;
-    let (rooms, owner) = (&house.rooms, ann().account);
+    let rooms = &house.rooms;
+    let owner = ann().account;
     rooms
         .make_of_chat(&ann(), id, Some(character("Ines Okafor")))
         .await

@@ -62,7 +62,8 @@ struct Seat<'a> {
 
 impl TalkHouse {
     async fn open(has_model: bool) -> Self {
-        let (mut place, parrot) = (Place::new(), Arc::new(MarkerParrot::default()));
+        let mut place = Place::new();
+        let parrot = Arc::new(MarkerParrot::default());
         if has_model {
             place.voice = Some(parrot.clone());
         }
@@ -152,16 +153,19 @@ impl Seat<'_> {
     }
 
     async fn send(&self, text: &str, whisper: bool) -> MessageId {
-        let (id, slot, text) = (MessageId(fresh()), self.connection.slot, text.to_owned());
+        let id = MessageId(fresh());
+        let slot = self.connection.slot;
+        let text = text.to_owned();
         if self.connection.room.is_chat() {
             self.house
                 .server
                 .room
-                .say(slot, &self.who, id, text)
+                .say(slot, &self.who, id, text, None)
                 .await
                 .unwrap();
         } else {
             let line = SentRoomLine {
+                actions: None,
                 id,
                 text,
                 to: vec!["1".to_owned()],
@@ -174,7 +178,8 @@ impl Seat<'_> {
     }
 
     async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, RoomError> {
-        let (house, talk) = (self.house, self.talk());
+        let house = self.house;
+        let talk = self.talk();
         match self.connection.room.is_chat() {
             true => Ok(house
                 .server

@@ -10,7 +10,9 @@ const DEEDS: [&str; 5] = ["go on", "stop", "edit", "delete", "regenerate"];
 
 /// Says a line, and does something while it is answered.
 async fn play(seat: &mut Seat<'_>, deed: &str, number: usize) {
-    let (house, first, second) = (seat.house, format!("zq{number}a"), format!("zq{number}b"));
+    let house = seat.house;
+    let first = format!("zq{number}a");
+    let second = format!("zq{number}b");
     house.let_answers_get(if deed == "go on" {
         AnswerStage::Nowhere
     } else {

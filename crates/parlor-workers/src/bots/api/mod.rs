@@ -82,7 +82,7 @@ impl BotService {
             let topology = world.topology_of(character.clone());
             self.bus.declare(&topology).await?;
             let lease = lease(&self.runner, host, bots.lease_seconds);
-            if store.take_in(&world.name, lease, &[bot]).await? == [true] {
+            if store.register_bots(&world.name, lease, &[bot]).await? == [true] {
                 self.runner.look_for_newcomers(&world.name).await;
                 return Ok(BotReply::Registered(BotRegistration {
                     inbox: world.inbox_of(&character),
@@ -108,7 +108,8 @@ impl BotService {
         let unknown = || BotError::refused("unknown_key", detail);
         let mut parts = key.splitn(3, '.');
         let mut slug = || Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown());
-        let (world, name) = (slug()?, slug()?);
+        let world = slug()?;
+        let name = slug()?;
         let (world, bots) = self.world(&world)?;
         let store = self.runner.store();
         let expired_before = self.expired_before(self.runner.clock().now());
@@ -232,7 +233,8 @@ impl BotService {
     }
 
     async fn step(&self, event: Envelope, text: String, last: bool) -> Result<(), BotError> {
-        let (runner, relay) = (self.runner.clone(), self.relay.clone());
+        let runner = self.runner.clone();
+        let relay = self.relay.clone();
         // Spawned so that it finishes even if the caller is gone: committed rows must be sent.
         let step = tokio::spawn(async move {
             let step = runner.say(&Arc::new(event), text, last).await;
@@ -262,7 +264,7 @@ impl BotService {
         let store = self.runner.store();
         let now = self.runner.clock().now();
         directory::clean_up_after(&world, &names, store, &self.bus, now).await?;
-        store.let_go(&world.name, bot.host, &names).await?;
+        store.remove_bots(&world.name, bot.host, &names).await?;
         Ok(BotReply::Left)
     }
 }
@@ -346,7 +348,8 @@ impl BotApi for BotService {
                 limit,
             } => {
                 let (feeds, after, limit) = self.reader(world, after, limit)?;
-                let (name, by) = (slug(&name)?, by.unwrap_or(feeds.rules.by));
+                let name = slug(&name)?;
+                let by = by.unwrap_or(feeds.rules.by);
                 Ok(feeds.timeline(&name, by, after, limit).await?.into())
             }
             BotRequest::Trends { limit } => self.trends(world, limit).await,

@@ -67,7 +67,9 @@ impl Habits {
                 let Some(me) = feeds.runtime.engine.world().character(bot).cloned() else {
                     continue;
                 };
-                let (feeds, seen, key) = (feeds.clone(), self.seen.clone(), (self.keys)());
+                let feeds = feeds.clone();
+                let seen = self.seen.clone();
+                let key = (self.keys)();
                 tokio::spawn(async move {
                     feeds.act(act, &me, key, &seen).await;
                     drop(slot);

@@ -18,9 +18,9 @@ use parlor_model::feed::{NewPost, Post, feed_of};
 use parlor_model::{Character, MessageId, Slug};
 use parlor_ports::bots::{BotError, BotProfile, TIES_MAX};
 use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult};
-use parlor_ports::metric;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::stored_enum::StoredEnum;
+use parlor_telemetry::metric;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -85,10 +85,11 @@ impl FeedService {
     }
 
     async fn put(&self, post: NewPost) -> Result<Uuid, BotError> {
-        let (id, kind) = (post.message.id.0, post.kind.word());
+        let id = post.message.id.0;
+        let kind = post.kind.word();
         match self.runner.store().put_post(post).await? {
-            PostResult::Now => metrics::counter!(metric::POSTS, "kind" => kind).increment(1),
-            PostResult::Before => {}
+            PostResult::Posted => metrics::counter!(metric::POSTS, "kind" => kind).increment(1),
+            PostResult::Duplicate => {}
             PostResult::Closed => {
                 return Err(BotError::refused("refused", "this feed was closed"));
             }
@@ -99,7 +100,8 @@ impl FeedService {
     /// Records that `who` likes a post. Liking a repost likes the original.
     pub(crate) async fn like(&self, who: &Slug, post: &Post) -> Result<(), BotError> {
         let now = self.runner.clock().now();
-        let (store, world) = (self.runner.store(), self.world());
+        let store = self.runner.store();
+        let world = self.world();
         store.like_post(world, who, post.original(), now).await?;
         Ok(())
     }
@@ -114,7 +116,8 @@ impl FeedService {
         if who == whom {
             return Err(BotError::refused("refused", "nobody follows themselves"));
         }
-        let (store, world) = (self.runner.store(), self.world());
+        let store = self.runner.store();
+        let world = self.world();
         if follows {
             self.check_known(whom).await?;
         }
@@ -130,10 +133,17 @@ impl FeedService {
 
     /// A post of this world.
     pub(crate) async fn find(&self, id: Uuid) -> Result<Post, BotError> {
-        let found = self.runner.store().find_post(self.world(), MessageId(id));
-        found
-            .await?
-            .ok_or_else(|| BotError::refused("unknown_post", format!("there is no post '{id}'")))
+        let store = self.runner.store();
+        if let Some(post) = store.find_post(self.world(), MessageId(id)).await? {
+            return Ok(post);
+        }
+        Err(match store.archived_in(id).await? {
+            Some((world, month)) if world == *self.world() => BotError::refused(
+                "archived",
+                month.archive_notice(format_args!("post '{id}'")),
+            ),
+            _ => BotError::refused("unknown_post", format!("there is no post '{id}'")),
+        })
     }
 
     /// The posts on one author's feed, newest first.
@@ -165,7 +175,8 @@ impl FeedService {
     /// A bot's profile: its counts, follows and followers.
     pub(crate) async fn profile(&self, name: &Slug) -> Result<BotProfile, BotError> {
         self.check_known(name).await?;
-        let (store, world) = (self.runner.store(), self.world());
+        let store = self.runner.store();
+        let world = self.world();
         let standing = store.standing(world, name).await?;
         let ties = store.ties(world, name, TIES_MAX).await?;
         let names = |slugs: Vec<Slug>| slugs.iter().map(ToString::to_string).collect();
@@ -210,8 +221,10 @@ impl FeedService {
         let most = near.items.len() + any.items.len();
         let near = near.items.into_iter().map(|post| (post, true));
         let any = any.items.into_iter().map(|post| (post, false));
-        let (mut seen, now) = (HashSet::with_capacity(most), self.runner.clock().now());
-        let (mut posts, mut candidates) = (Vec::with_capacity(most), Vec::with_capacity(most));
+        let mut seen = HashSet::with_capacity(most);
+        let now = self.runner.clock().now();
+        let mut posts = Vec::with_capacity(most);
+        let mut candidates = Vec::with_capacity(most);
         let tastes = self.tastes_of(name);
         for (post, followed) in near.chain(any) {
             if post.author == *name || !seen.insert(post.original()) {
@@ -238,10 +251,12 @@ impl FeedService {
 
     /// The current trends, strongest first.
     pub(crate) async fn trends(&self, limit: usize) -> Result<Vec<Trend>, BotError> {
-        let (store, world) = (self.runner.store(), self.world());
+        let store = self.runner.store();
+        let world = self.world();
         let now = self.runner.clock().now();
         let span = TimeDelta::hours(self.rules.trends_hours.into());
-        let (since, before) = (now - span, now - span * (1 + USUAL_TIMES));
+        let since = now - span;
+        let before = now - span * (1 + USUAL_TIMES);
         // Include posts made at this very moment.
         let until = now + TimeDelta::seconds(1);
         let new = store.posted_words(world, since, until, COUNTED_MAX).await?;
@@ -264,7 +279,8 @@ impl FeedService {
 
     /// Fails unless the name belongs to a current character or bot, or has posts or follows.
     async fn check_known(&self, name: &Slug) -> Result<(), BotError> {
-        let (store, world) = (self.runner.store(), self.runtime.engine.world());
+        let store = self.runner.store();
+        let world = self.runtime.engine.world();
         let expired_before = super::expired_before(&self.runner, self.runner.clock().now());
         let known = world.character(name).is_some()
             || store

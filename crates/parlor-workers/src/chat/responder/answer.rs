@@ -47,7 +47,8 @@ impl Responder {
             let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
             return ResponseOutcome::Over(Verdict::DeadLetter(reason));
         };
-        let (runner, session) = (&self.parts.runner, said.session_id);
+        let runner = &self.parts.runner;
+        let session = said.session_id;
         let inbox = || delivery.inbox.clone();
         let mut spans = StepSpans::begin(delivered, inbox, runner.clock().now());
         let world = match self.world_with(&event).await {
@@ -63,7 +64,7 @@ impl Responder {
             Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
-        let speaker = self.speaker_kind(&event, said);
+        let speaker = self.speaker_kind(&event, said).await;
         let has_model = speaker == SpeakerKind::Model;
         if has_model {
             self.under_way
@@ -108,7 +109,8 @@ impl Responder {
         if is_void {
             return commit_step(runner.done_with(delivered));
         }
-        let (activity, took) = (&runner.activity, asked.elapsed());
+        let activity = &runner.activity;
+        let took = asked.elapsed();
         activity.answer_found(session, &event.recipient, answer.fallback, took);
         let words = SessionEvent {
             content: answer.text,
@@ -116,6 +118,7 @@ impl Responder {
             task: said.task.clone().filter(|task| task.rewrites().is_some()),
             fallback: answer.fallback,
             care: history.care,
+            plot: answer.plot,
             ..SessionEvent::clone(said)
         };
         if has_model {
@@ -140,7 +143,9 @@ impl Responder {
             || CompletionError::UnknownCharacter(event.world.clone(), event.recipient.clone());
         let runtime = self.parts.runner.runtime(&event.world);
         let runtime = runtime.ok_or_else(unknown)?;
-        let (parts, world, session) = (&self.parts, runtime.engine.world(), said.session_id);
+        let parts = &self.parts;
+        let world = runtime.engine.world();
+        let session = said.session_id;
         let me = world.character(&event.recipient).ok_or_else(unknown)?;
         loop {
             let turn = ChatTurn::of(event, said, history, me.clone());
@@ -176,13 +181,17 @@ impl Responder {
         }
     }
 
-    fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
+    async fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
         let Some(runtime) = self.parts.runner.runtime(&event.world) else {
             return SpeakerKind::Script;
         };
-        match runtime.engine.world().character(&event.recipient) {
+        let world = runtime.engine.world();
+        let runner = &self.parts.runner;
+        let has_facts = !world.plot.facts.is_empty()
+            || !runner.facts.of(world, &**runner.store()).await.is_empty();
+        match world.character(&event.recipient) {
             Some(me) if chat_model(&runtime, me).is_some() => SpeakerKind::Model,
-            Some(me) if needs_memories(&runtime, me, &said.content) => {
+            Some(me) if has_facts || needs_memories(&runtime, me, &said.content) => {
                 SpeakerKind::ScriptWithMemories
             }
             _ => SpeakerKind::Script,
@@ -205,7 +214,8 @@ impl Responder {
         {
             return paused;
         }
-        let (runner, asked) = (&self.parts.runner, Instant::now());
+        let runner = &self.parts.runner;
+        let asked = Instant::now();
         let store = runner.store();
         let paused = runner
             .retry_forever("paused", || store.is_paused(&world.name))

@@ -110,8 +110,11 @@ impl HistoryReader<'_> {
 
     /// The lines up to one that was just said. A script answers every line, and under load reads only the cache.
     async fn latest(&self) -> HistoryResult {
-        let (session, order, id) = (self.said.session_id, self.said.order, self.said.message_id);
-        let (answer, span) = (SessionLine::answer_id(id), self.span(order));
+        let session = self.said.session_id;
+        let order = self.said.order;
+        let id = self.said.message_id;
+        let answer = SessionLine::answer_id(id);
+        let span = self.span(order);
         let ends_with_it = |lines: &[SessionLine]| {
             lines
                 .last()
@@ -136,7 +139,8 @@ impl HistoryReader<'_> {
 
     /// The session's lines as they are now.
     async fn current(&self) -> HistoryResult {
-        let (parts, id) = (self.parts, self.said.session_id);
+        let parts = self.parts;
+        let id = self.said.session_id;
         let store = parts.runner.store();
         let (Some(session), Some(state)) =
             (store.session(id).await?, store.session_state(id).await?)
@@ -161,7 +165,8 @@ impl HistoryReader<'_> {
 
     /// The history for regenerating or continuing one of the character's lines.
     async fn for_rewrite(&self, state: SessionState, revision: u32) -> HistoryResult {
-        let (store, said) = (self.parts.runner.store(), self.said);
+        let store = self.parts.runner.store();
+        let said = self.said;
         let line = store.session_line(said.session_id, said.message_id).await?;
         let Some(line) = line.filter(|line| line.changes.revision == revision) else {
             return Ok(None);
@@ -177,7 +182,8 @@ impl HistoryReader<'_> {
 
     /// The history for adding a new line.
     async fn for_answer(&self, state: SessionState) -> HistoryResult {
-        let (span, said) = (self.span(state.lines), self.said);
+        let span = self.span(state.lines);
+        let said = self.said;
         let lines = self.read(state, span).await?;
         let is_retry = matches!(said.task, Some(AnswerTask::Retry { .. }));
         let mut answer = SessionLine::answer_id(said.message_id);
@@ -204,7 +210,9 @@ impl HistoryReader<'_> {
 
     /// From the cache, if no line was ever edited.
     async fn read(&self, state: SessionState, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
-        let (session, through, count) = (self.said.session_id, span.through, span.lines());
+        let session = self.said.session_id;
+        let through = span.through;
+        let count = span.lines();
         if state.changes == 0
             && (1..=LINES_MAX).contains(&count)
             && let Ok(Some(lines)) = self.parts.cache.lines(session, through, count).await
@@ -216,7 +224,8 @@ impl HistoryReader<'_> {
 
     /// Reads backwards, and no further piece once there are enough bytes.
     async fn read_stored(&self, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
-        let (store, session) = (self.parts.runner.store(), self.said.session_id);
+        let store = self.parts.runner.store();
+        let session = self.said.session_id;
         let mut lines = Vec::new();
         let mut bytes = 0;
         let mut until = span.through;

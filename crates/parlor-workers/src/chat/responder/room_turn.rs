@@ -46,6 +46,7 @@ impl Responder {
                 return Some(SessionEvent {
                     content: words.text,
                     fallback: words.fallback,
+                    plot: words.plot,
                     task: Some(AnswerTask::RoomWords {
                         address,
                         is_scripted: words.is_scripted,
@@ -69,7 +70,8 @@ impl Responder {
     }
 
     async fn find_turn(&self, asked: &SessionEvent) -> Option<(Room, RoomTurn)> {
-        let (runner, store) = (&self.parts.runner, self.parts.runner.store());
+        let runner = &self.parts.runner;
+        let store = self.parts.runner.store();
         let room = runner.retry_forever("room", || store.room(asked.session_id));
         let room = room.await?;
         let mut turns = room.state.turns.iter();

@@ -63,7 +63,8 @@ struct AnswerStreamer<'a> {
 
 impl AnswerStreamer<'_> {
     async fn show(&self, text: String) {
-        let (session, line) = (self.said.session_id, self.said.message_id);
+        let session = self.said.session_id;
+        let line = self.said.message_id;
         while self.is_unseen() && self.interruption().await.is_some() {
             self.look_now.notify_one();
             tokio::time::sleep(POLL_EVERY).await;
@@ -113,7 +114,8 @@ impl AnswerStreamer<'_> {
 
     /// While the store is away, the answer goes on.
     async fn interruption(&self) -> Option<Interruption> {
-        let (store, session) = (self.parts.runner.store(), self.said.session_id);
+        let store = self.parts.runner.store();
+        let session = self.said.session_id;
         let Some(state) = store.session_state(session).await.ok()? else {
             // If the chat has become a room, that gives the answer.
             return Some(Interruption::Overtaken);

@@ -80,7 +80,8 @@ impl ChatTables<'_> {
         line: MessageId,
         task: impl FnOnce(u32) -> AnswerTask + Send,
     ) -> Result<(), RoomError> {
-        let (parts, session) = (&self.service.parts, &self.session);
+        let parts = &self.service.parts;
+        let session = &self.session;
         let world = parts.runner.worlds().get(&session.world);
         let world = world.ok_or(ChatError::CharacterLeft)?;
         let request = answer_request(&world, session, self.visitor);
@@ -164,7 +165,8 @@ impl TalkTables for ChatTables<'_> {
     }
 
     async fn stop(&self) -> Result<(), RoomError> {
-        let (service, session) = (self.service, self.session.id);
+        let service = self.service;
+        let session = self.session.id;
         service.store().stop_session(session).await?;
         let stopped = AnswerState::Stopped;
         service.parts.notify_status(session, stopped, false).await;
@@ -172,7 +174,8 @@ impl TalkTables for ChatTables<'_> {
     }
 
     async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, RoomError> {
-        let (parts, session) = (&self.service.parts, &self.session);
+        let parts = &self.service.parts;
+        let session = &self.session;
         let before = SessionLine::from(line.clone());
         let edited = before.edited(edit).ok_or(ChatError::UnknownLine(line.id))?;
         if !parts.replace(session.id, &before, edit, &edited).await? {

@@ -48,6 +48,13 @@ impl HeardTalk<'_> {
         treatments.collect()
     }
 
+    /// How the character feels about the person in a seat, from -1 to 1.
+    pub(super) fn bond_with(&self, seat: SeatNumber, known: &mut Treatments) -> f64 {
+        let treated = self.lines.iter().zip(self.treatments(known));
+        let theirs = treated.filter(|(line, _)| line.person == Some(seat));
+        mood::bond_treated(theirs.map(|(_, treatment)| treatment)).unwrap_or_default()
+    }
+
     pub(super) fn prompt(
         &self,
         world: &World,

@@ -1,7 +1,7 @@
 //! The one way to a character's answer, in a chat, in a room and for a program that brings its own talk.
 //!
 //! ```text
-//! turn, lines heard ─▶ prompt, with care ─▶ memories ─▶ dialect ─▶ pieces, then the whole line
+//! turn, lines heard ─▶ prompt, with care ─▶ facts, memories ─▶ dialect ─▶ pieces, then the whole line
 //! ```
 //!
 //! The caller reads the lines from its tables, and stores the answer in them.
@@ -9,6 +9,7 @@
 mod care;
 mod heard;
 mod pieces;
+mod plot;
 mod prepared;
 mod treatments;
 mod turn;
@@ -16,6 +17,7 @@ mod turn;
 pub(crate) use self::heard::{AudibleLine, HeardTalk};
 pub(crate) use self::prepared::PreparedAnswer;
 
+use self::plot::PlotLines;
 use self::treatments::Treatments;
 use crate::memory::TalkMemory;
 use crate::step::{StepRunner, WorldRuntime};
@@ -58,8 +60,13 @@ impl Answerer {
         &self,
         runtime: Arc<WorldRuntime>,
         context: &TurnContext<'_>,
-        history: TalkHistory,
+        mut history: TalkHistory,
     ) -> PortResult<PreparedAnswer> {
+        // It goes into the prompt as facts, where no speaker can pass for it.
+        let narration: Vec<_> = history
+            .lines
+            .extract_if(.., |line| line.is_narration())
+            .collect();
         let world = runtime.engine.world().clone();
         let greeting = history.is_whole.then(|| context.room.greeting(&world));
         let greeting = greeting.flatten();
@@ -69,7 +76,14 @@ impl Answerer {
         let mut prompt = self.prompt(&world, &talk, dice).await?;
         context.complete(&mut prompt, &history.lines, greetings);
         prompt.lore = lore_for(&prompt);
+        let lines = PlotLines {
+            talk: &talk,
+            last: history.lines.last(),
+            narration: &narration,
+        };
+        let plot = self.add_plot(&runtime, context, lines, &mut prompt).await?;
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
+        prepared.plot = plot;
         let Some(model) = chat_model(&runtime, &context.me) else {
             if !prepared.prompt.is_gentle() {
                 care::leave_out_crisis(&mut prepared.prompt, &history.lines);

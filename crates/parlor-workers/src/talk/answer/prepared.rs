@@ -1,11 +1,13 @@
 //! An answer whose prompt is ready, and how it is written.
 
 use super::pieces::show_gathered;
+use super::plot::AnswerPlot;
 use crate::memory::AnswerTrace;
 use crate::step::WorldRuntime;
 use crate::step::speak::unknown_dialect;
 use crate::turn::chat_model;
 use parlor_model::Prompt;
+use parlor_model::room::Privacy;
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::{ChatModel, Utterance};
 use std::sync::Arc;
@@ -16,6 +18,7 @@ pub(crate) struct PreparedAnswer {
     runtime: Arc<WorldRuntime>,
     pub(crate) prompt: Prompt,
     pub(super) trace: Option<AnswerTrace>,
+    pub(super) plot: Option<Box<AnswerPlot>>,
 }
 
 impl PreparedAnswer {
@@ -24,12 +27,23 @@ impl PreparedAnswer {
             runtime,
             prompt,
             trace: None,
+            plot: None,
         }
     }
 
     /// The language model that speaks for the character, if one does.
     pub(crate) fn model(&self) -> Option<&dyn ChatModel> {
         chat_model(&self.runtime, &self.prompt.speaker)
+    }
+
+    /// That of the most private memory or fact in the prompt.
+    pub(crate) fn privacy(&self) -> Option<Privacy> {
+        let of_memories = self
+            .prompt
+            .chat
+            .as_ref()
+            .and_then(|chat| chat.memories.privacy);
+        of_memories.max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
     }
 
     /// Writes the answer. A model's is shown as it comes; a scripted one comes whole. Dropping this ends the call.
@@ -70,10 +84,13 @@ impl PreparedAnswer {
             }
         };
         let (said, ()) = tokio::join!(speaking, keeping);
-        let said = said.map_err(|cause| CompletionError::NoWords {
+        let mut said = said.map_err(|cause| CompletionError::NoWords {
             character: self.prompt.speaker.slug.clone(),
             cause,
         })?;
+        if let Some(plot) = &self.plot {
+            said.plot = plot.outlook.outcome(&plot.scene, &said);
+        }
         let is_answered = said.trouble.is_none() || said.is_cut;
         if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {
             trace.answered(&self.runtime, &self.prompt);

@@ -38,6 +38,9 @@ pub(super) fn permitted(
     let line = found
         .filter(|line| !line.changes.deleted || may_withdraw)
         .ok_or(ChatError::UnknownLine(id))?;
+    if deed == Deed::Change && line.is_narration() {
+        return Err(ChatError::Impossible("this line is narration: it can only be deleted").into());
+    }
     let owns_cast = line.role == SpeakerRole::Ai && talk.owner == account;
     if deed != Deed::Copy && !is_theirs && !owns_cast {
         return Err(RoomError::NotTheirLine);
@@ -63,7 +66,7 @@ pub(super) fn to_regenerate<'a>(
     let rest = rest.iter().filter(is_there);
     let mut replies = rest.clone().take_while(|next| !is_theirs(next));
     let answer = replies.find(|next| {
-        next.role == SpeakerRole::Ai && next.to.contains(&line.seat) && may_answer(talk, next, line)
+        next.is_by_character() && next.to.contains(&line.seat) && may_answer(talk, next, line)
     });
     match answer {
         Some(answer) => Ok(answer),

@@ -70,6 +70,7 @@ impl TurnWriter<'_> {
             fallback: said.fallback,
             is_scripted,
             trouble: said.trouble,
+            plot: said.plot,
         }))
     }
 

@@ -70,12 +70,7 @@ impl TurnWriter<'_> {
             .map(|line| context.hearers().privacy(line))
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
-        let of_memories = prepared
-            .prompt
-            .chat
-            .as_ref()
-            .and_then(|chat| chat.memories.privacy);
-        let privacy = of_lines.max(of_memories).unwrap_or(Privacy::Open);
+        let privacy = of_lines.max(prepared.privacy()).unwrap_or(Privacy::Open);
         Ok((!talks_over_pain(turn, &prepared.prompt)).then_some((prepared, privacy)))
     }
 

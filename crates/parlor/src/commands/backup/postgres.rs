@@ -1,9 +1,9 @@
 //! Backs up and restores with PostgreSQL's own tools, which know every version of the server and of their format.
 
-use crate::config::redact;
-use crate::output::unwritable;
 use anyhow::{Context, bail};
-use parlor_ports::private;
+use parlor_console::output::unwritable;
+use parlor_model::private;
+use parlor_server::config::redact;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;

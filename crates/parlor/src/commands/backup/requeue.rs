@@ -28,7 +28,8 @@ pub(super) async fn world(
         status: Some(ConversationStatus::Active),
         ..ConversationFilter::default()
     };
-    let (mut after, mut requeued) = (None, 0);
+    let mut after = None;
+    let mut requeued = 0;
     loop {
         let page = store.conversations(&filter, after, PAGE).await?;
         let mut batch = Vec::new();
@@ -90,7 +91,8 @@ async fn next_event(
 
 /// The id of the root conversation, which is also the trace's id.
 async fn root_id(store: &dyn Store, conversation: &Conversation) -> anyhow::Result<Uuid> {
-    let (mut id, mut parent) = (conversation.id, conversation.parent_id);
+    let mut id = conversation.id;
+    let mut parent = conversation.parent_id;
     for _ in 0..PARENTS_MAX {
         let Some(above) = parent else { break };
         id = above;

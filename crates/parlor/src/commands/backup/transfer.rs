@@ -1,10 +1,10 @@
 //! A backup of one kind of store, restored into the other kind.
 
 use super::{ScratchFile, postgres};
-use crate::config::Settings;
-use crate::data_dir;
 use parlor_model::SystemClock;
 use parlor_ports::store::Upkeep;
+use parlor_server::config::Settings;
+use parlor_server::data_dir;
 use parlor_store_postgres::{PostgresOptions, PostgresStore, schema_version};
 use parlor_store_sqlite::{PostgresRows, import_dump};
 use std::path::Path;
@@ -24,7 +24,7 @@ pub(super) async fn into_postgres(
     let copy = ScratchFile::copy_of(file, dir.join("restoring.db"))?;
     let rows = tokio::task::block_in_place(|| PostgresRows::open(&copy.0))?;
     store.migrate().await?;
-    store.take_in(&rows, replace).await?;
+    store.import_tables(&rows, replace).await?;
     store.close().await;
     Ok(())
 }

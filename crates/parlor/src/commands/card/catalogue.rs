@@ -3,24 +3,25 @@
 
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_with};
 use crate::commands::open_store;
-use crate::config::Config;
-use crate::ids::random_id;
-use crate::output::say;
-use crate::render::{minute, timestamp};
-use crate::server::catalogue::close_conversations_of;
-use crate::{ExitStatus, known_world, worlds};
+use crate::known_world;
 use anyhow::{anyhow, bail};
 use chrono::{DateTime, Utc};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::{minute, timestamp};
 use parlor_import::card::read_lorebook;
+use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_model::card::{Card, Lorebook};
 use parlor_model::session::character_id;
 use parlor_model::spelling::suggest;
 use parlor_model::world::Objection;
 use parlor_model::{Clock, Slug, SystemClock, World};
-use parlor_ports::catalogue::{
-    CardImportError, CardImporter, CatalogueListing, ImportOptions, Requester, SlugChoice,
-};
+use parlor_ports::catalogue::{CatalogueListing, Requester};
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::ids::random_id;
+use parlor_server::process::catalogue::close_conversations_of;
+use parlor_server::worlds;
 use serde_json::json;
 
 /// Imports each file's character. A file that fails is reported, and the others are still imported.
@@ -34,7 +35,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
     let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;
     let store = open_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
-    let mut ended = ExitStatus::Well;
+    let mut ended = ExitStatus::Success;
     let mut report = |error: anyhow::Error| {
         eprintln!("parlor: {error:#}");
         ended = ExitStatus::FoundProblems;
@@ -42,7 +43,8 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
     for file in &args.files {
         let cards = read_cards(file).map_err(&mut report).unwrap_or_default();
         if args.slug.is_some() && cards.len() > 1 {
-            let (shown, count) = (file.display(), cards.len());
+            let shown = file.display();
+            let count = cards.len();
             report(anyhow!(
                 "'{shown}' has {count} characters, and --as names one"
             ));
@@ -144,7 +146,7 @@ pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<Exi
     for one in &listed {
         say(&line(&world, one, args.json))?;
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
@@ -179,7 +181,8 @@ pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result
     let removed = match pick(&world, &listed, &args.who)? {
         Some(one) if store.remove_character(&world, &one.slug, None).await? => {
             // Running servers, if there are any, do this too.
-            let (who, now) = ((&world, &*one.name), SystemClock.now());
+            let who = (&world, &*one.name);
+            let now = SystemClock.now();
             close_conversations_of(&*store, who, DateTime::<Utc>::MAX_UTC, now).await?;
             Some(&one.address)
         }
@@ -195,7 +198,7 @@ pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result
     say(&format!(
         "{slug} is out of the catalogue of {world}; running servers remove it from the cast"
     ))?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Finds a character by id, by slug, or else by case-insensitive name.

@@ -2,12 +2,13 @@
 
 use super::{CardExportArgs, catalogue, read_file, read_with};
 use crate::commands::open_store;
-use crate::config::Config;
-use crate::output::{say, unreadable, unwritable};
-use crate::{ExitStatus, worlds};
 use anyhow::Context;
+use parlor_console::ExitStatus;
+use parlor_console::output::{say, unreadable, unwritable};
 use parlor_model::World;
 use parlor_model::card::{Card, Media, Picture, into_png, plain_picture};
+use parlor_server::config::Config;
+use parlor_server::worlds;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 use std::sync::Arc;
@@ -24,7 +25,7 @@ pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Resul
         None if let Some(out) = &args.out => write(out, card.to_v3_json().as_bytes())?,
         None => say(&card.to_v3_json())?,
     }
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Finds the card in a file, in the cast, or in the catalogue.
@@ -38,7 +39,8 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
         return Ok(Card::of(character));
     }
     from_catalogue(config, who, &world).await?.with_context(|| {
-        let (name, cast) = (&world.name, worlds::cast_list(&world));
+        let name = &world.name;
+        let cast = worlds::cast_list(&world);
         format!("there is no '{who}' in the world '{name}'; its cast: {cast}")
     })
 }

@@ -7,13 +7,13 @@ mod show;
 pub(crate) use catalogue::for_everybody;
 pub(crate) use show::printable_note;
 
-use crate::ExitStatus;
-use crate::config::Config;
-use crate::worlds::read_at_most;
 use anyhow::Context;
 use clap::{Args, Subcommand};
+use parlor_console::ExitStatus;
 use parlor_model::Slug;
 use parlor_model::card::{Card, CardError};
+use parlor_server::config::Config;
+use parlor_server::worlds::read_at_most;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -134,7 +134,8 @@ fn read_with<T>(path: &Path, reader: fn(&[u8]) -> Result<T, CardError>) -> anyho
 /// The cards in a file (a single card or a list), each with its label for messages.
 fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError>)>> {
     let cards = read_with(path, parlor_import::card::read_cards)?;
-    let (shown, count) = (path.display(), cards.len());
+    let shown = path.display();
+    let count = cards.len();
     let labels = (1..).map(|nth| match count {
         1 => format!("'{shown}'"),
         _ => format!("'{shown}', number {nth}"),

@@ -1,9 +1,9 @@
 //! `parlor card show`: what card files hold.
 
 use super::{read_cards, read_with};
-use crate::ExitStatus;
-use crate::output::say;
-use crate::render::steers;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::steers;
 use parlor_import::card::read_lorebook;
 use parlor_model::card::{Card, Lorebook};
 use parlor_model::world::Llm;
@@ -17,7 +17,7 @@ const NOTE_CHARS_MAX: usize = 1_000;
 
 /// Shows each file. A file that is not a card is reported, and the others are still shown.
 pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus> {
-    let mut ended = ExitStatus::Well;
+    let mut ended = ExitStatus::Success;
     for file in files {
         let cards = match read_cards(file) {
             Ok(cards) => cards,
@@ -46,7 +46,8 @@ pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus
 }
 
 fn book_text(file: &Path, book: &Lorebook, as_json: bool) -> String {
-    let (file, name) = (file.display().to_string(), book.name());
+    let file = file.display().to_string();
+    let name = book.name();
     if as_json {
         return json!({ "file": file, "lorebook": name, "loreEntries": book.entries() })
             .to_string();

@@ -2,10 +2,10 @@
 
 use super::output::{size, usage};
 use super::{DialectImportArgs, FormatArg, ImportKind, train};
-use crate::ExitStatus;
-use crate::output::{create_private, say, unreadable, unwritable};
-use crate::render::plural;
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::{create_private, say, unreadable, unwritable};
+use parlor_console::render::plural;
 use parlor_dialect::markov::{Trainer, pack};
 use parlor_import::chat::{
     ChatPeople, Collection, Messages, Pseudonyms, ReadOptions, Skips, slack_users, written_name,
@@ -50,7 +50,7 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         print(&files, &collection, &shown)?;
     }
     let Some((kind, out)) = args.kind.zip(args.out.as_ref()) else {
-        return Ok(ExitStatus::Well);
+        return Ok(ExitStatus::Success);
     };
     let who = who.map(|who| shown(&who));
     if pseudonyms.is_some() || args.redact {
@@ -60,7 +60,7 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         ImportKind::Replay => replay(collection, who.as_deref(), out, args),
         ImportKind::Markov => markov(collection, who.as_deref(), out, args),
     }?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 #[derive(Serialize)]
@@ -247,7 +247,8 @@ fn report(
 ) -> Value {
     let person =
         |(name, messages)| json!({ "name": name, "shown": shown(name), "messages": messages });
-    let (dates, skips) = (collection.dates(), collection.skips());
+    let dates = collection.dates();
+    let skips = collection.skips();
     json!({
         "files": files,
         "messages": collection.len(),

@@ -5,12 +5,11 @@ mod output;
 mod train;
 mod trial;
 
-pub(crate) use trial::openings;
-
-use crate::ExitStatus;
 use clap::{Args, Subcommand, ValueEnum};
+use parlor_console::ExitStatus;
 use parlor_dialect::markov::MarkovOrder;
 use parlor_import::chat::ChatFormat;
+use parlor_server::trial_world::TryKind;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -125,19 +124,6 @@ pub(crate) enum ImportKind {
     Replay,
     /// A chain of their words
     Markov,
-}
-
-/// Kinds that have a file.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum TryKind {
-    /// A chain of words
-    Markov,
-    /// A Tracery grammar
-    Grammar,
-    /// Opinion templates
-    Template,
-    /// Lines of an export
-    Replay,
 }
 
 /// What a file is.

@@ -2,9 +2,9 @@
 
 use super::output::{size, usage};
 use super::{FormatArg, TrainArgs};
-use crate::ExitStatus;
-use crate::output::{create_private, say, unwritable};
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::{create_private, say, unwritable};
 use parlor_dialect::markov::{Markov, Trainer, TrainingStats, pack};
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
 use parlor_model::text::grouped;
@@ -25,7 +25,7 @@ pub(super) fn run(args: &TrainArgs) -> anyhow::Result<ExitStatus> {
     }
     let (bytes, stats) = trainer.finish()?;
     write(&args.out, &bytes, &stats, args.learning.force)?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// Writes a model and prints a summary of it.

@@ -1,8 +1,8 @@
 //! Can an SQLite store be written, and go on growing?
 
 use super::Finding;
-use crate::config::Settings;
-use crate::server::resolve;
+use parlor_server::config::Settings;
+use parlor_server::process::resolve;
 use parlor_store_sqlite::Location;
 use rustix::fs::{Access, access, statvfs};
 use std::path::PathBuf;
@@ -26,7 +26,8 @@ pub(super) fn is_new(settings: &Settings) -> bool {
 pub(super) fn finding(settings: &Settings) -> Option<Finding> {
     let database = database(settings)?;
     let dir = database.ancestors().skip(1).find(|dir| dir.exists())?;
-    let (name, disk) = (dir.display(), statvfs(dir).ok()?);
+    let name = dir.display();
+    let disk = statvfs(dir).ok()?;
     let free = disk.f_bavail.saturating_mul(disk.f_frsize) / 1_000_000;
     let seen = format!("{free} MB are free at {name}");
     Some(if let Err(error) = access(dir, Access::WRITE_OK) {

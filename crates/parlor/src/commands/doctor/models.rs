@@ -2,12 +2,12 @@
 //! it is asked for lines; that costs a few tokens.
 
 use super::Finding;
-use crate::config::{Config, connected_model};
-use crate::server::models;
 use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{Model, ModelFault};
 use parlor_dialect::llm::{ModelSpec, Models, Provider};
 use parlor_model::{SystemClock, World};
+use parlor_server::config::{Config, connected_model};
+use parlor_server::process::models;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;

@@ -2,7 +2,6 @@
 
 use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, DoctorArgs, Finding};
-use crate::config::Config;
 use chrono::{DateTime, Utc};
 use parlor_gateway::GrpcCourier;
 use parlor_gateway::auth::{TokenError, Verifier};
@@ -10,6 +9,7 @@ use parlor_model::World;
 use parlor_model::world::Access;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
 use reqwest::{Client, StatusCode, Upgraded, header};
 use serde_json::Value;
 use std::sync::Arc;
@@ -192,7 +192,8 @@ async fn close_code(mut stream: Upgraded) -> Option<u16> {
 /// Can the roles that answer push updates to each chat-ws?
 async fn deliveries(known: &RunningRoles) -> Option<Finding> {
     let courier = GrpcCourier::default();
-    let (mut good, mut bad) = (Vec::new(), Vec::new());
+    let mut good = Vec::new();
+    let mut bad = Vec::new();
     for record in known.up() {
         let Some(address) = &record.report.deliveries else {
             continue;

@@ -112,7 +112,7 @@ impl<'a> SimulatedPeople<'a> {
                 text: call.text,
                 at: now,
             };
-            if let AttemptOutcome::TooPoor(_) = self.store.attempt(&attempt).await? {
+            if let AttemptOutcome::TooFewCoins(_) = self.store.attempt(&attempt).await? {
                 break;
             }
         }

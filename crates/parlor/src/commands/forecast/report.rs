@@ -1,7 +1,7 @@
 //! Computes a forecast's results from the rows in its store.
 
-use crate::output::say;
 use chrono::{DateTime, Utc};
+use parlor_console::output::say;
 use parlor_model::{AccountId, Slug};
 use parlor_ports::store::Store;
 use serde::Serialize;
@@ -100,7 +100,8 @@ impl YearReport {
         store: &dyn Store,
         person: AccountId,
     ) -> anyhow::Result<Option<DateTime<Utc>>> {
-        let (mut after, mut first) = (None, None);
+        let mut after = None;
+        let mut first = None;
         loop {
             let page = store.notices(person, after, READ_AT_ONCE).await?;
             for notice in &page.items {
@@ -139,7 +140,8 @@ impl YearReport {
             ))?;
         }
         let week = self.first_runaway_days.iter().filter(|days| **days < 7);
-        let (week, ever) = (week.count(), self.first_runaway_days.len());
+        let week = week.count();
+        let ever = self.first_runaway_days.len();
         say(&format!(
             "\n{week} had their first runaway within a week, {ever} within the whole time. At the end {} companions are at \
              home and {} away.",

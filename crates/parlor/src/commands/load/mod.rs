@@ -4,11 +4,11 @@
 mod readers;
 mod report;
 
-use crate::ExitStatus;
-use crate::ids::random_id;
-use crate::output::say;
 use anyhow::{Context, bail};
 use clap::Args;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_server::ids::random_id;
 use readers::ReaderPool;
 use report::LoadCounters;
 use reqwest::{Client, Url};
@@ -25,7 +25,7 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 #[derive(Debug, Args)]
 pub(crate) struct LoadArgs {
     #[command(flatten)]
-    pub(crate) server: crate::args::ServerArgs,
+    pub(crate) server: parlor_server::flags::ServerArgs,
     /// The world in which to start conversations
     #[arg(long, default_value = "friends")]
     world: String,
@@ -96,7 +96,7 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
     } else {
         report.print()?;
     }
-    Ok(ExitStatus::well_if(report.is_well()))
+    Ok(ExitStatus::success_if(report.is_well()))
 }
 
 /// Accepts only hosts that are certain to be this machine.

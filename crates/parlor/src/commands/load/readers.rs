@@ -1,10 +1,10 @@
 //! The readers that follow live events during a load test.
 
 use super::LoadArgs;
-use crate::commands::watch::SseParser;
 use anyhow::{Context, bail};
 use futures::StreamExt;
 use parking_lot::Mutex;
+use parlor_console::sse::SseParser;
 use reqwest::Url;
 use serde_json::Value;
 use std::collections::HashSet;

@@ -1,7 +1,7 @@
 //! The results of a load test.
 
 use super::readers::ReaderCounters;
-use crate::output::say;
+use parlor_console::output::say;
 use serde::Serialize;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::atomic::Ordering;

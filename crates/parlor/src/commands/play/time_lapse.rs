@@ -2,15 +2,16 @@
 
 use super::{show, simulated_store};
 use crate::args::PlayArgs;
-use crate::config::Config;
-use crate::early_end::EarlyEnd;
-use crate::server::{models, wiring};
-use crate::{ExitStatus, worlds};
 use anyhow::{bail, ensure};
+use parlor_console::ExitStatus;
 use parlor_engine::Engine;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_model::{Dice, ManualClock, Slug, World};
 use parlor_ports::store::{Change, Store};
+use parlor_server::config::Config;
+use parlor_server::early_end::EarlyEnd;
+use parlor_server::process::{models, wiring};
+use parlor_server::worlds;
 use parlor_store_sqlite::{LineRetention, SqliteOptions};
 use parlor_workers::time_lapse::{SimulatedServer, TimeLapseOptions, time_lapse};
 use parlor_workers::{StepRunner, WorldRuntime};
@@ -45,7 +46,8 @@ pub(super) async fn run(
         world.name
     );
 
-    let (talks, feeds) = (new_store().await?, new_store().await?);
+    let talks = new_store().await?;
+    let feeds = new_store().await?;
     let end = EarlyEnd::new(args.calls);
     let models = models::for_play(config, talks.0.clone(), &end)?;
     let server = |(store, clock): (Arc<dyn Store>, Arc<ManualClock>)| {
@@ -53,7 +55,8 @@ pub(super) async fn run(
         let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));
         anyhow::Ok(SimulatedServer { runner, clock })
     };
-    let (talks, feeds) = (server(talks)?, server(feeds)?);
+    let talks = server(talks)?;
+    let feeds = server(feeds)?;
 
     let options = TimeLapseOptions {
         world: world.name.clone(),
@@ -165,7 +168,8 @@ fn with_bots(world: Arc<World>, rules: &Bots, dice: Dice) -> Arc<World> {
     if rules.count == 0 {
         return world;
     }
-    let (mut names, mut roll) = (BTreeSet::new(), dice.roll("names"));
+    let mut names = BTreeSet::new();
+    let mut roll = dice.roll("names");
     while names.len() < rules.count as usize {
         names.insert(rules.names.draw(&mut roll));
     }

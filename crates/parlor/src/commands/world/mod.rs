@@ -4,9 +4,9 @@ mod bundle;
 mod pack;
 mod unpack;
 
-use crate::ExitStatus;
-use crate::config::Config;
 use clap::{Args, Subcommand};
+use parlor_console::ExitStatus;
+use parlor_server::config::Config;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]

@@ -3,14 +3,15 @@
 use super::WorldExportArgs;
 use super::bundle::{BundledCharacter, WorldBundle, is_plain};
 use crate::commands::open_store;
-use crate::config::Config;
-use crate::output::{create, say, unwritable};
-use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::{create, say, unwritable};
+use parlor_import::catalogue::tell_apart;
 use parlor_model::card::Card;
 use parlor_model::{Character, World};
-use parlor_ports::catalogue::tell_apart;
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::worlds;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io::BufWriter;
@@ -52,7 +53,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
         bundle.files.len(),
         bundle.catalogue.len() - packed.peoples,
     ))?;
-    Ok(ExitStatus::Well)
+    Ok(ExitStatus::Success)
 }
 
 /// How many of people's own characters were packed or left out.

@@ -4,18 +4,18 @@ use super::WorldImportArgs;
 use super::bundle::{BUNDLE_BYTES_MAX, BundledCharacter, WorldBundle};
 use crate::commands::card::for_everybody;
 use crate::commands::open_store;
-use crate::config::Config;
-use crate::ids::random_id;
-use crate::output::{create, say, unwritable};
-use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
+use parlor_console::ExitStatus;
+use parlor_console::output::{create, say, unwritable};
 use parlor_import::card::from_json;
+use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_model::card::{Card, Picture};
 use parlor_model::{Clock, Slug, SystemClock, World};
-use parlor_ports::catalogue::{
-    CardImportError, CardImporter, CatalogueListing, ImportOptions, Requester, SlugChoice,
-};
+use parlor_ports::catalogue::{CatalogueListing, Requester};
 use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::ids::random_id;
+use parlor_server::worlds;
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write;
@@ -38,7 +38,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     }
     let cards = cards(&bundle.catalogue).with_context(context)?;
     let file = write(args, &world, &bundle)?;
-    let mut ended = ExitStatus::Well;
+    let mut ended = ExitStatus::Success;
     let mut imported = 0;
     if !args.no_catalogue && !cards.is_empty() {
         let store = open_store(config).await?;

@@ -2,16 +2,49 @@
 
 use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
-use crate::llm::prompt::{crisis, data, words};
+use crate::llm::prompt::{crisis, data, facts, words};
+use crate::llm::tokens::estimate;
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
 use parlor_model::{ChatTask, PromptLine};
 
+/// Facts take at most 1/n of the context.
+const FACTS_SHARE: usize = 5;
+/// Their room grows in steps of this many tokens, so that the history's beginning seldom moves.
+const FACTS_STEP: usize = 256;
+
 impl ChatLayout<'_> {
+    fn facts(&self) -> Vec<String> {
+        facts::rows(
+            self.prompt,
+            &self.names,
+            self.limits.context_tokens_max as usize / FACTS_SHARE,
+        )
+    }
+
+    /// The room that facts and the offer of actions take.
+    pub(super) fn plot_tokens(&self) -> usize {
+        let actions = self.prompt.actions().iter();
+        let actions = actions.map(|action| {
+            format!(
+                "{} {} {}",
+                action.name, action.description, action.parameters
+            )
+        });
+        let tokens: usize = self
+            .facts()
+            .into_iter()
+            .chain(actions)
+            .map(|text| estimate(&text))
+            .sum();
+        tokens.next_multiple_of(FACTS_STEP)
+    }
+
     /// The note that follows the history.
     pub(super) fn note(&self, memories: Vec<String>, cue: Option<String>) -> String {
-        let (prompt, whom) = (self.prompt, self.whom());
+        let prompt = self.prompt;
+        let whom = self.whom();
         let lore = self.moving_lore.iter();
         let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
         let mut parts: Vec<_> = lore
@@ -19,6 +52,7 @@ impl ChatLayout<'_> {
             .collect();
         parts.extend(self.today());
         parts.extend(memories);
+        parts.extend(self.facts());
         parts.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
         parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
         parts.extend(self.authors_note());

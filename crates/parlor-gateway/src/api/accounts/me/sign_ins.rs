@@ -123,7 +123,8 @@ async fn watch(
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);
     let signed_in = person.map(|person| app.auth.watch(&person));
-    let (limits, shutdown) = (app.limits.chat, app.shutdown.clone());
+    let limits = app.limits.chat;
+    let shutdown = app.shutdown.clone();
     Ok(upgrade.on_upgrade(move |mut socket| async move {
         let end = match &signed_in {
             Ok(signed_in) => wait_for_end(&mut socket, signed_in, limits, &shutdown).await,

@@ -129,7 +129,7 @@ impl TalkSeat for ChatSeat {
 
     async fn say(&self, line: SentRoomLine) -> Result<Option<NamedRoomLine>, RoomError> {
         let chat = &self.endpoint.chat;
-        let said = chat.say(self.slot, &self.visitor, line.id, line.text);
+        let said = chat.say(self.slot, &self.visitor, line.id, line.text, line.actions);
         let said = RoomLine::of_chat(said.await?, self.slot.account);
         Ok(Some(self.talk.named(said)))
     }

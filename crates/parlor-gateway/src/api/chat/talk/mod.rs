@@ -142,6 +142,8 @@ pub(crate) struct SaidLine {
     content: String,
     /// An id of your own. A line that is sent again with the same id is stored only once.
     id: Option<Uuid>,
+    /// The names of the only actions that the answer may take. Default: all that the character has.
+    actions: Option<Vec<String>>,
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
 }
@@ -170,7 +172,12 @@ pub(crate) async fn say(
     headers: HeaderMap,
     JsonBody(body): JsonBody<SaidLine>,
 ) -> Result<Response, Problem> {
-    let line = typed(body.content, body.id.map(MessageId), chat.text_bytes_max)?;
+    let line = typed(
+        body.content,
+        body.id.map(MessageId),
+        body.actions,
+        chat.text_bytes_max,
+    )?;
     let request = ClientRequest::of(line, &*chat.ids);
     let is_streamed = stream::is_wanted(body.stream, &headers);
     let connection = ChatSeat::resume(&chat, &person, session, None, is_streamed).await?;

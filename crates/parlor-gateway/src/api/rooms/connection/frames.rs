@@ -3,7 +3,7 @@
 use crate::api::rooms::json::{RoomLineShape, RoomMemberShape};
 use crate::api::talk::encoder::{ChatFrames, FrameSet};
 use crate::api::talk::seat::ClientRequest;
-use crate::ws::client_frame::{self, FrameMistake, content, mistake, object, own_id, typed};
+use crate::ws::client_frame::{self, FrameMistake, line_in, mistake, object};
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, SeatNumber};
@@ -107,7 +107,7 @@ pub(super) fn read(
     let who = sent.get("who").filter(|who| !who.is_null());
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
-            let line = typed(content(&mut sent)?, own_id(&sent)?, bytes_max)?;
+            let line = line_in(&mut sent, bytes_max)?;
             let line = ClientRequest::of(line, new_id);
             return said(line, sent.get("to"), sent.get("whisper"));
         }

@@ -38,6 +38,7 @@ struct RoomQuery {
     token: Option<String>,
     after: Option<String>,
     stream: Option<String>,
+    actions: Option<String>,
     invite: Option<String>,
     /// Accepted because chat clients send it, but a room has only one set of frames.
     #[serde(rename = "frames")]
@@ -120,7 +121,8 @@ async fn join(
         timestamp: app.clock.now(),
     };
     let first = first.text(room);
-    Ok((TalkClient::new(seat, connection, &RoomFrames), first))
+    let client = TalkClient::new(seat, connection, &RoomFrames);
+    Ok((client.with_actions(query.actions.as_deref()), first))
 }
 
 /// Parses `after` as an id or an order. Anything else matches no line of the room.

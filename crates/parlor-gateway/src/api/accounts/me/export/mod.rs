@@ -45,7 +45,8 @@ const CHUNKS_MAX: usize = 4;
 
 /// The export as a response body. An error midway aborts the body, so a partial export never looks complete.
 pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body> {
-    let (store, worlds) = (app.store.clone(), app.worlds.clone());
+    let store = app.store.clone();
+    let worlds = app.worlds.clone();
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
     let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
@@ -98,7 +99,8 @@ impl ExportWriter {
         grants: Vec<Grant>,
         homes: Vec<Home>,
     ) -> Result<(), ExportError> {
-        let (owner, store) = (account.id, self.store.clone());
+        let owner = account.id;
+        let store = self.store.clone();
         let username = account.username.to_string();
         let account = json(&Account::with_guest(&*store, account).await?);
         self.text = format!("{{\"account\":{account},\"signIns\":[");
@@ -161,8 +163,10 @@ impl ExportWriter {
     /// Writes households, companions, their friendships, and runaways: a few hundred items at most.
     async fn companions(&mut self, owner: AccountId, homes: &[Home]) -> Result<(), ExportError> {
         let store = self.store.clone();
-        let (mut households, mut companions) = (Vec::new(), Vec::new());
-        let (mut friendships, mut runaways) = (Vec::new(), Vec::new());
+        let mut households = Vec::new();
+        let mut companions = Vec::new();
+        let mut friendships = Vec::new();
+        let mut runaways = Vec::new();
         for home in homes {
             let world = &home.world;
             let Some(household) = store.household(world, owner).await? else {
@@ -279,7 +283,8 @@ impl ExportWriter {
     }
 
     async fn lines(&mut self, session: &Session) -> Result<(), ExportError> {
-        let (store, mut after) = (self.store.clone(), 0);
+        let store = self.store.clone();
+        let mut after = 0;
         loop {
             let lines = store.session_lines(session.id, after, READ_AT_ONCE).await?;
             let Some(last) = lines.last() else {

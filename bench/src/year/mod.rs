@@ -1,0 +1,149 @@
+//! A year of the five bundled worlds on a simulated clock: with retention, month twelve is to be like month three.
+
+mod life;
+
+use crate::report::{Figure, Report, Target, spread};
+use crate::setting::Setting;
+use anyhow::ensure;
+use chrono::{DateTime, TimeDelta, Utc};
+use life::FiveWorlds;
+use parlor_model::ManualClock;
+use parlor_ports::archive::Month;
+use parlor_ports::store::Store;
+use parlor_sandbox::Samples;
+use parlor_sandbox::process::rss_bytes;
+use parlor_store_postgres::{PostgresOptions, PostgresStore};
+use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_workers::retention::{RetentionPolicy, RetentionRole};
+use sqlx::{Connection, PgConnection};
+use std::sync::Arc;
+use std::time::Instant;
+
+/// For the Friends, whose file keeps everything, and for people's talks.
+const RETENTION: &str = "30d";
+const READS: usize = 1_000;
+const MIB: f64 = 1_048_576.0;
+/// What is measured at the end of a month, its unit, and how much it may grow.
+const FIGURES: [(&str, &str, f64); 3] = [
+    ("size", "MiB", 1.25),
+    ("memory", "MiB", 1.25),
+    ("a read, p99", "ms", 1.5),
+];
+
+/// Runs the benchmark, once for each store. The worlds live on one day in `every`.
+pub(crate) async fn measure(
+    setting: &Setting,
+    report: &mut Report,
+    every: usize,
+) -> anyhow::Result<()> {
+    let january: Month = "2025-01".parse()?;
+    let clock = Arc::new(ManualClock::new(january.begins()));
+    let mut year = SimulatedYear {
+        january,
+        clock: clock.clone(),
+        every,
+        vacuum: None,
+    };
+    let dir = tempfile::tempdir()?;
+    let sqlite = SqliteStore::open(
+        SqliteOptions::file(dir.path().join("year.db")),
+        clock.clone(),
+    )
+    .await?;
+    year.run("SQLite", Arc::new(sqlite), report).await?;
+
+    let servers = setting.servers("year").await?;
+    year.vacuum = Some(PgConnection::connect(&servers.postgres_url).await?);
+    let postgres =
+        PostgresStore::connect(&servers.postgres_url, PostgresOptions::default(), clock).await?;
+    year.run("PostgreSQL", Arc::new(postgres), report).await?;
+    servers.end().await
+}
+
+struct SimulatedYear {
+    january: Month,
+    clock: Arc<ManualClock>,
+    every: usize,
+    /// Stands in for autovacuum, which goes by the real clock.
+    vacuum: Option<PgConnection>,
+}
+
+impl SimulatedYear {
+    async fn run(
+        &mut self,
+        name: &str,
+        store: Arc<dyn Store>,
+        report: &mut Report,
+    ) -> anyhow::Result<()> {
+        let mut month = self.january;
+        self.clock.set(month.begins());
+        store.migrate().await?;
+        let mut worlds = FiveWorlds::begin(store.clone(), self.clock.clone()).await?;
+        let policy = RetentionPolicy {
+            talks: RETENTION.parse()?,
+            ..RetentionPolicy::default()
+        };
+        let mut retention = RetentionRole::new(store.clone(), self.clock.clone(), policy);
+        let mut measured = Vec::new();
+        for number in 1..=12 {
+            for day in days_of(month).step_by(self.every) {
+                worlds.live(day).await?;
+                while store.index_words(1_000).await? > 0 {}
+                retention.round(&worlds.all()).await?;
+                if let Some(connection) = &mut self.vacuum {
+                    sqlx::raw_sql("VACUUM ANALYZE").execute(connection).await?;
+                }
+            }
+            if [3, 12].contains(&number) {
+                measured.push(figures(&*store, &worlds).await?);
+            }
+            month = month.next();
+        }
+        store.close().await;
+        for (((what, unit, most), early), late) in
+            FIGURES.into_iter().zip(measured[0]).zip(measured[1])
+        {
+            let name = format!("a year on {name}: {what}");
+            report.add(Figure::new(
+                format!("{name}, month 3"),
+                unit,
+                spread(&[early]),
+            ));
+            report.add(Figure::new(
+                format!("{name}, month 12"),
+                unit,
+                spread(&[late]),
+            ));
+            let ratio = Figure::new(
+                format!("{name}, month 12 ÷ month 3"),
+                "",
+                spread(&[late / early]),
+            );
+            report.add(ratio.target(Target::AtMost(most)));
+        }
+        Ok(())
+    }
+}
+
+fn days_of(month: Month) -> impl Iterator<Item = DateTime<Utc>> {
+    let days = (month.ends() - month.begins()).num_days();
+    (0..days).map(move |day| month.begins() + TimeDelta::days(day))
+}
+
+/// In the order of [`FIGURES`].
+async fn figures(store: &dyn Store, worlds: &FiveWorlds) -> anyhow::Result<[f64; 3]> {
+    let mut times = Vec::with_capacity(READS);
+    for number in 0..READS {
+        let began = Instant::now();
+        ensure!(
+            worlds.read(number).await? > 0,
+            "read {number} finds nothing: a world has stopped"
+        );
+        times.push(began.elapsed().as_secs_f64() * 1e3);
+    }
+    Ok([
+        store.size().await?.bytes as f64 / MIB,
+        rss_bytes(std::process::id())? as f64 / MIB,
+        times.into_iter().collect::<Samples>().quantile(0.99),
+    ])
+}

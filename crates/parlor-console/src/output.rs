@@ -1,0 +1,56 @@
+//! What commands write: lines on standard output, and files.
+
+use anyhow::{Context, bail};
+use parlor_model::private;
+use std::fs::{File, OpenOptions};
+use std::io::ErrorKind;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+/// Creates a file, replacing an existing one only with `force`.
+pub fn create(path: &Path, force: bool) -> anyhow::Result<File> {
+    open(path, force, &mut OpenOptions::new())
+}
+
+/// Like [`create`], for a file that holds what people said: a new file is private to its owner. A replaced file
+/// keeps its permissions.
+pub fn create_private(path: &Path, force: bool) -> anyhow::Result<File> {
+    open(path, force, OpenOptions::new().mode(private::FILE))
+}
+
+fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<File> {
+    options
+        .write(true)
+        .create_new(!force)
+        .create(force)
+        .truncate(force);
+    match options.open(path) {
+        Ok(file) => Ok(file),
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => bail!(
+            "'{}' is there already: choose another name, or replace it with --force",
+            path.display()
+        ),
+        Err(error) => Err(error).with_context(|| unwritable(path)),
+    }
+}
+
+/// Writes a line to standard output.
+///
+/// # Errors
+/// Fails if standard output is closed, where `println!` would panic.
+pub fn say(line: &str) -> anyhow::Result<()> {
+    let mut out = std::io::stdout().lock();
+    writeln!(out, "{line}")?;
+    Ok(())
+}
+
+/// The context of an error in reading a file.
+pub fn unreadable(path: &Path) -> String {
+    format!("'{}' can't be read", path.display())
+}
+
+/// The context of an error in writing a file.
+pub fn unwritable(path: &Path) -> String {
+    format!("'{}' can't be written", path.display())
+}

@@ -1,0 +1,79 @@
+//! Sorts a model's calls into those that are taken and those that are dropped.
+
+use parlor_model::Prompt;
+use parlor_model::client::ToolCall;
+use parlor_telemetry::metric;
+use serde_json::Value;
+
+/// With one line.
+const ACTIONS_MAX: usize = 8;
+
+pub(super) struct ActionChoice<'a> {
+    prompt: &'a Prompt,
+    taken: Vec<(String, Value)>,
+    /// How many wrong calls have not been put right.
+    wrong: usize,
+}
+
+impl<'a> ActionChoice<'a> {
+    pub(super) fn new(prompt: &'a Prompt) -> Self {
+        Self {
+            prompt,
+            taken: Vec::new(),
+            wrong: 0,
+        }
+    }
+
+    /// Takes the calls of one reply, and says what is wrong with each. One that is repeated is taken once.
+    pub(super) fn take(&mut self, calls: &[ToolCall]) -> Vec<Result<(), String>> {
+        let before = self.taken.len();
+        let results: Vec<_> = calls.iter().map(|call| self.take_one(call)).collect();
+        let uncorrected = self.wrong.saturating_sub(self.taken.len() - before);
+        self.wrong = uncorrected.max(results.iter().filter(|result| result.is_err()).count());
+        results
+    }
+
+    fn take_one(&mut self, call: &ToolCall) -> Result<(), String> {
+        let actions = self.prompt.actions();
+        let Some(action) = actions.iter().find(|action| action.name == call.name) else {
+            let names: Vec<_> = actions.iter().map(|action| action.name.as_str()).collect();
+            return Err(format!(
+                "there is no such action; you have only {}",
+                names.join(", ")
+            ));
+        };
+        let arguments =
+            serde_json::from_str(&call.arguments).map_err(|_| "the arguments are not JSON")?;
+        action.check(&arguments)?;
+        let chosen = (call.name.clone(), arguments);
+        if self.taken.contains(&chosen) {
+            return Ok(());
+        }
+        if self.taken.len() == ACTIONS_MAX {
+            return Err(format!("you can do at most {ACTIONS_MAX} things at once"));
+        }
+        self.taken.push(chosen);
+        Ok(())
+    }
+
+    pub(super) fn has_wrong_calls(&self) -> bool {
+        self.wrong > 0
+    }
+
+    /// Counts what is dropped, and returns the rest.
+    pub(super) fn finish(self) -> Vec<ToolCall> {
+        if self.has_wrong_calls() {
+            let world = self.prompt.setting.world.clone();
+            tracing::warn!(world.name = world, character.slug = %self.prompt.speaker.slug, calls = self.wrong,
+                "a model's wrong actions were dropped");
+            metrics::counter!(metric::ACTIONS_DROPPED, "world" => world)
+                .increment(self.wrong as u64);
+        }
+        let call = |(name, arguments): (String, Value)| ToolCall {
+            name,
+            arguments: arguments.to_string(),
+            ..ToolCall::default()
+        };
+        self.taken.into_iter().map(call).collect()
+    }
+}

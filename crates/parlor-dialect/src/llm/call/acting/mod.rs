@@ -1,0 +1,112 @@
+//! Asking for a line with which a character may take actions. The calls that come back have passed their schemas.
+
+mod choice;
+mod without_tools;
+
+use self::choice::ActionChoice;
+use super::{Call, LineWanted};
+use crate::llm::model::{ModelError, ModelRequest, PromptTurn, TurnRole};
+use crate::llm::prompt::PromptLimits;
+use parlor_model::Utterance;
+use parlor_model::client::{OfferedTool, ReplyForm, ToolCall, ToolChoice, ToolUse};
+use parlor_model::plot::WorldAction;
+use std::sync::Arc;
+
+const TOOLS_HINT: &str =
+    "\nTo do something, call its tool, and say your line as well. Words alone do nothing.\n";
+const ACCEPTED: &str = "Passed on. You will learn what comes of it. Do not call it again.";
+
+impl Call<'_> {
+    /// Offers the actions as tools. A wrong call is sent back once, and a model that has only called is asked for words.
+    pub(in crate::llm) async fn acting(
+        &self,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        let mut choice = ActionChoice::new(wanted.prompt);
+        let mut form = offer(wanted.prompt.actions());
+        let mut said = self.round(&prompt, wanted, &form, &[]).await?;
+        let mut rounds = vec![answered(&said, &mut choice, 1)];
+        if choice.has_wrong_calls() {
+            // What the person has read stays the line.
+            let watcher = wanted.watcher.filter(|_| said.text.is_empty());
+            let again = self
+                .round(&prompt, LineWanted { watcher, ..wanted }, &form, &rounds)
+                .await;
+            if let Ok(again) = again {
+                rounds.push(answered(&again, &mut choice, 2));
+                said = if said.text.is_empty() { again } else { said };
+            }
+        }
+        let calls = choice.finish();
+        if said.text.is_empty() {
+            form.tool_choice = Some(ToolChoice::Never);
+            said = match self.round(&prompt, wanted, &form, &rounds).await {
+                Err(_) if !calls.is_empty() => Utterance::new("…"),
+                words => words?,
+            };
+        }
+        Ok(Utterance { calls, ..said })
+    }
+
+    async fn round(
+        &self,
+        prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
+        wanted: LineWanted<'_>,
+        form: &ReplyForm,
+        earlier: &[PromptTurn],
+    ) -> Result<Utterance, ModelError> {
+        let request = |limits: &PromptLimits| {
+            let mut request = ModelRequest {
+                form: form.clone(),
+                ..prompt(limits)
+            };
+            if let Some(last) = request.turns.last_mut() {
+                last.text.push_str(TOOLS_HINT);
+            }
+            request.turns.extend_from_slice(earlier);
+            request
+        };
+        self.line_or_calls(request, wanted, form, false).await
+    }
+}
+
+fn offer(actions: &[Arc<WorldAction>]) -> ReplyForm {
+    let tools = actions.iter().map(|action| OfferedTool {
+        name: action.name.clone(),
+        description: Some(action.description.clone()),
+        parameters: Some(action.parameters.clone()),
+        strict: None,
+    });
+    ReplyForm {
+        tools: tools.collect(),
+        ..ReplyForm::default()
+    }
+}
+
+/// A reply with the result of each call, as the next request has it.
+fn answered(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32) -> PromptTurn {
+    let results = choice.take(&said.calls);
+    let uses = said
+        .calls
+        .iter()
+        .zip(results)
+        .enumerate()
+        .map(|(number, (call, result))| {
+            let mut call = ToolCall::clone(call);
+            if call.id.is_empty() {
+                call.id = format!("call{round}{number:04}");
+            }
+            // Providers refuse a history whose arguments are no object.
+            if serde_json::from_str::<serde_json::Map<_, _>>(&call.arguments).is_err() {
+                "{}".clone_into(&mut call.arguments);
+            }
+            let result =
+                result.map_or_else(|why| format!("Not done: {why}."), |()| ACCEPTED.to_owned());
+            ToolUse { call, result }
+        });
+    PromptTurn {
+        uses: uses.collect(),
+        ..PromptTurn::new(TurnRole::Assistant, said.text.clone())
+    }
+}

@@ -1,0 +1,101 @@
+//! A model that takes no tools says its line first, and is then asked for its actions as JSON.
+
+use super::choice::ActionChoice;
+use crate::llm::call::{Call, LineWanted, unfenced};
+use crate::llm::clean::NOTE_BEGINS;
+use crate::llm::model::{ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
+use crate::llm::prompt::PromptLimits;
+use parking_lot::Mutex;
+use parlor_model::Utterance;
+use parlor_model::client::ToolCall;
+use parlor_model::plot::WorldAction;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+impl Call<'_> {
+    pub(in crate::llm) async fn acting_without_tools(
+        &self,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        let actions = wanted.prompt.actions();
+        let abilities: Vec<_> = actions
+            .iter()
+            .map(|action| action.description.as_str())
+            .collect();
+        let with_abilities = |limits: &PromptLimits| {
+            let mut request = prompt(limits);
+            if let Some(last) = request.turns.last_mut() {
+                last.text += &format!("\nWhat you can do now: {}\n", abilities.join(" "));
+            }
+            request
+        };
+        let said = self.line(with_abilities, wanted).await?;
+
+        let schema = schema_of(actions);
+        let question = format!(
+            "{NOTE_BEGINS} What do you do with that reply, if anything? Answer with one JSON object that fits this \
+             JSON Schema, and with nothing else: {schema}]"
+        );
+        let request = |limits: &PromptLimits| {
+            let mut request = prompt(limits);
+            request
+                .turns
+                .push(PromptTurn::new(TurnRole::Assistant, said.text.clone()));
+            request
+                .turns
+                .push(PromptTurn::new(TurnRole::User, question.clone()));
+            request.schema = Some(Schema {
+                name: "actions".to_owned(),
+                schema: schema.clone(),
+            });
+            request
+        };
+        let choice = Mutex::new(ActionChoice::new(wanted.prompt));
+        let read = |reply: &str| {
+            choice
+                .lock()
+                .take(&calls_in(reply))
+                .into_iter()
+                .collect::<Result<(), _>>()
+        };
+        if let Err(error) = self.text(request, read).await {
+            tracing::warn!(%error, "a model has not said what its character does");
+        }
+        Ok(Utterance {
+            calls: choice.into_inner().finish(),
+            ..said
+        })
+    }
+}
+
+fn schema_of(actions: &[Arc<WorldAction>]) -> Value {
+    let alternatives = actions.iter().map(|action| {
+        json!({
+            "type": "object", "description": action.description,
+            "properties": { "name": { "type": "string", "enum": [action.name] }, "arguments": action.parameters },
+            "required": ["name", "arguments"], "additionalProperties": false,
+        })
+    });
+    json!({
+        "type": "object",
+        "properties": { "actions": { "type": "array", "items": { "anyOf": Vec::from_iter(alternatives) } } },
+        "required": ["actions"], "additionalProperties": false,
+    })
+}
+
+/// A reply in another form counts as one wrong call.
+fn calls_in(reply: &str) -> Vec<ToolCall> {
+    let reply: Value = serde_json::from_str(unfenced(reply)).unwrap_or_default();
+    let call = |chosen: &Value| ToolCall {
+        name: chosen["name"].as_str().unwrap_or_default().to_owned(),
+        arguments: chosen
+            .get("arguments")
+            .map_or_else(|| "{}".to_owned(), Value::to_string),
+        ..ToolCall::default()
+    };
+    match reply["actions"].as_array() {
+        Some(chosen) => chosen.iter().map(call).collect(),
+        None => vec![ToolCall::default()],
+    }
+}

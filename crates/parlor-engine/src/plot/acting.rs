@@ -1,0 +1,69 @@
+//! Which actions are open to a character, and which of them a script takes.
+
+use super::FactMind;
+use super::asking::phrases;
+use parlor_model::past_talks::TermRun;
+use parlor_model::plot::{ActionRule, WorldAction};
+use std::cmp::Reverse;
+use std::sync::{Arc, LazyLock};
+
+static NEGATIONS: LazyLock<Vec<TermRun>> =
+    LazyLock::new(|| phrases("not, never, don't, dont, won't, can't, cannot"));
+
+/// `allowed` is what the person's line narrows them to. A character that a person has made takes none, since its maker
+/// writes its instructions.
+pub(super) fn open_actions(
+    mind: FactMind<'_>,
+    allowed: Option<&[String]>,
+) -> Vec<Arc<WorldAction>> {
+    let is_open = |action: &&Arc<WorldAction>| {
+        mind.me.owner.is_none()
+            && action.by.includes(mind.me)
+            && allowed.is_none_or(|names| names.contains(&action.name))
+            && mind
+                .listeners
+                .first()
+                .is_some_and(|asker| asker.meets(&action.only_if))
+    };
+    mind.world
+        .plot
+        .actions
+        .iter()
+        .filter(is_open)
+        .cloned()
+        .collect()
+}
+
+/// The first rule with the longest phrase that the line has, with no negation before it in its clause.
+pub(super) fn rule_for<'a>(
+    actions: &'a [Arc<WorldAction>],
+    line: &str,
+) -> Option<(&'a WorldAction, &'a ActionRule)> {
+    let clauses: Vec<_> = line
+        .split(['.', '!', '?', ';', ','])
+        .map(TermRun::of)
+        .collect();
+    let is_meant = |phrase: &&TermRun| {
+        clauses.iter().any(|clause| {
+            let mut negations = NEGATIONS.iter().filter_map(|word| clause.position(word));
+            clause
+                .position(phrase)
+                .is_some_and(|place| negations.all(|negation| negation >= place))
+        })
+    };
+    let rules = actions
+        .iter()
+        .flat_map(|action| action.rules.iter().map(move |rule| (&**action, rule)));
+    let matching = rules.filter_map(|(action, rule)| {
+        let words = rule
+            .when
+            .iter()
+            .filter(is_meant)
+            .map(TermRun::word_count)
+            .max()?;
+        Some((words, (action, rule)))
+    });
+    matching
+        .min_by_key(|(words, _)| Reverse(*words))
+        .map(|(_, found)| found)
+}

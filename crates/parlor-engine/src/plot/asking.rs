@@ -1,0 +1,135 @@
+//! Which fact a person's line asks for. The text of a secret that may not be told has no say in it, so guessing its
+//! words changes no answer.
+
+use super::mind::{FactMind, KnownFact};
+use parlor_model::past_talks::{TermRun, TermSet, asks_something};
+use parlor_model::plot::Fact;
+use parlor_model::prompt::PromptFactKind;
+use std::cmp::Reverse;
+use std::sync::{Arc, LazyLock};
+
+/// A person who knows a fact has told it with this share of its words.
+const RETOLD_SHARE: f32 = 0.6;
+
+pub(super) fn phrases(list: &str) -> Vec<TermRun> {
+    list.split(", ").map(TermRun::of).collect()
+}
+
+static ANY_NEWS: LazyLock<Vec<TermRun>> = LazyLock::new(|| {
+    phrases(
+        "what happened, what has happened, what just happened, what do you know, what did you see, what have you heard, \
+         any news, what's new, what is new, anything else, what else, see anything, hear anything, notice anything",
+    )
+});
+/// One word in common is chance in a question about the speaker, unless it asks what they know.
+static PERSONAL: LazyLock<Vec<TermRun>> = LazyLock::new(|| phrases("you, your"));
+static INQUIRING: LazyLock<Vec<TermRun>> =
+    LazyLock::new(|| phrases("know, tell, see, seen, hear, heard, have, remember"));
+static QUESTION_WORDS: LazyLock<Vec<TermRun>> =
+    LazyLock::new(|| phrases("who, what, where, when, why, how, which, tell me"));
+
+/// How a line asks for a fact, from the vaguest way to the clearest. A number counts the words that match.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum AskingWay {
+    AnyNews,
+    Words(usize),
+    Phrase,
+    /// With a fact that the secret's condition names.
+    Confronting,
+}
+
+/// A person's line, read for what it tells and asks.
+pub(super) struct Inquiry {
+    pub(super) terms: TermSet,
+    run: TermRun,
+    /// The fewest words that it must share with a fact.
+    shared_min: usize,
+    /// What the person has been told, and tells in it.
+    pub(super) retold: Option<Arc<Fact>>,
+}
+
+impl Inquiry {
+    pub(super) fn of(text: &str, mind: FactMind<'_>) -> Self {
+        let all_terms = TermSet::of(text);
+        let run = TermRun::of(text);
+        let has = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
+        let asks = asks_something(text) || has(&QUESTION_WORDS);
+        let shares = mind
+            .known_to_asker()
+            .map(|fact| (fact.terms.share_in(&all_terms), fact));
+        let retold = shares
+            .filter(|(share, _)| *share >= RETOLD_SHARE)
+            .max_by(|one, other| one.0.total_cmp(&other.0));
+        let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
+        Self {
+            shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
+                1
+            } else {
+                2
+            },
+            retold: retold
+                .filter(|(share, _)| !is_only_asking || *share >= 1.0)
+                .map(|(_, fact)| fact.clone()),
+            terms: all_terms.without(&TermSet::of(&mind.me.name)),
+            run,
+        }
+    }
+
+    /// Of facts that are asked for equally, one that is news; then the one with the longest phrase, then the first.
+    pub(super) fn asked(
+        &self,
+        mind: FactMind<'_>,
+        witnessed: &[&Arc<Fact>],
+        in_mind: &[KnownFact],
+    ) -> Option<KnownFact> {
+        let by_author = witnessed.iter().filter_map(|fact| {
+            let way = self.way_by_author(fact)?;
+            // Once a lie is exposed, its question gets the truth.
+            let known = mind
+                .known(fact)
+                .or_else(|| mind.known(mind.fact(fact.covers?)?))?;
+            Some((way, known))
+        });
+        let by_words = in_mind
+            .iter()
+            .filter_map(|known| Some((self.way_by_words(known, mind)?, known.clone())));
+        let tellable = by_author
+            .chain(by_words)
+            .filter(|(_, known)| known.kind != PromptFactKind::Kept);
+        let best = tellable.min_by_key(|(way, known)| {
+            let is_news = !mind.is_known_to_all(known.fact.id);
+            Reverse((*way, is_news, self.run.longest_of(&known.fact.asked_by)))
+        });
+        best.map(|(_, known)| known)
+    }
+
+    fn way_by_author(&self, fact: &Fact) -> Option<AskingWay> {
+        if self
+            .retold
+            .as_ref()
+            .is_some_and(|retold| fact.needs().contains(&retold.id))
+        {
+            return Some(AskingWay::Confronting);
+        }
+        self.run
+            .longest_of(&fact.asked_by)
+            .map(|_| AskingWay::Phrase)
+    }
+
+    fn way_by_words(&self, known: &KnownFact, mind: FactMind<'_>) -> Option<AskingWay> {
+        let fact = &known.fact;
+        let shared = fact.terms.count_in(&self.terms);
+        let is_new_secret = fact.is_secret() && !mind.is_known_to_all(fact.id);
+        // A secret whose author has said how to ask for it doesn't slip out over one word.
+        let least = if is_new_secret && !fact.asked_by.is_empty() {
+            2
+        } else {
+            self.shared_min
+        };
+        if shared >= least {
+            return Some(AskingWay::Words(shared));
+        }
+        let is_news = !fact.is_secret() && !mind.is_known_to_all(fact.id);
+        (is_news && self.run.longest_of(&ANY_NEWS).is_some()).then_some(AskingWay::AnyNews)
+    }
+}

@@ -1,0 +1,90 @@
+//! What one person has found out in a world, and who else has heard it meanwhile.
+
+use chrono::{DateTime, Utc};
+use parlor_model::plot::CaseLine;
+use parlor_model::{ConversationId, FactId, Slug};
+use std::collections::{HashMap, HashSet};
+
+/// A fact was told while the person listened, or by them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FactHearing {
+    pub talk: ConversationId,
+    pub at: DateTime<Utc>,
+    /// `None`: a person.
+    pub by: Option<Slug>,
+    /// The other characters who heard it.
+    pub before: Vec<Slug>,
+    pub gossip_to: Option<Slug>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct PlayerCase {
+    /// In the order in which they were learned.
+    learned: Vec<FactId>,
+    hearings: HashMap<FactId, Vec<FactHearing>>,
+    accused: Option<Slug>,
+}
+
+impl PlayerCase {
+    /// Only the lines that the person heard count, and of a line and its copies only one.
+    pub fn of(mut lines: Vec<CaseLine>) -> Self {
+        lines.retain(|found| found.line.audience.contains(&found.seat));
+        lines.sort_by_key(|found| (found.line.at, found.line.order, found.talk));
+        let mut case = Self::default();
+        let mut seen = HashSet::new();
+        for CaseLine { talk, line, .. } in &lines {
+            case.accused = case
+                .accused
+                .or_else(|| line.changes.plot.accused().cloned());
+            for telling in line.changes.plot.tellings() {
+                if !seen.insert((line.id, line.at, telling.fact)) {
+                    continue;
+                }
+                if !case.knows(telling.fact) {
+                    case.learned.push(telling.fact);
+                }
+                let heard = telling
+                    .before
+                    .iter()
+                    .filter(|(seat, _)| line.audience.contains(seat));
+                case.hearings
+                    .entry(telling.fact)
+                    .or_default()
+                    .push(FactHearing {
+                        talk: *talk,
+                        at: line.at,
+                        by: telling.by.clone(),
+                        before: heard.map(|(_, slug)| slug.clone()).collect(),
+                        gossip_to: telling.gossip_to.clone(),
+                    });
+            }
+        }
+        case
+    }
+
+    /// Oldest first.
+    pub fn learned(&self) -> &[FactId] {
+        &self.learned
+    }
+
+    pub fn knows(&self, fact: FactId) -> bool {
+        self.hearings.contains_key(&fact)
+    }
+
+    /// Oldest first.
+    pub fn hearings(&self, fact: FactId) -> &[FactHearing] {
+        self.hearings.get(&fact).map_or(&[], Vec::as_slice)
+    }
+
+    /// The hearing by which a character got to know a fact.
+    pub fn source_for(&self, character: &Slug, fact: FactId) -> Option<&FactHearing> {
+        let mut hearings = self.hearings(fact).iter();
+        hearings
+            .find(|one| one.before.contains(character) || one.gossip_to.as_ref() == Some(character))
+    }
+
+    /// Whom the person accused first.
+    pub fn accused(&self) -> Option<&Slug> {
+        self.accused.as_ref()
+    }
+}

@@ -1,0 +1,21 @@
+//! The rules of facts and actions, pure.
+//!
+//! ```text
+//! facts, each listener's case ─▶ mind ─▶ what the line asks for ─▶ prompt ─▶ words ─▶ outcome, stored with the line
+//!               ▲                                                                        │
+//!               └────────────────────────────────────────────────────────────────────────┘
+//! ```
+//!
+//! What is told in a talk counts only for the people who heard it, so each has a [`PlayerCase`] of their own.
+
+mod acting;
+mod asking;
+mod case;
+mod mind;
+mod outcome;
+mod turn;
+
+pub use self::case::{FactHearing, PlayerCase};
+pub use self::mind::{FactMind, PlotListener};
+pub use self::outcome::{PlotOutlook, TellingScene};
+pub use self::turn::PlotTurn;

@@ -1,0 +1,122 @@
+//! What facts and actions add to the prompt of an answer.
+
+use super::acting::{open_actions, rule_for};
+use super::asking::Inquiry;
+use super::mind::{FactMind, KnownFact};
+use super::outcome::PlotOutlook;
+use parlor_model::client::ToolCall;
+use parlor_model::past_talks::{RecallCue, asks_something, is_in_first_person};
+use parlor_model::plot::{CastCircle, Fact};
+use parlor_model::prompt::{PromptFactKind, PromptPlot};
+use parlor_model::room::RoomLine;
+use parlor_model::{FactId, Prompt, Tact};
+use std::sync::Arc;
+
+/// So many of the latest things that have happened in a talk come before all other facts.
+const FRESH_NARRATION: usize = 6;
+
+#[derive(Debug, Clone, Copy)]
+pub struct PlotTurn<'a> {
+    pub mind: FactMind<'a>,
+    /// The person's line that is answered; `None` if the character goes on, or answers another character.
+    pub said: Option<&'a str>,
+    /// What that line narrows the actions to.
+    pub allowed: Option<&'a [String]>,
+    /// Of this talk, oldest first.
+    pub narration: &'a [RoomLine],
+}
+
+impl PlotTurn<'_> {
+    /// Returns what is needed to see, afterwards, what the answer has told and done.
+    pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
+        let mind = self.mind;
+        let heard = prompt.heard().map_or("", |line| &line.text);
+        let witnessed = mind.witnessed();
+        let mut known = self.in_mind(&witnessed, heard);
+        let inquiry = self
+            .said
+            .filter(|said| !prompt.is_gentle() || self.is_about_the_case(said, prompt));
+        let inquiry = inquiry.map(|said| Inquiry::of(said, mind));
+        let asked = inquiry
+            .as_ref()
+            .and_then(|inquiry| inquiry.asked(mind, &witnessed, &known));
+        let asked_id = asked.as_ref().map(|asked| asked.fact.id);
+        known.retain(|other| Some(other.fact.id) != asked_id);
+        known.splice(..0, asked.clone());
+
+        if asked.is_some() && prompt.is_gentle() {
+            prompt.tact = Tact::Careful;
+        }
+        let said = self.said.filter(|_| !prompt.is_gentle());
+        let actions = said.map_or_else(Vec::new, |_| open_actions(mind, self.allowed));
+        let rule = said.and_then(|said| rule_for(&actions, said));
+        let remarked = said.and_then(|_| self.fresh_gossip());
+        let words_of_rule = rule.and_then(|(_, rule)| rule.says.as_deref());
+        prompt.plot = Some(Box::new(PromptPlot {
+            facts: known
+                .iter()
+                .map(|one| one.in_prompt(Some(one.fact.id) == asked_id))
+                .collect(),
+            hides_more: witnessed
+                .iter()
+                .any(|fact| fact.is_secret() && mind.kind_of(fact).is_none()),
+            remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
+            scripted_words: words_of_rule
+                .or(asked.as_ref().map(KnownFact::words))
+                .map(str::to_owned),
+            scripted_call: rule.map(|(action, rule)| ToolCall {
+                name: action.name.clone(),
+                arguments: rule.arguments.to_string(),
+                ..ToolCall::default()
+            }),
+            actions,
+        }));
+        PlotOutlook {
+            known,
+            asked: asked_id,
+            retold: inquiry.as_ref().and_then(|inquiry| inquiry.retold.clone()),
+            question: inquiry.map(|inquiry| inquiry.terms).unwrap_or_default(),
+            remarked,
+        }
+    }
+
+    /// Somebody in pain is answered with care, and not with a clue or a deed. But a detective who asks when the victim
+    /// died is not in pain. A crisis is never taken for part of the game.
+    fn is_about_the_case(self, said: &str, prompt: &Prompt) -> bool {
+        self.mind.world.plot.mystery.is_some()
+            && !prompt.crisis.is_mentioned()
+            && asks_something(said)
+            && !is_in_first_person(said)
+    }
+
+    fn in_mind(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {
+        let mut happened = self.narration.iter().rev().map(|line| KnownFact {
+            fact: Arc::new(Fact::new(
+                FactId(line.id.0),
+                line.text.clone(),
+                CastCircle::default(),
+            )),
+            kind: PromptFactKind::HappenedHere,
+        });
+        let mut known: Vec<_> = happened.by_ref().take(FRESH_NARRATION).collect();
+        let cue = RecallCue::new(heard, std::slice::from_ref(&self.mind.me.name));
+        known.extend(self.mind.in_mind(witnessed, &cue));
+        known.extend(happened);
+        known
+    }
+
+    /// A fact that has reached the speaker as gossip, and on which they have not remarked yet.
+    fn fresh_gossip(self) -> Option<Arc<Fact>> {
+        let [asker] = self.mind.listeners else {
+            return None;
+        };
+        let me = Some(&self.mind.me.slug);
+        let is_fresh = |fact: &&Arc<Fact>| {
+            let hearings = || asker.case.hearings(fact.id).iter();
+            fact.gossip.is_some()
+                && hearings().any(|one| one.gossip_to.as_ref() == me)
+                && hearings().all(|one| one.by.as_ref() != me)
+        };
+        self.mind.known_to_asker().find(is_fresh).cloned()
+    }
+}

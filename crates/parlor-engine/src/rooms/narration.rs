@@ -1,0 +1,31 @@
+//! Something happens in a room.
+
+use super::{RoomRules, record_line};
+use parlor_model::plot::CastCircle;
+use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember};
+
+impl RoomRules {
+    /// Adds narration, for the people at the table, connected or not, and those characters there who are among the
+    /// `witnesses`. Nobody answers it.
+    pub fn narrate(&self, room: &mut Room, line: RoomLine, witnesses: &CastCircle) -> RoomLine {
+        let sees = |member: &&RoomMember| {
+            let is_witness = member.is_person()
+                || self
+                    .character(room, member)
+                    .is_some_and(|me| witnesses.includes(me));
+            member.standing == MemberStanding::Seated && is_witness
+        };
+        let line = RoomLine {
+            order: room.state.lines + 1,
+            audience: room
+                .members
+                .iter()
+                .filter(sees)
+                .map(|member| member.seat)
+                .collect(),
+            ..line
+        };
+        record_line(room, &line);
+        line
+    }
+}

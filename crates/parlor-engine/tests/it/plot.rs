@@ -1,0 +1,264 @@
+//! Facts and actions: what a world file may say, and what gets into a prompt.
+
+use chrono::DateTime;
+use parlor_engine::plot::{
+    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
+};
+use parlor_model::plot::{CaseLine, FactBook};
+use parlor_model::prompt::PromptPlot;
+use parlor_model::room::RoomLine;
+use parlor_model::world::check::{FileProblems, Vocabulary, load};
+use parlor_model::{
+    ConversationId, Dice, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
+    Utterance, World,
+};
+use std::sync::Arc;
+use uuid::Uuid;
+
+const CAST: &str = r#"world.name = "mill"
+characters = [{ name = "Aino", groups = ["Millers"] }, { name = "Bo" }]
+"#;
+const PLOT: &str = r#"
+facts = [
+  { text = "The wheel broke on Tuesday.", known_by = ["millers"], gossip = "Asking about wheels?" },
+  { text = "The sluice key is hidden in the cuckoo clock.", known_by = ["aino"], secret = true, tell_if = { trust = 0.5 } },
+  { text = "Aino waters the flour.", known_by = ["aino"], secret = true },
+]
+actions = [{ name = "open", description = "Open.", by = ["bo"], rules = [{ when = ["open the door"] }] }]
+"#;
+
+fn world(plot: &str) -> Result<Arc<World>, FileProblems> {
+    load(
+        &format!("{CAST}{plot}"),
+        "mill.toml",
+        &Vocabulary::default(),
+        &|_| Err(String::new()),
+    )
+    .map(Arc::new)
+}
+
+fn trusted(trust: f64) -> PlotListener {
+    PlotListener {
+        trust: Some(trust),
+        ..PlotListener::default()
+    }
+}
+
+fn prompt(world: &World, who: &str, said: &str) -> Prompt {
+    let mut prompt = Prompt::new(
+        world.find(who).unwrap().clone(),
+        Purpose::Reply,
+        Dice::new(1, Uuid::nil()),
+    );
+    prompt.memory.push(PromptLine {
+        from: "Ann".into(),
+        text: said.to_owned(),
+        kind: MessageKind::Line,
+        sentiment: 0.0,
+    });
+    prompt.crisis = world.crisis_phrases.look_back([(true, said)]);
+    prompt.tact = world.tact([(true, said)]);
+    prompt
+}
+
+fn ask(
+    world: &World,
+    who: &str,
+    said: &str,
+    listeners: &[PlotListener],
+) -> (PromptPlot, PlotOutlook) {
+    let mut prompt = prompt(world, who, said);
+    let mind = FactMind {
+        world,
+        posted: &FactBook::default(),
+        me: world.find(who).unwrap(),
+        listeners,
+    };
+    let outlook = PlotTurn {
+        mind,
+        said: Some(said),
+        allowed: None,
+        narration: &[],
+    }
+    .add_to(&mut prompt);
+    (*prompt.plot.unwrap(), outlook)
+}
+
+/// Somebody who has had this answer from Aino, who gossips whenever she may.
+fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
+    let talk = ConversationId(Uuid::nil());
+    let me = world.find("aino").unwrap().clone();
+    let scene = TellingScene {
+        world: world.clone(),
+        talk,
+        turn: MessageId(Uuid::nil()),
+        characters: vec![(1, me.clone())],
+        me,
+        people: vec![trusted(0.9)],
+        gossip_chance: 1.0,
+        dice: Dice::new(1, Uuid::nil()),
+    };
+    let plot = ask(world, "aino", question, &scene.people)
+        .1
+        .outcome(&scene, &Utterance::new(answer));
+    let line = RoomLine {
+        audience: vec![1, 2],
+        changes: LineChanges::of_plot(plot),
+        ..RoomLine::narration(scene.turn, answer.to_owned(), DateTime::UNIX_EPOCH)
+    };
+    PlotListener {
+        case: PlayerCase::of(vec![CaseLine {
+            talk,
+            seat: 2,
+            line,
+        }]),
+        trust: Some(0.0),
+    }
+}
+
+#[test]
+fn a_secret_waits_until_everybody_who_listens_has_earned_it() {
+    let world = world(PLOT).unwrap();
+    let has_key = |who, listeners: &[PlotListener]| {
+        format!("{:?}", ask(&world, who, "Where is the key?", listeners).0).contains("cuckoo")
+    };
+    assert!(has_key("aino", &[trusted(0.5)]));
+    assert!(!has_key("bo", &[trusted(0.5)]));
+    assert!(!has_key("aino", &[trusted(0.5), trusted(0.4)]));
+    assert!(!has_key("aino", &[PlotListener::default()]));
+    assert_eq!(
+        ask(&world, "aino", "Do you water the flour?", &[trusted(0.9)])
+            .0
+            .scripted_words,
+        None
+    );
+
+    let mut among_characters = prompt(&world, "aino", "Where is the key to the flour?");
+    FactMind::add_to_own_life(&world, &FactBook::default(), &mut among_characters);
+    assert_eq!(
+        Vec::from_iter(
+            among_characters
+                .plot
+                .unwrap()
+                .facts
+                .iter()
+                .map(|fact| &fact.text)
+        ),
+        ["The wheel broke on Tuesday."]
+    );
+}
+
+#[test]
+fn a_refusal_tells_nothing_and_only_what_is_no_secret_travels() {
+    let world = world(PLOT).unwrap();
+    let question = "Where is the sluice key hidden?";
+    assert!(
+        after(
+            &world,
+            question,
+            "I won't say where the sluice key is hidden."
+        )
+        .case
+        .learned()
+        .is_empty()
+    );
+    let knows_key = after(&world, question, "Try the cuckoo clock.");
+    assert_eq!(knows_key.case.learned().len(), 1);
+    assert!(ask(&world, "bo", question, &[knows_key]).0.facts.is_empty());
+
+    let knows_wheel = after(&world, "And the wheel?", "It broke on Tuesday.");
+    assert!(
+        ask(&world, "bo", "Hello.", &[knows_wheel.clone(), trusted(0.0)])
+            .0
+            .facts
+            .is_empty()
+    );
+    let (of_bo, _) = ask(&world, "bo", "Hello.", &[knows_wheel]);
+    assert_eq!(of_bo.facts.len(), 1);
+    assert_eq!(of_bo.remark.unwrap(), "Asking about wheels?");
+}
+
+#[test]
+fn among_thousands_the_fact_that_is_asked_for_comes_first() {
+    let facts =
+        (0..2_000).map(|n| format!("[[facts]]\ntext = \"Sack {n} holds grain of kind k{n}.\"\n"));
+    let world = world(&facts.collect::<Vec<_>>().concat()).unwrap();
+    let (plot, _) = ask(&world, "aino", "What does sack 1234 hold?", &[trusted(0.0)]);
+    assert!(plot.facts.len() < 100 && plot.facts[0].text.contains("k1234"));
+    assert_eq!(
+        after(
+            &world,
+            "What does sack 1234 hold?",
+            &plot.scripted_words.unwrap()
+        )
+        .case
+        .learned()
+        .len(),
+        1
+    );
+}
+
+#[test]
+fn a_script_acts_when_it_is_asked_to_and_never_for_somebody_in_pain() {
+    let mystery = "mystery = { briefing = 'Who?', culprit = 'bo', truth = 'Bo.' }";
+    let world = world(&format!("{PLOT}{mystery}")).unwrap();
+    let acts = |who, said| {
+        ask(&world, who, said, &[trusted(0.0)])
+            .0
+            .scripted_call
+            .is_some()
+    };
+    assert!(acts("bo", "I can't wait, OPEN the doors!"));
+    assert!(!acts("aino", "Open the door."));
+    assert!(!acts("bo", "Please don't open the door."));
+    assert!(!acts("bo", "Open the door. I want to kill myself."));
+
+    let tells = |said| {
+        ask(&world, "aino", said, &[trusted(0.0)])
+            .0
+            .scripted_words
+            .is_some()
+    };
+    assert!(tells("Was the wheel turning when he died?"));
+    assert!(!tells(
+        "My mother died on Tuesday. Who cares about the wheel?"
+    ));
+    assert!(!tells("Should I kill myself at the wheel?"));
+}
+
+#[test]
+fn check_names_what_is_wrong_with_its_place() {
+    let action = |rest: &str| format!("actions = [{{ name = 'go', description = 'Go.', {rest} }}]");
+    let fact = |rest: &str| format!("facts = [{{ id = 'a', text = 'Rain.', {rest} }}]");
+    for (plot, says) in [
+        (fact("known_by = ['ainu']"), "did you mean 'aino'"),
+        (
+            fact("secret = true, tell_if = { knows = ['a'] }"),
+            "can never be met",
+        ),
+        (
+            fact("secret = true, tell_if = { knows = ['b'] }"),
+            "no fact has the id 'b'",
+        ),
+        (fact("secret = true, tell_if = { trust = 1.5 }"), "0.95"),
+        (fact("tell_if = { trust = 0.5 }"), "add secret = true"),
+        (
+            action("parameters = { properties = { to = { type = 'strnig' } } }"),
+            "keyword type",
+        ),
+        (
+            action("parameters = { required = ['to'] }"),
+            "not among its properties",
+        ),
+        (
+            action("rules = [{ when = ['go'], arguments = { to = 1 } }]"),
+            "no argument 'to'",
+        ),
+    ] {
+        let problems = world(&plot).unwrap_err().to_string();
+        assert!(
+            problems.starts_with("mill.toml:3:") && problems.contains(says),
+            "{problems}"
+        );
+    }
+}

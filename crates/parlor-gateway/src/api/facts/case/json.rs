@@ -1,0 +1,153 @@
+//! A person's case as JSON. Until they have accused somebody, it holds only what they were told.
+
+use chrono::{DateTime, Utc};
+use parlor_engine::plot::{FactHearing, PlayerCase};
+use parlor_model::plot::{Fact, Mystery};
+use parlor_model::{FactId, Slug, World};
+use serde::{Deserialize, Serialize};
+use std::collections::HashMap;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// Whom you accuse.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"character": "the-butler"}))]
+pub(crate) struct Accusation {
+    /// Slug or name.
+    pub(super) character: String,
+}
+
+/// What you have found out in a world.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct CaseShape {
+    /// In the order in which you learned them.
+    facts: Vec<LearnedFact>,
+    /// Null until you have accused somebody.
+    #[schema(required = true)]
+    verdict: Option<CaseVerdict>,
+}
+
+/// A fact that you were told.
+#[derive(Debug, Serialize, ToSchema)]
+struct LearnedFact {
+    /// The words.
+    text: String,
+    /// It was a secret.
+    secret: bool,
+    /// It was a lie, and you have heard the truth since.
+    exposed: bool,
+    /// Name of the character who told you; null for a person.
+    #[schema(required = true)]
+    from: Option<String>,
+    /// The chat or room.
+    talk: Uuid,
+    /// When.
+    at: DateTime<Utc>,
+}
+
+/// The end of a case.
+#[derive(Debug, Serialize, ToSchema)]
+struct CaseVerdict {
+    /// Name of whom you accused.
+    accused: String,
+    /// Name of who did it.
+    culprit: String,
+    /// They are the same.
+    solved: bool,
+    /// What really happened.
+    truth: String,
+    /// All secrets of the world file.
+    secrets: Vec<SecretTrail>,
+}
+
+/// How a secret travelled in your case.
+#[derive(Debug, Serialize, ToSchema)]
+struct SecretTrail {
+    /// The words.
+    text: String,
+    /// Names of its first witnesses.
+    known_by: Vec<String>,
+    /// Oldest first; empty if you never heard it.
+    told: Vec<SecretTelling>,
+}
+
+/// A secret was told while you were there.
+#[derive(Debug, Serialize, ToSchema)]
+struct SecretTelling {
+    /// Name of the character who told it; null for a person.
+    #[schema(required = true)]
+    by: Option<String>,
+    /// Names of the other characters who heard it.
+    before: Vec<String>,
+    /// When.
+    at: DateTime<Utc>,
+}
+
+impl CaseShape {
+    pub(super) fn of(world: &World, posted: &HashMap<FactId, Fact>, case: &PlayerCase) -> Self {
+        let learned = |id: &FactId| {
+            let fact = world
+                .plot
+                .facts
+                .get(*id)
+                .map(|fact| &**fact)
+                .or_else(|| posted.get(id))?;
+            let first = case.hearings(*id).first()?;
+            Some(LearnedFact {
+                text: fact.text.clone(),
+                secret: fact.is_secret(),
+                exposed: fact.covers.is_some_and(|secret| case.knows(secret)),
+                from: first.by.as_ref().map(|slug| name_of(world, slug)),
+                talk: first.talk.0,
+                at: first.at,
+            })
+        };
+        let closed = world.plot.mystery.as_ref().zip(case.accused());
+        Self {
+            facts: case.learned().iter().filter_map(learned).collect(),
+            verdict: closed
+                .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case)),
+        }
+    }
+}
+
+impl CaseVerdict {
+    fn of(world: &World, mystery: &Mystery, accused: &Slug, case: &PlayerCase) -> Self {
+        let telling = |hearing: &FactHearing| SecretTelling {
+            by: hearing.by.as_ref().map(|slug| name_of(world, slug)),
+            before: hearing
+                .before
+                .iter()
+                .map(|slug| name_of(world, slug))
+                .collect(),
+            at: hearing.at,
+        };
+        let secrets = world
+            .plot
+            .facts
+            .all()
+            .filter(|fact| fact.is_secret())
+            .map(|fact| {
+                let witnesses = world.public_cast().filter(|me| fact.is_witnessed_by(me));
+                SecretTrail {
+                    text: fact.text.clone(),
+                    known_by: witnesses.map(|me| me.name.to_string()).collect(),
+                    told: case.hearings(fact.id).iter().map(telling).collect(),
+                }
+            });
+        Self {
+            accused: name_of(world, accused),
+            culprit: name_of(world, &mystery.culprit),
+            solved: *accused == mystery.culprit,
+            truth: mystery.truth.clone(),
+            secrets: secrets.collect(),
+        }
+    }
+}
+
+fn name_of(world: &World, slug: &Slug) -> String {
+    world
+        .character(slug)
+        .map_or_else(|| slug.to_string(), |me| me.name.to_string())
+}

@@ -1,0 +1,157 @@
+//! What a person has found out in a world, and their accusation if it is a mystery.
+
+mod json;
+
+use self::json::{Accusation, CaseShape};
+use super::in_talk::NarratedTalk;
+use crate::access::Viewer;
+use crate::auth::Person;
+use crate::extract::{JsonBody, Path};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use parlor_engine::plot::PlayerCase;
+use parlor_model::plot::{CastCircle, Fact, PlotMark};
+use parlor_model::room::{MemberStanding, RoomLine};
+use parlor_model::{Character, MessageId, World};
+use std::collections::HashMap;
+
+/// What you have found out
+///
+/// The facts that you were told in your chats and rooms in this world. Deleting those starts the case over.
+#[utoipa::path(get, path = "/me/cases/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("world" = String, Path, description = "Slug of the world.")),
+    responses(
+        (status = 200, body = CaseShape, description = "Your case."),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+pub(crate) async fn read_case(
+    person: Person,
+    State(app): State<AppState>,
+    Path(world): Path<String>,
+) -> Result<Json<CaseShape>, Problem> {
+    let world = app.world(&world)?;
+    shown(&app, &world, &case_of(&app, &world, &person).await?).await
+}
+
+/// Accuse somebody
+///
+/// It closes your case, right or wrong, and shows the truth. A second accusation changes nothing.
+#[utoipa::path(post, path = "/me/cases/{world}/accusation", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("world" = String, Path, description = "Slug of the world.")),
+    request_body(content = Accusation),
+    responses(
+        (status = 200, body = CaseShape, description = "Your case, with its verdict."),
+        (status = 404, description = "`unknown_world`, `no_mystery`"),
+        (status = 422, description = "`unknown_character`, `too_early`"),
+    ))]
+pub(crate) async fn accuse(
+    person: Person,
+    State(app): State<AppState>,
+    Path(world): Path<String>,
+    JsonBody(body): JsonBody<Accusation>,
+) -> Result<Json<CaseShape>, Problem> {
+    let world = app.world(&world)?;
+    let no_mystery = || {
+        Problem::not_found(
+            "no_mystery",
+            "there is nobody to accuse here: the world file has no [mystery]",
+        )
+    };
+    let mystery = world.plot.mystery.as_ref().ok_or_else(no_mystery)?;
+    let case = case_of(&app, &world, &person).await?;
+    if case.accused().is_some() {
+        return shown(&app, &world, &case).await;
+    }
+    if case.learned().len() < mystery.facts_min {
+        let detail = format!(
+            "you have {} of the {} notes that an accusation needs: ask more",
+            case.learned().len(),
+            mystery.facts_min
+        );
+        return Err(Problem::refused("too_early", detail));
+    }
+    let unknown = || {
+        Problem::refused(
+            "unknown_character",
+            "'character' must be the slug or name of a suspect",
+        )
+    };
+    let accused = Viewer::from(person.clone())
+        .find_named(&world, &body.character)
+        .ok_or_else(unknown)?;
+    let talk = talk_with(&app, &case, accused, &person).await?;
+    let text = format!("{} stands accused.", accused.name);
+    let mut line = RoomLine::narration(MessageId((app.ids)()), text, app.clock.now());
+    line.changes
+        .plot
+        .0
+        .push(PlotMark::Accusation(accused.slug.clone()));
+    line.account = Some(person.account.0);
+    talk.narrate(&app, line, &CastCircle::everybody()).await?;
+    shown(&app, &world, &case_of(&app, &world, &person).await?).await
+}
+
+async fn case_of(app: &AppState, world: &World, person: &Person) -> Result<PlayerCase, Problem> {
+    let mut lines = app.store.case_lines(&world.name, person.account.0).await?;
+    // Somebody else's accusation at the same table closes only their case.
+    lines.retain(|found| {
+        found.line.changes.plot.accused().is_none() || found.line.account == Some(person.account.0)
+    });
+    Ok(PlayerCase::of(lines))
+}
+
+async fn shown(
+    app: &AppState,
+    world: &World,
+    case: &PlayerCase,
+) -> Result<Json<CaseShape>, Problem> {
+    let mut posted = HashMap::new();
+    if case
+        .learned()
+        .iter()
+        .any(|id| world.plot.facts.get(*id).is_none())
+    {
+        let changes = app.store.fact_changes(&world.name, 0, u32::MAX).await?;
+        let facts = changes.into_iter().filter_map(|change| change.fact);
+        posted.extend(
+            facts
+                .filter(|fact| case.knows(fact.id))
+                .map(|fact| (fact.id, Fact::from(fact))),
+        );
+    }
+    Ok(Json(CaseShape::of(world, &posted, case)))
+}
+
+/// Where the accusation is made: the latest talk in which the accused has told the person something.
+async fn talk_with(
+    app: &AppState,
+    case: &PlayerCase,
+    accused: &Character,
+    person: &Person,
+) -> Result<NarratedTalk, Problem> {
+    let hearings = case.learned().iter().flat_map(|fact| case.hearings(*fact));
+    let mut theirs: Vec<_> = hearings
+        .filter(|one| one.by.as_ref() == Some(&accused.slug))
+        .collect();
+    theirs.sort_by_key(|one| one.at);
+    theirs.dedup_by_key(|one| one.talk);
+    for hearing in theirs.into_iter().rev() {
+        if let Some(talk) = NarratedTalk::load(app, hearing.talk).await?
+            && talk
+                .0
+                .person(person.account.0)
+                .is_some_and(|member| member.standing == MemberStanding::Seated)
+        {
+            return Ok(talk);
+        }
+    }
+    Err(Problem::refused(
+        "too_early",
+        format!(
+            "{} has told you nothing yet: question them first",
+            accused.name
+        ),
+    ))
+}

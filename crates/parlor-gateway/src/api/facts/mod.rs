@@ -1,0 +1,177 @@
+//! A program tells a world, or one talk, that something has happened.
+
+pub(crate) mod case;
+mod in_talk;
+mod json;
+mod witnesses;
+
+use self::in_talk::NarratedTalk;
+use self::json::{FactList, FactShape, NewFact};
+use super::conversations::{derived_key, idempotency_key};
+use crate::access::Viewer;
+use crate::extract::{JsonBody, Path, Query};
+use crate::openapi::errors::WorldErrors;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use parlor_model::plot::{FACTS_MAX, PostedFact};
+use parlor_model::room::RoomLine;
+use parlor_model::{FactId, MessageId, World};
+use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use uuid::Uuid;
+
+const FACTS_PER_PAGE: u32 = 200;
+
+/// Make something happen
+///
+/// Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
+/// shows as narration. With an `Idempotency-Key` it happens once, however often it is sent.
+#[utoipa::path(post, path = "/api/worlds/{world}/facts", tag = "worlds",
+    params(
+        ("world" = String, Path, description = "Slug of the world.", example = "friends"),
+        ("Idempotency-Key" = Option<String>, Header, pattern = "^[!-~]{1,200}$",
+            description = "1 to 200 visible ASCII characters of the caller's choice."),
+    ),
+    request_body(content = NewFact),
+    responses(
+        (status = 201, body = FactShape, description = "It has happened."),
+        (status = 400, description = "`invalid_idempotency_key`"),
+        (status = 422, description = "`invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `too_many_facts`, `idempotency_key_reused`"),
+        WorldErrors,
+    ))]
+pub(crate) async fn post_fact(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(world): Path<String>,
+    headers: HeaderMap,
+    JsonBody(body): JsonBody<NewFact>,
+) -> Result<(StatusCode, Json<FactShape>), Problem> {
+    let world = app.enter(&viewer, &world)?;
+    // All is checked before the key is stored, so that a caller can fix a request and reuse its key.
+    let text = body.checked_text()?;
+    let known_by = witnesses::named(&app, &viewer, &world, body.known_by.as_deref()).await?;
+    let talk = NarratedTalk::find(&app, &viewer, &world, body.talk).await?;
+    if let Some(talk) = &talk {
+        talk.check(&world, &known_by, body.secret)?;
+    }
+    let id = match idempotency_key(&headers)? {
+        Some(key) => derived_key(&app, &world, &format!("fact {key}"), &body).await?,
+        None => (app.ids)(),
+    };
+    let fact = PostedFact {
+        id: FactId(id),
+        text,
+        known_by,
+        secret: body.secret,
+        at: app.clock.now(),
+    };
+    match talk {
+        Some(talk) => {
+            let line = RoomLine::narration(MessageId(id), fact.text.clone(), fact.at);
+            talk.narrate(&app, line, &fact.known_by).await?;
+        }
+        None => keep(&app, &world, &fact).await?,
+    }
+    Ok((
+        StatusCode::CREATED,
+        Json(FactShape::of(fact, &viewer, &world)),
+    ))
+}
+
+async fn keep(app: &AppState, world: &World, fact: &PostedFact) -> Result<(), Problem> {
+    if app
+        .store
+        .post_fact(&world.name, fact, FACTS_MAX as u32)
+        .await?
+        == FactPosting::Full
+    {
+        let detail =
+            format!("the world has {FACTS_MAX} posted facts: withdraw those that no longer matter");
+        return Err(Problem::refused("too_many_facts", detail).with("limit", FACTS_MAX));
+    }
+    tokio::time::sleep(FACTS_FRESH_FOR).await;
+    Ok(())
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct FactsQuery {
+    /// The `nextAfter` of the page before.
+    after: Option<u32>,
+}
+
+/// The facts that were posted
+///
+/// Secrets are listed only for an administrator.
+#[utoipa::path(get, path = "/api/worlds/{world}/facts", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "friends"), FactsQuery),
+    responses((status = 200, body = FactList, description = "One page."), WorldErrors))]
+pub(crate) async fn posted_facts(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(world): Path<String>,
+    Query(query): Query<FactsQuery>,
+) -> Result<Json<FactList>, Problem> {
+    let world = app.enter(&viewer, &world)?;
+    let changes = app
+        .store
+        .fact_changes(&world.name, query.after.unwrap_or(0).into(), FACTS_PER_PAGE)
+        .await?;
+    let next_after = changes
+        .get(FACTS_PER_PAGE as usize - 1)
+        .map(|last| last.revision);
+    let facts = changes.into_iter().filter_map(|change| change.fact);
+    let shown = facts.filter(|fact| !fact.secret || viewer.is_admin());
+    let items = shown
+        .map(|fact| FactShape::of(fact, &viewer, &world))
+        .collect();
+    Ok(Json(FactList { items, next_after }))
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct WithdrawalQuery {
+    /// Id of the chat or room, if it happened in one.
+    talk: Option<Uuid>,
+}
+
+/// Withdraw a fact
+///
+/// Nobody knows it any more. Lines in which it was told stay as they are.
+#[utoipa::path(delete, path = "/api/worlds/{world}/facts/{id}", tag = "worlds",
+    params(
+        ("world" = String, Path, description = "Slug of the world.", example = "friends"),
+        ("id" = Uuid, Path, description = "Id of the fact."),
+        WithdrawalQuery,
+    ),
+    responses(
+        (status = 204, description = "It is withdrawn, or was before."),
+        (status = 422, description = "`unknown_talk`"),
+        WorldErrors,
+        (status = 404, description = "`unknown_world`, `unknown_fact`"),
+    ))]
+pub(crate) async fn withdraw_fact(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path((world, id)): Path<(String, String)>,
+    Query(query): Query<WithdrawalQuery>,
+) -> Result<StatusCode, Problem> {
+    let world = app.enter(&viewer, &world)?;
+    let unknown = || {
+        let detail = "no such fact was posted: add ?talk=ID if it happened in a talk, or take it out of the world file";
+        Problem::not_found("unknown_fact", detail)
+    };
+    let id: FactId = id.parse().map_err(|_| unknown())?;
+    let is_known = match NarratedTalk::find(&app, &viewer, &world, query.talk).await? {
+        Some(talk) => talk.withdraw(&app, MessageId(id.0)).await?,
+        None => app.store.withdraw_fact(&world.name, id).await?,
+    };
+    tokio::time::sleep(FACTS_FRESH_FOR).await;
+    is_known
+        .then_some(StatusCode::NO_CONTENT)
+        .ok_or_else(unknown)
+}

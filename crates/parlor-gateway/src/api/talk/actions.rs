@@ -1,0 +1,61 @@
+//! Actions as frames of their own.
+
+use crate::ws::action::ActionShape;
+use crate::ws::frame::ServerFrame;
+use axum::extract::ws::Utf8Bytes;
+use parlor_model::room::RoomLine;
+use parlor_model::{ConversationId, MessageId};
+use std::collections::HashMap;
+
+/// Gives one client a frame for each action and each withdrawal, once.
+#[derive(Default)]
+pub(super) struct ActionFrames {
+    /// The revision at which the client has each line that it has seen change.
+    revisions: HashMap<MessageId, u32>,
+}
+
+impl ActionFrames {
+    /// For a line that the client has not had.
+    pub(super) fn of_line(&mut self, talk: ConversationId, line: &RoomLine) -> Vec<Utf8Bytes> {
+        if !line.changes.is_none() {
+            self.revisions.insert(line.id, line.changes.revision);
+        }
+        frames_since(talk, line, 0)
+    }
+
+    pub(super) fn of_change(&mut self, talk: ConversationId, line: &RoomLine) -> Vec<Utf8Bytes> {
+        let revision = line.changes.revision;
+        let known = self
+            .revisions
+            .entry(line.id)
+            .or_insert(revision.saturating_sub(1));
+        let first_new = *known + 1;
+        *known = revision.max(*known);
+        frames_since(talk, line, first_new)
+    }
+}
+
+/// What the revisions from `first` on have brought. An action that they both took and withdrew is left out.
+fn frames_since(session_id: ConversationId, line: &RoomLine, first: u32) -> Vec<Utf8Bytes> {
+    let taken_here = line
+        .changes
+        .plot
+        .actions()
+        .filter(|action| action.talk == session_id);
+    let frames = taken_here.filter_map(|action| match action.withdrawn_in {
+        None if action.revision >= first => Some(ServerFrame::Action {
+            session_id,
+            line: line.id,
+            action: ActionShape::of(action),
+        }),
+        Some(revision) if revision >= first && action.revision < first => {
+            Some(ServerFrame::ActionWithdrawn {
+                session_id,
+                line: line.id,
+                id: action.id,
+            })
+        }
+        _ => None,
+    });
+    frames.map(|frame| frame.text()).collect()
+}

@@ -1,0 +1,34 @@
+//! What everybody may know of a world's mystery.
+
+use parlor_model::World;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+/// A case to solve; see `/me/cases/{world}`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+pub struct MysteryShape {
+    /// What a player knows at the start.
+    pub briefing: String,
+    /// Questions to begin with.
+    pub questions: Vec<String>,
+    /// How many facts a player must have been told before they may accuse.
+    pub facts_min: usize,
+    /// How many secrets there are to find.
+    pub secrets: usize,
+}
+
+impl MysteryShape {
+    pub(super) fn of(world: &World) -> Option<Self> {
+        world.plot.mystery.as_ref().map(|mystery| Self {
+            briefing: mystery.briefing.clone(),
+            questions: mystery.questions.clone(),
+            facts_min: mystery.facts_min,
+            secrets: world
+                .plot
+                .facts
+                .all()
+                .filter(|fact| fact.is_secret())
+                .count(),
+        })
+    }
+}

@@ -1,0 +1,210 @@
+//! The teacher's board: hands a class its servers, and shows who is where.
+
+use super::class::{ClassServers, LessonStanding, NAME_CHARS_MAX, StudentReport};
+use super::course;
+use axum::extract::{DefaultBodyLimit, State};
+use axum::http::{StatusCode, header};
+use axum::response::{Html, IntoResponse};
+use axum::{Json, Router, routing::get};
+use parking_lot::Mutex;
+use parlor_console::output::say;
+use parlor_console::render::plain;
+use parlor_model::private;
+use parlor_server::config::Config;
+use parlor_server::ids::random_id;
+use parlor_server::process::lifecycle::Lifecycle;
+use parlor_server::process::presence::host_name;
+use parlor_server::process::wiring::bind;
+use quick_xml::escape::escape;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Instant;
+use uuid::Uuid;
+
+const PORT: u16 = 8100;
+const STUDENTS_MAX: usize = 500;
+const REPORT_BYTES_MAX: usize = 4096;
+const STYLE: &str = ":root{color-scheme:light dark;font:1.1rem/1.5 system-ui,sans-serif}body{margin:2rem}\
+    table{border-collapse:collapse}th,td{padding:.3rem .7rem;border-bottom:1px solid #8886;text-align:center}\
+    tr>:nth-child(-n+2){text-align:left}";
+
+/// The state that survives a restart, so that nobody has to join again.
+#[derive(Default, Serialize, Deserialize)]
+struct ClassRoll {
+    /// The part of the address that only the class knows.
+    code: String,
+    students: BTreeMap<Uuid, Student>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+struct Student {
+    name: String,
+    lessons: BTreeMap<u32, LessonStanding>,
+    latest: Option<LessonStanding>,
+    /// When a report last contained something new.
+    #[serde(skip)]
+    since: Option<Instant>,
+}
+
+struct ClassBoard {
+    servers: ClassServers,
+    file: PathBuf,
+    roll: Mutex<ClassRoll>,
+}
+
+/// Serves the board until stopped.
+pub(super) async fn serve(
+    config: &Config,
+    home: &Path,
+    kafka: Option<String>,
+) -> anyhow::Result<()> {
+    let settings = &config.settings;
+    let of_kind = |url: &String, scheme| url.starts_with(scheme).then(|| url.clone());
+    let servers = ClassServers {
+        rabbitmq: of_kind(&settings.bus, "amqp"),
+        kafka: kafka.or_else(|| of_kind(&settings.bus, "kafka")),
+        postgres: of_kind(&settings.store, "postgres"),
+    };
+    private::create_dir(home)?;
+    let file = home.join("board.json");
+    let kept = std::fs::read(&file)
+        .ok()
+        .and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let code = format!("{:010x}", random_id().as_u64_pair().0 >> 24);
+    let roll: ClassRoll = kept.unwrap_or(ClassRoll {
+        code,
+        students: BTreeMap::new(),
+    });
+    save(&file, &roll)?;
+    let path = format!("/{}", roll.code);
+    let listen = if config.is_set("listen") {
+        settings.listen
+    } else {
+        SocketAddr::from((Ipv4Addr::UNSPECIFIED, PORT))
+    };
+    let listener = bind(listen).await?;
+    let at = listener.local_addr()?;
+    let address = if at.ip().is_unspecified() {
+        format!("http://{}:{}{path}", host_name(), at.port())
+    } else {
+        format!("http://{at}{path}")
+    };
+    let lifecycle = Lifecycle::new()?;
+    say(&format!(
+        "The board: {address}\nStudents type, with this machine's name or address as they reach it:\n"
+    ))?;
+    say(&format!(
+        "parlor lesson join {address} --name NAME\n\nFor a new class, delete {}",
+        file.display()
+    ))?;
+    let board = Arc::new(ClassBoard {
+        servers,
+        file,
+        roll: Mutex::new(roll),
+    });
+    let routes = Router::new()
+        .route(&path, get(show).post(receive))
+        .layer(DefaultBodyLimit::max(REPORT_BYTES_MAX))
+        .with_state(board);
+    let shutdown = lifecycle.shutdown.clone();
+    lifecycle.vital("board", parlor_gateway::serve(listener, routes, shutdown));
+    lifecycle.until_stopped().await;
+    lifecycle.ended().map(drop)
+}
+
+fn save(file: &Path, roll: &ClassRoll) -> anyhow::Result<()> {
+    let part = file.with_extension("part");
+    std::fs::write(&part, serde_json::to_vec(roll)?)?;
+    Ok(std::fs::rename(part, file)?)
+}
+
+async fn receive(
+    State(board): State<Arc<ClassBoard>>,
+    Json(report): Json<StudentReport>,
+) -> Result<Json<ClassServers>, StatusCode> {
+    let mut roll = board.roll.lock();
+    let is_full =
+        roll.students.len() >= STUDENTS_MAX && !roll.students.contains_key(&report.student);
+    let is_unknown = |at: LessonStanding| course::numbered(at.lesson).is_none();
+    if is_full || report.at.is_some_and(is_unknown) {
+        return Err(StatusCode::UNPROCESSABLE_ENTITY);
+    }
+    let student = roll.students.entry(report.student).or_default();
+    if report.at.is_none() || report.at != student.latest {
+        student.name = plain(&report.name).chars().take(NAME_CHARS_MAX).collect();
+        student.lessons.extend(report.at.map(|at| (at.lesson, at)));
+        student.latest = report.at.or(student.latest);
+        student.since = Some(Instant::now());
+        let line = format!("{:<20} {}", student.name, whereabouts(student));
+        if let Err(error) = save(&board.file, &roll).and_then(|()| say(&line)) {
+            tracing::warn!(%error, "the board can't save or print a report");
+        }
+    }
+    Ok(Json(board.servers.clone()))
+}
+
+/// Where a student is, in words.
+fn whereabouts(student: &Student) -> String {
+    let lesson = student.latest.and_then(|at| course::numbered(at.lesson));
+    let Some((at, lesson)) = student.latest.zip(lesson) else {
+        return "has joined".to_owned();
+    };
+    let state = match lesson.goals.get(at.reached) {
+        Some(goal) => format!("not yet: {}", goal.what),
+        None if at.is_understood => "understood".to_owned(),
+        None => "at the question".to_owned(),
+    };
+    let presence = if at.is_open { "in" } else { "has left" };
+    format!("{presence} lesson {}, {state}", at.lesson)
+}
+
+async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
+    let roll = board.roll.lock();
+    let mut students: Vec<_> = roll.students.values().collect();
+    students.sort_by_cached_key(|student| student.name.to_lowercase());
+    let numbers = course::all().iter().map(|lesson| {
+        let title = escape(lesson.title());
+        format!("<th scope=col title=\"{title}\">{}", lesson.number)
+    });
+    let page = format!(
+        "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content='width=device-width'>\
+         <meta http-equiv=refresh content=5><title>Who is where</title><style>{STYLE}</style><main><h1>Who is where</h1>\
+         <p>{} in the class. 1/3: goals reached. ✓: done. ★: done and understood.\
+         <table><tr><th scope=col>Name<th scope=col>Now{}{}</table></main>",
+        students.len(),
+        numbers.collect::<String>(),
+        students.iter().copied().map(row).collect::<String>(),
+    );
+    let policy = "default-src 'none'; style-src 'unsafe-inline'";
+    ([(header::CONTENT_SECURITY_POLICY, policy)], Html(page))
+}
+
+fn row(student: &Student) -> String {
+    let minutes = student
+        .since
+        .map_or(0, |since| since.elapsed().as_secs() / 60);
+    let is_in_one = student.latest.is_some_and(|at| at.is_open);
+    let since = if is_in_one && minutes > 0 {
+        format!(" (for {minutes} min)")
+    } else {
+        String::new()
+    };
+    let cells = course::all()
+        .iter()
+        .map(|lesson| match student.lessons.get(&lesson.number) {
+            None => "<td>".to_owned(),
+            Some(at) if at.reached < lesson.goals.len() => {
+                format!("<td>{}/{}", at.reached, lesson.goals.len())
+            }
+            Some(at) => format!("<td>{}", if at.is_understood { '★' } else { '✓' }),
+        });
+    format!(
+        "<tr><th scope=row>{}<td>{}{since}{}",
+        escape(&student.name),
+        escape(whereabouts(student)),
+        cells.collect::<String>()
+    )
+}

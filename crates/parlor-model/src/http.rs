@@ -1,0 +1,23 @@
+//! What all requests to other people's servers have in common.
+
+use chrono::{DateTime, Utc};
+use std::time::Duration;
+
+/// Common firewalls refuse a request without one.
+pub const USER_AGENT: &str = concat!("parlor/", env!("CARGO_PKG_VERSION"));
+
+/// Reads a `Retry-After`: seconds or a date (RFC 9110, 10.2.3).
+pub fn retry_after(value: &str, now: DateTime<Utc>) -> Option<Duration> {
+    seconds(value).or_else(|| {
+        let date = DateTime::parse_from_rfc2822(value.trim()).ok()?;
+        Some((date.to_utc() - now).to_std().unwrap_or_default())
+    })
+}
+
+/// Seconds, whole or with a fraction, up to a year.
+pub fn seconds(text: &str) -> Option<Duration> {
+    let seconds: f64 = text.trim().parse().ok()?;
+    (0.0..31_536_000.0)
+        .contains(&seconds)
+        .then(|| Duration::from_secs_f64(seconds))
+}

@@ -1,0 +1,83 @@
+//! Compares single texts by their words, in any form, as recall does.
+
+use super::subjects::LineTraits;
+use super::terms::{Term, distinct_terms, folded_words};
+
+/// The words of a text that say something.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct TermSet(Vec<Term>);
+
+impl TermSet {
+    pub fn of(text: &str) -> Self {
+        Self(distinct_terms(text))
+    }
+
+    #[must_use]
+    pub fn without(&self, other: &Self) -> Self {
+        Self(
+            self.0
+                .iter()
+                .copied()
+                .filter(|term| !other.has(*term))
+                .collect(),
+        )
+    }
+
+    /// How many of them `other` has too.
+    pub fn count_in(&self, other: &Self) -> usize {
+        self.0.iter().filter(|term| other.has(**term)).count()
+    }
+
+    /// The same from 0 to 1.
+    pub fn share_in(&self, other: &Self) -> f32 {
+        self.count_in(other) as f32 / self.0.len().max(1) as f32
+    }
+
+    fn has(&self, term: Term) -> bool {
+        self.0.binary_search(&term).is_ok()
+    }
+}
+
+/// All words of a text, in their order.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct TermRun(Vec<Term>);
+
+impl TermRun {
+    pub fn of(text: &str) -> Self {
+        Self(
+            folded_words(text)
+                .iter()
+                .map(|word| Term::of(word))
+                .collect(),
+        )
+    }
+
+    pub fn word_count(&self) -> usize {
+        self.0.len()
+    }
+
+    /// How many words come before `phrase`, if it is there.
+    pub fn position(&self, phrase: &Self) -> Option<usize> {
+        self.0
+            .windows(phrase.0.len().max(1))
+            .position(|run| run == phrase.0)
+    }
+
+    /// The number of words in the longest of `phrases` that it has.
+    pub fn longest_of(&self, phrases: &[Self]) -> Option<usize> {
+        let found = phrases
+            .iter()
+            .filter(|phrase| self.position(phrase).is_some());
+        found.map(Self::word_count).max()
+    }
+}
+
+/// True if a line has a question or a request.
+pub fn asks_something(text: &str) -> bool {
+    text.contains(['?', '？', '؟']) || LineTraits::of(text, &folded_words(text)).is_request
+}
+
+/// True if a line's speaker refers to themselves.
+pub fn is_in_first_person(text: &str) -> bool {
+    LineTraits::of(text, &folded_words(text)).is_personal
+}

@@ -1,0 +1,106 @@
+//! How long something is kept, as people write it: `keep`, `36h`, `7d`, `8w`, `1y`.
+
+use chrono::{DateTime, TimeDelta, Utc};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+const DAY: u32 = 24;
+const HOURS_BY_UNIT: [(char, u32); 4] = [('h', 1), ('d', DAY), ('w', 7 * DAY), ('y', 365 * DAY)];
+/// A repeated request is recognised for a day, by what the first one made.
+const HOURS: RangeInclusive<u32> = DAY..=100 * 365 * DAY;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum Retention {
+    #[default]
+    Keep,
+    Hours(u32),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("'{0}' is not a retention: write keep, 36h, 7d, 8w or 1y (from a day to 100 years)")]
+pub struct InvalidRetention(String);
+
+impl Retention {
+    /// What is older than this has expired.
+    pub fn cutoff(self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
+        match self {
+            Self::Keep => None,
+            Self::Hours(hours) => now.checked_sub_signed(TimeDelta::hours(hours.into())),
+        }
+    }
+}
+
+impl FromStr for Retention {
+    type Err = InvalidRetention;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let text = text.trim();
+        if text == "keep" {
+            return Ok(Self::Keep);
+        }
+        let hours = HOURS_BY_UNIT.into_iter().find_map(|(unit, hours)| {
+            let number: u32 = text.strip_suffix(unit)?.trim().parse().ok()?;
+            number.checked_mul(hours)
+        });
+        hours
+            .filter(|hours| HOURS.contains(hours))
+            .map(Self::Hours)
+            .ok_or_else(|| InvalidRetention(text.chars().take(40).collect()))
+    }
+}
+
+impl fmt::Display for Retention {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::Keep => f.write_str("keep"),
+            Self::Hours(hours) if hours.is_multiple_of(DAY) => write!(f, "{}d", hours / DAY),
+            Self::Hours(hours) => write!(f, "{hours}h"),
+        }
+    }
+}
+
+impl TryFrom<String> for Retention {
+    type Error = InvalidRetention;
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        text.parse()
+    }
+}
+
+impl From<Retention> for String {
+    fn from(retention: Retention) -> Self {
+        retention.to_string()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_retention_is_never_guessed() {
+        for (text, read) in [
+            ("keep", "keep"),
+            ("36h", "36h"),
+            ("2 w", "14d"),
+            ("1y", "365d"),
+        ] {
+            assert_eq!(text.parse::<Retention>().unwrap().to_string(), read);
+        }
+        for text in [
+            "",
+            "0",
+            "7",
+            "0d",
+            "23h",
+            "3m",
+            "-1d",
+            "1.5d",
+            "4294967295y",
+        ] {
+            assert!(text.parse::<Retention>().is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Lines that nobody says: something happens in a talk.
+
+use super::{Privacy, RoomLine, SeatNumber};
+use crate::session::line_plot::{LinePlot, PlotMark};
+use crate::{LineChanges, MessageId, SpeakerRole};
+use chrono::{DateTime, Utc};
+
+/// No member has it.
+pub const NARRATOR_SEAT: SeatNumber = 0;
+pub const NARRATOR: &str = "Narrator";
+
+impl RoomLine {
+    /// Its talk has yet to give it an order and an audience.
+    pub fn narration(id: MessageId, text: String, at: DateTime<Utc>) -> Self {
+        Self {
+            id,
+            order: 0,
+            seat: NARRATOR_SEAT,
+            role: SpeakerRole::Ai,
+            text,
+            to: Vec::new(),
+            audience: Vec::new(),
+            whisper: false,
+            fallback: false,
+            passes_on: None,
+            account: None,
+            at,
+            changes: LineChanges::of_plot(LinePlot(vec![PlotMark::Narration])),
+            care: None,
+            drawn_from: Privacy::Open,
+        }
+    }
+
+    pub fn is_narration(&self) -> bool {
+        self.changes.plot.is_narration()
+    }
+
+    /// True if a character said it.
+    pub fn is_by_character(&self) -> bool {
+        self.role == SpeakerRole::Ai && !self.is_narration()
+    }
+}

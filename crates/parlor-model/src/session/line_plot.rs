@@ -1,0 +1,101 @@
+//! What a line does besides being said.
+
+use crate::id::SeatNumber;
+use crate::{ActionId, ConversationId, FactId, Slug};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// Empty for most lines. It is stored, and never sent to a client as it is: it says who else has learned something.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct LinePlot(pub Vec<PlotMark>);
+
+/// The stores find the lines of a case by the names `telling` and `accusation`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PlotMark {
+    /// Nobody said the line: it is something that happened in the talk.
+    Narration,
+    /// With it the talk's owner has closed their case.
+    Accusation(Slug),
+    /// On a person's line: the only actions that its answers may take.
+    Allowed(Vec<String>),
+    Telling(Telling),
+    Action(TakenAction),
+}
+
+/// A fact was told, and was news to somebody.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Telling {
+    pub fact: FactId,
+    /// `None`: a person, in the line that this one answers.
+    pub by: Option<Slug>,
+    /// The characters who were listening. Those have heard it whose seat is in the line's audience.
+    pub before: Vec<(SeatNumber, Slug)>,
+    /// Whom the teller has told of it afterwards.
+    pub gossip_to: Option<Slug>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TakenAction {
+    pub id: ActionId,
+    /// Where it was taken. A copy of its line in a branch doesn't take it again.
+    pub talk: ConversationId,
+    pub character: Slug,
+    pub name: String,
+    pub arguments: Value,
+    /// The line's revision that brought it, and the one that withdrew it.
+    pub revision: u32,
+    pub withdrawn_in: Option<u32>,
+}
+
+impl LinePlot {
+    /// That of a person's line; `None` leaves all actions open.
+    pub fn allowing(actions: Option<Vec<String>>) -> Self {
+        Self(Vec::from_iter(actions.map(PlotMark::Allowed)))
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn is_narration(&self) -> bool {
+        self.0.contains(&PlotMark::Narration)
+    }
+
+    pub fn accused(&self) -> Option<&Slug> {
+        self.0.iter().find_map(|mark| match mark {
+            PlotMark::Accusation(accused) => Some(accused),
+            _ => None,
+        })
+    }
+
+    pub fn allowed(&self) -> Option<&[String]> {
+        self.0.iter().find_map(|mark| match mark {
+            PlotMark::Allowed(names) => Some(&names[..]),
+            _ => None,
+        })
+    }
+
+    pub fn tellings(&self) -> impl Iterator<Item = &Telling> {
+        self.0.iter().filter_map(|mark| match mark {
+            PlotMark::Telling(telling) => Some(telling),
+            _ => None,
+        })
+    }
+
+    /// Withdrawn ones too.
+    pub fn actions(&self) -> impl Iterator<Item = &TakenAction> {
+        self.0.iter().filter_map(|mark| match mark {
+            PlotMark::Action(action) => Some(action),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn actions_mut(&mut self) -> impl Iterator<Item = &mut TakenAction> {
+        self.0.iter_mut().filter_map(|mark| match mark {
+            PlotMark::Action(action) => Some(action),
+            _ => None,
+        })
+    }
+}

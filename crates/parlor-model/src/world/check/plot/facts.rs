@@ -1,0 +1,106 @@
+//! Checks `[[facts]]`.
+
+use super::PlotCheck;
+use crate::FactId;
+use crate::world::plot::tables::FactTable;
+use crate::world::plot::{Fact, FactSecrecy};
+use std::collections::{HashMap, HashSet};
+
+impl PlotCheck<'_> {
+    pub(super) fn facts(&self) -> Vec<Fact> {
+        let numbered = self.file.facts.iter().enumerate();
+        let facts: Vec<_> = numbered
+            .map(|(index, table)| self.fact(index, table))
+            .collect();
+        let mut ids = HashSet::new();
+        for (index, fact) in facts.iter().enumerate() {
+            if !fact.text.is_empty() && !ids.insert(fact.id) {
+                let message = "an earlier fact has the same id, or the same text and no id";
+                let help = "make them one, or give each an id of its own";
+                self.context
+                    .report_with_help(&format!("/facts/{index}"), message, help);
+            }
+        }
+        for index in never_told(&facts) {
+            let message =
+                "this condition can never be met: the secrets that it needs wait for each other";
+            let help = "let one of them be told without the others";
+            self.context
+                .report_with_help(&format!("/facts/{index}/tell_if"), message, help);
+        }
+        facts
+    }
+
+    fn fact(&self, index: usize, table: &FactTable) -> Fact {
+        let at = |key: &str| format!("/facts/{index}/{key}");
+        let text = table.text.trim();
+        if text.is_empty() && !table.text.is_empty() {
+            self.context.report(&at("text"), "'text' is empty");
+        }
+        if table.tell_if.is_some() && !table.secret {
+            self.context.report_with_help(
+                &at("tell_if"),
+                "only a secret has a condition",
+                "add secret = true",
+            );
+        }
+        if table.gossip.is_some() && table.secret {
+            self.context.report_with_help(
+                &at("gossip"),
+                "a secret never travels as gossip",
+                "leave 'gossip' out",
+            );
+        }
+        let known_by = self.circle(table.known_by.as_deref(), &at("known_by"));
+        Fact {
+            secrecy: match &table.tell_if {
+                Some(condition) => FactSecrecy::Until(self.condition(condition, &at("tell_if"))),
+                None if table.secret => FactSecrecy::Kept,
+                None => FactSecrecy::None,
+            },
+            says: table.says.clone(),
+            asked_by: self.phrases(&table.asked_by, &at("asked_by")),
+            covers: table
+                .covers
+                .as_ref()
+                .and_then(|name| self.covered(table, name, &at("covers"))),
+            gossip: table.gossip.clone(),
+            ..Fact::new(self.id_of(index), text.to_owned(), known_by)
+        }
+    }
+
+    fn covered(&self, lie: &FactTable, name: &str, at: &str) -> Option<FactId> {
+        let index = self.fact_named(name, at)?;
+        if lie.secret || !self.file.facts[index].secret {
+            let help = "set secret = true on the fact that it covers, and not on the lie";
+            self.context
+                .report_with_help(at, "a lie is told openly, and covers a secret", help);
+        }
+        Some(self.id_of(index))
+    }
+}
+
+/// The places of the facts that nobody can be told, in whatever order they ask.
+fn never_told(facts: &[Fact]) -> Vec<usize> {
+    let mut lacking: Vec<_> = facts.iter().map(|fact| fact.needs().len()).collect();
+    let mut waiting: HashMap<FactId, Vec<usize>> = HashMap::new();
+    for (index, fact) in facts.iter().enumerate() {
+        for needed in fact.needs() {
+            waiting.entry(*needed).or_default().push(index);
+        }
+    }
+    let mut told: Vec<_> = (0..facts.len())
+        .filter(|index| lacking[*index] == 0)
+        .collect();
+    while let Some(index) = told.pop() {
+        for next in waiting.remove(&facts[index].id).unwrap_or_default() {
+            lacking[next] -= 1;
+            if lacking[next] == 0 {
+                told.push(next);
+            }
+        }
+    }
+    (0..facts.len())
+        .filter(|index| lacking[*index] > 0)
+        .collect()
+}

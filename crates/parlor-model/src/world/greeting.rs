@@ -1,0 +1,22 @@
+//! Which of a world's greetings opens a talk.
+
+use super::{Character, World};
+use crate::room::{Room, SeatNumber};
+
+impl Room {
+    /// The character whose greeting opens the talk: the first. Somebody who joins in is not greeted.
+    pub fn greeter<'a>(&self, world: &'a World) -> Option<(SeatNumber, &'a Character)> {
+        let first = self.members.iter().find(|member| !member.is_person());
+        let first = first.filter(|_| !self.state.joined_in)?;
+        let character = world.character(&first.character.as_ref()?.slug)?;
+        Some((first.seat, character))
+    }
+
+    /// The greeting that opens the talk, and who says it: [`Self::greeter`], to the owner. It is no stored line.
+    pub fn greeting(&self, world: &World) -> Option<(SeatNumber, String)> {
+        let (seat, character) = self.greeter(world)?;
+        let owner = self.person(self.owner)?.name.clone();
+        let words = character.greeting(self.state.options.greeting, &[owner])?;
+        Some((seat, words))
+    }
+}

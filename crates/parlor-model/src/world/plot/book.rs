@@ -1,0 +1,119 @@
+//! Facts, found by their id, their witnesses and their words.
+
+use super::{CircleMember, Fact};
+use crate::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
+use crate::room::RoomLine;
+use crate::{Character, ConversationId, CrisisHelp, FactId, MessageId};
+use foldhash::HashMap;
+use std::sync::Arc;
+
+#[derive(Debug, Clone, Default)]
+pub struct FactBook {
+    /// Oldest first.
+    facts: Vec<Arc<Fact>>,
+    by_id: HashMap<FactId, usize>,
+    by_witness: HashMap<CircleMember, Vec<usize>>,
+    /// Each fact is a talk of one line there, whose order is its place in `facts`.
+    index: LineIndex,
+}
+
+impl FactBook {
+    pub fn is_empty(&self) -> bool {
+        self.by_id.is_empty()
+    }
+
+    pub fn extend(&mut self, phrases: &CrisisHelp, facts: impl IntoIterator<Item = Arc<Fact>>) {
+        let mut lines = Vec::new();
+        for fact in facts {
+            let place = self.facts.len();
+            self.by_id.insert(fact.id, place);
+            for witness in &fact.known_by.0 {
+                self.by_witness
+                    .entry(witness.clone())
+                    .or_default()
+                    .push(place);
+            }
+            let talk = ConversationId(fact.id.0);
+            self.index.add_talk(talk, &[]);
+            let line = RoomLine::narration(
+                MessageId(fact.id.0),
+                fact.text.clone(),
+                fact.at.unwrap_or_default(),
+            );
+            lines.push((
+                talk,
+                RoomLine {
+                    order: place as u32,
+                    ..line
+                },
+            ));
+            self.facts.push(fact);
+        }
+        self.index.append(phrases, lines);
+    }
+
+    /// Its place stays taken until most places are those of withdrawn facts.
+    pub fn withdraw(&mut self, phrases: &CrisisHelp, id: FactId) {
+        self.by_id.remove(&id);
+        if self.by_id.len() * 2 < self.facts.len() {
+            let before = std::mem::take(self);
+            self.extend(phrases, before.all().cloned());
+        }
+    }
+
+    pub fn get(&self, id: FactId) -> Option<&Arc<Fact>> {
+        self.by_id.get(&id).map(|place| &self.facts[*place])
+    }
+
+    fn at(&self, place: usize) -> Option<&Arc<Fact>> {
+        let fact = &self.facts[place];
+        (self.by_id.len() == self.facts.len() || self.by_id.contains_key(&fact.id)).then_some(fact)
+    }
+
+    /// Oldest first.
+    pub fn all(&self) -> impl Iterator<Item = &Arc<Fact>> {
+        (0..self.facts.len()).filter_map(|place| self.at(place))
+    }
+
+    /// Those of which the character is a first witness, oldest first.
+    pub fn witnessed_by(&self, me: &Character) -> Vec<&Arc<Fact>> {
+        let lists = CircleMember::all_of(me).filter_map(|member| self.by_witness.get(&member));
+        let mut places: Vec<_> = lists.flatten().copied().collect();
+        places.sort();
+        places.dedup();
+        let facts = places.into_iter().filter_map(|place| self.at(place));
+        facts.filter(|fact| fact.is_witnessed_by(me)).collect()
+    }
+
+    /// What a line brings to mind from these books, best first.
+    pub fn relevant<'a>(
+        books: &[&'a Self],
+        cue: &RecallCue,
+        may_recall: &dyn Fn(&Fact) -> bool,
+    ) -> Vec<&'a Arc<Fact>> {
+        let indexes: Vec<_> = books.iter().map(|book| &book.index).collect();
+        let scope = FactScope { books, may_recall };
+        let found = Past::new(&indexes, &scope).relevant(cue);
+        found
+            .into_iter()
+            .filter_map(|found| scope.fact(found))
+            .collect()
+    }
+}
+
+struct FactScope<'a, 'b> {
+    books: &'b [&'a FactBook],
+    may_recall: &'b dyn Fn(&Fact) -> bool,
+}
+
+impl<'a> FactScope<'a, '_> {
+    fn fact(&self, found: FoundLine<'_>) -> Option<&'a Arc<Fact>> {
+        self.books[found.source].at(found.indexed.line.order as usize)
+    }
+}
+
+impl RecallScope for FactScope<'_, '_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        self.fact(found).is_some_and(|fact| (self.may_recall)(fact))
+    }
+}

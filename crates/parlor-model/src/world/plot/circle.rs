@@ -1,0 +1,123 @@
+//! Some of a cast, named one by one, by their place or by their group.
+
+use crate::spelling::{shorten, suggest};
+use crate::{Character, Place, Slug};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CircleMember {
+    Everybody,
+    Character(Slug),
+    /// Those who are at home there.
+    Place(Slug),
+    Group(String),
+}
+
+impl CircleMember {
+    /// All that a character counts as.
+    pub fn all_of(me: &Character) -> impl Iterator<Item = Self> {
+        [Self::Character(me.slug.clone()), Self::Everybody]
+            .into_iter()
+            .chain(me.place.clone().map(Self::Place))
+            .chain(me.groups.iter().cloned().map(Self::Group))
+    }
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct CastCircle(pub Vec<CircleMember>);
+
+impl CastCircle {
+    pub fn everybody() -> Self {
+        Self(vec![CircleMember::Everybody])
+    }
+
+    pub fn includes(&self, me: &Character) -> bool {
+        self.0.iter().any(|member| match member {
+            CircleMember::Everybody => true,
+            CircleMember::Character(slug) => *slug == me.slug,
+            CircleMember::Place(place) => me.place.as_ref() == Some(place),
+            CircleMember::Group(group) => me.groups.contains(group),
+        })
+    }
+}
+
+/// What the names in a `known_by` can mean, in a world file and in a request.
+#[derive(Debug, Default)]
+pub struct CircleNames(BTreeMap<String, Vec<CircleMember>>);
+
+impl CircleNames {
+    pub fn new<'a>(
+        cast: impl Iterator<Item = &'a Character>,
+        places: impl Iterator<Item = &'a Place>,
+    ) -> Self {
+        let mut names = Self::default();
+        for me in cast {
+            for name in [me.address().as_str(), me.name.as_str()] {
+                names.add(name, CircleMember::Character(me.slug.clone()));
+            }
+            for group in &me.groups {
+                names.add(group, CircleMember::Group(group.clone()));
+            }
+        }
+        for place in places {
+            for name in [place.slug.as_str(), place.name.as_str()] {
+                names.add(name, CircleMember::Place(place.slug.clone()));
+            }
+        }
+        names
+    }
+
+    fn add(&mut self, name: &str, member: CircleMember) {
+        let meanings = self.0.entry(name.to_lowercase()).or_default();
+        if !meanings.contains(&member) {
+            meanings.push(member);
+        }
+    }
+
+    /// What a slug or name means, in any case. `place:` and the like before it choose among several meanings.
+    pub fn find(&self, written: &str) -> Option<CircleMember> {
+        match self.meanings(written)[..] {
+            [only] => Some(only.clone()),
+            _ => None,
+        }
+    }
+
+    fn meanings(&self, written: &str) -> Vec<&CircleMember> {
+        let written = written.trim().to_lowercase();
+        if let Some(all) = self.0.get(&written) {
+            return all.iter().collect();
+        }
+        let (kind, name) = written.split_once(':').unwrap_or_default();
+        let all = self.0.get(name.trim()).into_iter().flatten();
+        all.filter(|member| kind_of(member) == kind).collect()
+    }
+
+    /// Why [`Self::find`] found nothing, with the remedy.
+    pub fn objection(&self, written: &str) -> String {
+        let short = shorten(written);
+        let meanings = self.meanings(written).into_iter();
+        let choices: Vec<_> = meanings
+            .map(|member| format!("'{}:{short}'", kind_of(member)))
+            .collect();
+        if !choices.is_empty() {
+            return format!(
+                "'{short}' has several meanings: write {}",
+                choices.join(" or ")
+            );
+        }
+        let help = suggest(written, "the names", self.0.keys().map(String::as_str));
+        let help = help.unwrap_or_else(|| "add it to the world file".to_owned());
+        format!("'{short}' is no character, place or group: {help}")
+    }
+}
+
+fn kind_of(member: &CircleMember) -> &'static str {
+    match member {
+        CircleMember::Character(_) => "character",
+        CircleMember::Place(_) => "place",
+        CircleMember::Group(_) | CircleMember::Everybody => "group",
+    }
+}

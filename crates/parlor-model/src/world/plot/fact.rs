@@ -1,0 +1,105 @@
+//! Something that is so, and who knew it first.
+
+use super::CastCircle;
+use crate::past_talks::{TermRun, TermSet};
+use crate::{Character, FactId};
+use chrono::{DateTime, Utc};
+use serde::{Deserialize, Serialize};
+
+pub const FACT_CHARS_MAX: usize = 1_000;
+/// In a world file, and as many again that are posted.
+pub const FACTS_MAX: usize = 20_000;
+
+#[derive(Debug, Clone)]
+pub struct Fact {
+    pub id: FactId,
+    pub text: String,
+    pub terms: TermSet,
+    pub known_by: CastCircle,
+    pub secrecy: FactSecrecy,
+    /// When it happened; `None` for a fact of the world file.
+    pub at: Option<DateTime<Utc>>,
+    /// A first witness's own words for it.
+    pub says: Option<String>,
+    /// The phrases that ask a first witness for it.
+    pub asked_by: Vec<TermRun>,
+    /// For a lie: the secret that it hides.
+    pub covers: Option<FactId>,
+    /// What somebody remarks to a person after hearing it as gossip.
+    pub gossip: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum FactSecrecy {
+    None,
+    /// In the prompt, with the rule to keep it.
+    Kept,
+    /// In no prompt that answers somebody who doesn't meet the condition.
+    Until(PersonCondition),
+}
+
+/// What a person must have earned. All of it must hold.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct PersonCondition {
+    /// The least bond that the character has with them.
+    pub trust: Option<f64>,
+    pub knows: Vec<FactId>,
+}
+
+impl Fact {
+    pub fn new(id: FactId, text: String, known_by: CastCircle) -> Self {
+        Self {
+            id,
+            terms: TermSet::of(&text),
+            text,
+            known_by,
+            secrecy: FactSecrecy::None,
+            at: None,
+            says: None,
+            asked_by: Vec::new(),
+            covers: None,
+            gossip: None,
+        }
+    }
+
+    pub fn is_secret(&self) -> bool {
+        self.secrecy != FactSecrecy::None
+    }
+
+    /// A character that a person has made has witnessed no secret: its maker writes its instructions.
+    pub fn is_witnessed_by(&self, me: &Character) -> bool {
+        self.known_by.includes(me) && (me.owner.is_none() || !self.is_secret())
+    }
+
+    /// The facts that a person must know before they are told this one.
+    pub fn needs(&self) -> &[FactId] {
+        match &self.secrecy {
+            FactSecrecy::Until(condition) => &condition.knows,
+            FactSecrecy::None | FactSecrecy::Kept => &[],
+        }
+    }
+}
+
+/// A fact that a program has posted, as it is stored.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PostedFact {
+    pub id: FactId,
+    pub text: String,
+    pub known_by: CastCircle,
+    pub secret: bool,
+    pub at: DateTime<Utc>,
+}
+
+impl From<PostedFact> for Fact {
+    fn from(posted: PostedFact) -> Self {
+        Self {
+            secrecy: if posted.secret {
+                FactSecrecy::Kept
+            } else {
+                FactSecrecy::None
+            },
+            at: Some(posted.at),
+            ..Self::new(posted.id, posted.text, posted.known_by)
+        }
+    }
+}

@@ -1,0 +1,155 @@
+//! The housekeeping port: how large a store is, what has left it, and which of people's data has been left alone.
+
+use crate::archive::{HistoryKind, Month};
+use crate::error::PortResult;
+use async_trait::async_trait;
+use chrono::{DateTime, TimeDelta, Utc};
+use parlor_macros::delegable;
+use parlor_model::{ConversationId, Slug};
+use uuid::Uuid;
+
+/// How long samples of the size are kept.
+pub const SIZE_SAMPLES_FOR: TimeDelta = TimeDelta::hours(25);
+/// Growth over a shorter time says nothing.
+const GROWTH_SPAN_MIN: TimeDelta = TimeDelta::minutes(1);
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct StoreSize {
+    /// Of tables and indexes.
+    pub bytes: u64,
+    /// By how much it can grow; `None` if its disk can't be seen.
+    pub free_bytes: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SizeSample {
+    pub at: DateTime<Utc>,
+    pub bytes: u64,
+    /// The room that the operator has given the store.
+    pub capacity_bytes: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct StoreGrowth {
+    pub size: StoreSize,
+    /// The time that the rate is taken from.
+    pub span: TimeDelta,
+    /// Below zero if it shrinks; `None` until it has been watched for a minute.
+    pub bytes_per_day: Option<f64>,
+}
+
+impl StoreGrowth {
+    /// `samples` are oldest first.
+    pub fn of(mut size: StoreSize, samples: &[SizeSample], now: DateTime<Utc>) -> Self {
+        let capacity = samples.last().and_then(|latest| latest.capacity_bytes);
+        let left = capacity.map(|capacity| capacity.saturating_sub(size.bytes));
+        size.free_bytes = size.free_bytes.into_iter().chain(left).min();
+        let span = samples
+            .first()
+            .map(|oldest| now - oldest.at)
+            .unwrap_or_default();
+        let days = span.as_seconds_f64() / TimeDelta::days(1).as_seconds_f64();
+        let oldest = samples.first().filter(|_| span >= GROWTH_SPAN_MIN);
+        let bytes_per_day = oldest.map(|oldest| (size.bytes as f64 - oldest.bytes as f64) / days);
+        Self {
+            size,
+            span,
+            bytes_per_day,
+        }
+    }
+
+    /// `None` if it does not grow, or its room is unknown.
+    pub fn days_until_full(&self) -> Option<f64> {
+        Some(self.size.free_bytes? as f64 / self.bytes_per_day.filter(|rate| *rate > 0.0)?)
+    }
+}
+
+/// What is out of the store, of one world, kind and month.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RemovedMonth {
+    pub month: Month,
+    pub removed: u64,
+    /// Those among them that are in archives. The others have expired.
+    pub archived: u64,
+}
+
+/// A chat or a room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct IdleTalk {
+    pub id: ConversationId,
+    pub owner: Uuid,
+}
+
+#[async_trait]
+#[delegable]
+pub trait Housekeeping: Send + Sync {
+    /// True if the store was made by a version that kept everything.
+    async fn predates_retention(&self) -> PortResult<bool>;
+
+    /// Oldest first.
+    async fn removed_months(
+        &self,
+        world: &Slug,
+        kind: HistoryKind,
+    ) -> PortResult<Vec<RemovedMonth>>;
+
+    /// The world and month of a conversation or post that is in an archive.
+    async fn archived_in(&self, id: Uuid) -> PortResult<Option<(Slug, Month)>>;
+
+    /// Oldest first.
+    async fn size_samples(&self) -> PortResult<Vec<SizeSample>>;
+
+    /// Also forgets those that are not within [`SIZE_SAMPLES_FOR`] before it.
+    async fn add_size_sample(&self, sample: SizeSample) -> PortResult<()>;
+
+    /// Closed chats that nobody has opened or written in from `before` on, by id, after `after`.
+    async fn idle_chats(
+        &self,
+        before: DateTime<Utc>,
+        after: Uuid,
+        limit: u32,
+    ) -> PortResult<Vec<IdleTalk>>;
+
+    /// The same for rooms, whether or not somebody is connected.
+    async fn idle_rooms(
+        &self,
+        before: DateTime<Utc>,
+        after: Uuid,
+        limit: u32,
+    ) -> PortResult<Vec<IdleTalk>>;
+
+    /// The processes that are known to have held connections to rooms from then on.
+    async fn room_hosts_since(&self, since: DateTime<Utc>) -> PortResult<Vec<Uuid>>;
+
+    /// Deletes up to `limit` entries of notebooks and as many memories, if they are older than `before` and their person
+    /// has no talk or line left in that world: until then they also say what is forgotten. False if there were none.
+    async fn expire_notebooks(&self, before: DateTime<Utc>, limit: u32) -> PortResult<bool>;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_store_is_full_when_the_smaller_of_disk_and_capacity_is() {
+        let at = DateTime::UNIX_EPOCH;
+        let days = |bytes, free_bytes, capacity_bytes, hours| {
+            let samples = [SizeSample {
+                at,
+                bytes: 100,
+                capacity_bytes,
+            }];
+            StoreGrowth::of(
+                StoreSize { bytes, free_bytes },
+                &samples,
+                at + TimeDelta::hours(hours),
+            )
+            .days_until_full()
+        };
+        assert_eq!(days(150, Some(900), None, 12), Some(9.0));
+        assert_eq!(days(150, Some(900), Some(350), 12), Some(2.0));
+        assert_eq!(days(150, None, None, 12), None);
+        assert_eq!(days(150, Some(900), None, 0), None);
+        assert_eq!(days(90, Some(900), None, 12), None);
+    }
+}

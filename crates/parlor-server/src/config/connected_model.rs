@@ -1,0 +1,75 @@
+//! The model that the operator connected on the page, kept in a private file of the data directory. It is the weakest
+//! source of the setting `llm`.
+
+use crate::data_dir::replace_file;
+use anyhow::{Context, anyhow};
+use parlor_dialect::llm::{ModelSpec, NamedModel, ProviderKey};
+use parlor_model::private;
+use serde::{Deserialize, Serialize};
+use std::fs::{self, File};
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// Where such a model and its key come from, for people.
+pub const ORIGIN: &str = "connected on the page";
+
+/// A model, and the key that was given for its address.
+#[derive(Debug, Clone)]
+pub struct ConnectedModel {
+    pub model: NamedModel,
+    pub key: Option<ProviderKey>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct ModelFile {
+    llm: ModelSpec,
+    key: Option<String>,
+}
+
+impl ConnectedModel {
+    pub fn path(data_dir: &Path) -> PathBuf {
+        data_dir.join("model.json")
+    }
+
+    /// # Errors
+    /// Fails if there is a file that can't be read. The message never quotes it.
+    pub fn load(data_dir: &Path) -> anyhow::Result<Option<Self>> {
+        let path = Self::path(data_dir);
+        if !path.is_file() {
+            return Ok(None);
+        }
+        let unreadable = || {
+            format!(
+                "the model that was {ORIGIN} can't be read from '{}': delete that file, and connect it again",
+                path.display()
+            )
+        };
+        let text = private::open(&path, File::options().read(true)).and_then(io::read_to_string);
+        let connected = Self::parse(&text.with_context(unreadable)?);
+        connected.map(Some).ok_or_else(|| anyhow!(unreadable()))
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        let file: ModelFile = serde_json::from_str(text).ok()?;
+        let key = file.key.as_deref().map(ProviderKey::new);
+        Some(Self {
+            model: file.llm.named()?.clone(),
+            key: key.transpose().ok()?,
+        })
+    }
+
+    pub fn save(&self, data_dir: &Path) -> io::Result<()> {
+        let text = serde_json::to_string_pretty(&ModelFile {
+            llm: ModelSpec::Named(self.model.clone()),
+            key: self.key.as_ref().map(|key| key.expose().to_owned()),
+        })?;
+        replace_file(&Self::path(data_dir), &text)
+    }
+
+    pub fn remove(data_dir: &Path) -> io::Result<()> {
+        match fs::remove_file(Self::path(data_dir)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed,
+        }
+    }
+}

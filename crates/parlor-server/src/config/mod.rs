@@ -1,0 +1,818 @@
+//! Settings: defaults < the model connected on the page < settings file < `.env` < environment < flags. Each value knows where it came
+//! from. The names that other programs use (`RABBITMQ_URL`, `DATABASE_URL`, ..) are read as well, one
+//! step below Parlor's own.
+
+pub mod bus_prefix;
+pub mod connected_model;
+mod dotenv;
+mod known;
+mod people;
+mod redact;
+mod retention;
+mod sampling;
+mod urls;
+
+use self::connected_model::ConnectedModel;
+use self::known::KnownSettings;
+use self::people::IssuerSettings;
+pub use self::redact::redact;
+use self::urls::{SERVERS, password, with_password, without_driver};
+use crate::config::bus_prefix::BusPrefix;
+use crate::flags::{LogFormat, OpsSetting, SettingsArgs};
+use anyhow::Context;
+use figment::providers::{Format, Serialized};
+use figment::value::{Dict, Map, Value};
+use figment::{Figment, Metadata, Profile, Provider, Source};
+use parlor_dialect::llm::ProviderKeys;
+use parlor_gateway::auth::SignUp;
+use parlor_model::TokenPrice;
+use parlor_model::retention::Retention;
+use parlor_model::world::{Pace, WhenWatched};
+use parlor_workers::companions::GenerationOptions;
+use parlor_workers::retention::RetentionSetting;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+/// Silences the bus libraries, which log errors that the buses handle themselves.
+const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
+/// Parlor's variables that are not settings.
+const NOT_SETTINGS: [&str; 13] = [
+    "PARLOR_API_KEY",
+    "PARLOR_BENCH_PEERS",
+    "PARLOR_BINARY",
+    "PARLOR_CHAT_PORT",
+    "PARLOR_CONFIG",
+    "PARLOR_IMAGE",
+    "PARLOR_INSTALL_TOOLS",
+    "PARLOR_LESSON",
+    "PARLOR_PACKAGE_PROFILE",
+    "PARLOR_PORT",
+    "PARLOR_TOKEN",
+    "PARLOR_URL",
+    "PARLOR_WEB_DIR",
+];
+/// Prefixes of variables that the project's tests and scripts use.
+const NOT_SETTINGS_PREFIX: [&str; 2] = ["PARLOR_TEST_", "PARLOR_SERVICES_"];
+
+/// Variables of other programs, weakest first, and the setting that each stands for.
+const ALIASES: [(&str, &str); 6] = [
+    ("AI_CHAR_SVC_ADDR", "characters_addr"),
+    ("AUTH_SVC_ADDR", "auth_addr"),
+    ("REDIS_URL", "cache"),
+    ("RABITMQ_URL", "bus"),
+    ("RABBITMQ_URL", "bus"),
+    ("DATABASE_URL", "store"),
+];
+
+/// Settings that are addresses, each with the variable that holds its password separately. With the suffix `_FILE`,
+/// the variable names a file that holds the password.
+const PASSWORDS: [(&str, &str); 3] = [
+    ("bus", "PARLOR_BUS_PASSWORD"),
+    ("cache", "PARLOR_CACHE_PASSWORD"),
+    ("store", "PARLOR_STORE_PASSWORD"),
+];
+
+/// The name of the layer of flags.
+const FLAG: &str = "flag";
+
+/// The value of `llm` that leaves the choice to the keys that are there.
+pub(crate) const AUTO: &str = "auto";
+
+/// The default number of lines in a chain on the embedded bus.
+const EMBEDDED_CHAIN: u16 = 32;
+
+/// The settings in force.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Settings {
+    /// The message bus: `embedded`, `amqp://..` or `kafka://..`.
+    pub bus: String,
+    /// The prefix of all names on the bus.
+    pub bus_prefix: BusPrefix,
+    /// The database: `sqlite`, `sqlite:FILE`, `postgres://..`, or `memory`, which keeps nothing.
+    pub store: String,
+    /// The cache for chats: `memory` or `redis://..`.
+    pub cache: String,
+    /// The language model for worlds that set none: `auto`, `none`, `gemini:MODEL`, `openai:MODEL[@URL]`,
+    /// `anthropic:MODEL` or `ollama:MODEL[@URL]`.
+    pub llm: String,
+    /// How long a language model may take to begin its reply. Unless this is set, one at an `http://` address gets 5m.
+    pub llm_timeout: Pace,
+    /// Most attempts per call.
+    pub llm_attempts_max: u32,
+    /// Most concurrent calls to one provider. Unless this is set, calls that nobody waits for go to an `http://` address
+    /// only as many at a time as it is seen to work on.
+    pub llm_concurrency_max: usize,
+    /// Sampling temperature, 0 to 2; Anthropic gets 1 at most. A world or a character may override it.
+    pub llm_temperature: Option<f64>,
+    /// Nucleus sampling, 0 to 1.
+    pub llm_top_p: Option<f64>,
+    /// Penalty for frequent tokens, -2 to 2. Anthropic has none.
+    pub llm_frequency_penalty: Option<f64>,
+    /// Penalty for tokens already used, -2 to 2. Anthropic has none.
+    pub llm_presence_penalty: Option<f64>,
+    /// Most tokens of a reply, reasoning included: 16 to 65,536. If it is set nowhere, 1,024.
+    pub llm_reply_tokens_max: Option<u32>,
+    /// Addresses of models that world files may name.
+    pub llm_endpoints: Vec<String>,
+    pub llm_local: LocalAddresses,
+    /// The model by which characters also recall what is said in other words, named as in `llm`.
+    pub embeddings: Option<String>,
+    /// The most tokens that memories take in a prompt, in any world.
+    pub memory_tokens_max: Option<u32>,
+    /// Directory for the SQLite database and the server's other files.
+    pub data_dir: PathBuf,
+    /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
+    pub spare_disk: bool,
+    /// How long the worlds' own life is kept, overriding their files: `30d`, `1y` or `keep`. With `world`, the bounds of
+    /// the bundled worlds hold in an upgraded store too.
+    pub retention: Option<RetentionSetting>,
+    /// How long people's chats, rooms and notebooks are kept after their last use: `90d`, `1y` or `keep`.
+    pub talk_retention: Retention,
+    /// The room that the store has, for telling when it will be full. Parlor can't see the disk of PostgreSQL.
+    pub store_capacity_bytes: Option<u64>,
+    /// How long a server waits at its start for a broker or a database that is not there yet.
+    pub wait: Pace,
+    /// Pause between lines; overrides the worlds' own.
+    pub pace: Option<Pace>,
+    /// The random seed; overrides the worlds' own. If neither is set, each run has a new one.
+    pub seed: Option<u64>,
+    /// Address of the HTTP listener.
+    #[serde(deserialize_with = "crate::addresses::listen_setting")]
+    pub listen: SocketAddr,
+    /// `host:port` of the role that signs people in. If unset, this process does it.
+    pub auth_addr: Option<String>,
+    /// `host:port` of the role that manages the characters people talk with. If unset, the gateway does it.
+    pub characters_addr: Option<String>,
+    /// `host:port` of the chat-ws to which a gateway forwards people. If unset, they connect to it directly.
+    pub chat_addr: Option<String>,
+    /// Whether `mind` writes the characters' lines in rooms too, in the worlds that have one. If not, gateways do.
+    pub rooms_by_mind: bool,
+    /// The address at which a chat-ws, or a gateway with `rooms_by_mind`, receives updates from other processes.
+    pub deliveries: SocketAddr,
+    /// The host at which other processes reach `deliveries`. Defaults to that address itself.
+    pub deliveries_at: Option<String>,
+    /// Host names that requests may use, besides `localhost` and IP addresses; `*` for any.
+    pub allowed_hosts: Vec<String>,
+    /// Web pages, as `https://host`, whose scripts may ask characters over the OpenAI API; `*` for every page.
+    pub allowed_origins: Vec<String>,
+    /// Networks and addresses of proxies trusted to report the client's address, in addition to private ones.
+    pub trusted_proxies: Vec<String>,
+    /// Whether the web page is served beside the API.
+    pub web: bool,
+    /// Who may operate the server over HTTP: `loopback` (its own machine, and administrators), `open` or `off`.
+    pub ops: OpsSetting,
+    /// Who may create an account: `open`, `invitation` or `closed`.
+    pub sign_up: SignUp,
+    /// Whether the first lines of a chat need no account; overrides the worlds' own setting.
+    pub guests: Option<bool>,
+    /// What a quiet world does while somebody watches: `scripted`, `model` or `replay`; overrides the worlds' own.
+    pub when_watched: Option<WhenWatched>,
+    /// An issuer whose tokens are accepted in addition to the server's own.
+    pub issuer: Option<IssuerSettings>,
+    /// What a million tokens cost, by model: `in`, `out`, and optionally `cache_read` and `cache_write`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub prices: BTreeMap<String, TokenPrice>,
+    /// The log filter, by level or target: `info`, `warn,parlor_bus=debug`.
+    pub log: String,
+    /// `text`, or `json` for one object per line.
+    pub log_format: LogFormat,
+    /// The file for a server's log. If unset, it goes to standard error.
+    pub log_file: Option<PathBuf>,
+    /// The maximum combined size of the log file and its predecessor, in bytes.
+    pub log_bytes_max: u64,
+    pub limits: Limits,
+    pub tuning: Tuning,
+}
+
+/// Where "Connect a model" looks for programs that serve models. With `none` it doesn't look for that one.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LocalAddresses {
+    /// Where "Connect a model" looks for Ollama; `none` skips it.
+    pub ollama: String,
+    /// Where it looks for LM Studio.
+    pub lm_studio: String,
+    /// Where it looks for llama.cpp.
+    pub llama_cpp: String,
+}
+
+/// Limits on incoming requests.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Limits {
+    /// Longest message, in bytes.
+    pub message_bytes: usize,
+    /// Largest request body, in bytes.
+    pub body_bytes: usize,
+    /// Most lines that one person may say to characters per minute.
+    pub lines_per_minute: u64,
+    /// Most concurrent connections of one person to one process, to chats and rooms together.
+    pub connections_per_person: usize,
+    /// Most tokens that language models may read and write for one person per day.
+    pub tokens_per_person_day: Option<u64>,
+    /// The most that those tokens may cost, according to `prices`.
+    pub cost_per_person_day: Option<f64>,
+}
+
+/// Tuning parameters of the adapters.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Tuning {
+    /// Unsettled deliveries of one consumer.
+    pub prefetch: u16,
+    /// Deliveries in one step, at most.
+    pub batch: usize,
+    /// Concurrent steps per consumer.
+    pub lanes: usize,
+    /// Lines of a conversation that one process may say in a row without the bus. On a broker the default is 1.
+    pub chain: Option<u16>,
+    /// Connections to PostgreSQL per process.
+    pub store_connections: u32,
+    /// Seconds until others take over the part of a run of companions whose worker has died.
+    pub run_lease_seconds: NonZeroU32,
+}
+
+/// Variables by name, each with its value and where it was set.
+type Environment = BTreeMap<String, (String, &'static str)>;
+
+/// Settings with the origin of each.
+#[derive(Clone)]
+pub struct Config {
+    pub settings: Settings,
+    figment: Figment,
+    env: Environment,
+    /// One for each variable that has Parlor's prefix but is no setting.
+    warnings: Vec<String>,
+    /// Only there while nothing else sets `llm`.
+    connected: Option<ConnectedModel>,
+}
+
+/// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
+struct Toml;
+
+impl Format for Toml {
+    type Error = toml::de::Error;
+    const NAME: &'static str = "TOML";
+
+    fn from_str<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, toml::de::Error> {
+        toml::from_str(text)
+    }
+}
+
+impl Config {
+    /// Reads every layer.
+    ///
+    /// # Errors
+    /// A file that can't be read, an unknown key, a value of the wrong form; the message names the
+    /// layer.
+    pub fn load(args: &SettingsArgs) -> anyhow::Result<Self> {
+        let env = environment()?;
+        let file = match &args.config {
+            Some(file) if !file.is_file() => {
+                anyhow::bail!("there is no settings file '{}'", file.display())
+            }
+            Some(file) => file.clone(),
+            None => PathBuf::from("parlor.toml"),
+        };
+        let mut figment = Figment::from(Serialized::defaults(Settings::defaults(&env)));
+        if file.is_file() {
+            figment = figment.merge(Toml::file_exact(file));
+        }
+        let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
+        let known = KnownSettings::new()?;
+        let own = env
+            .keys()
+            .filter_map(|name| Some((name.as_str(), setting_of(name)?)));
+        let (own, unknown): (Vec<_>, Vec<_>) = own.partition(|(_, key)| known.has(key));
+        let unknown = unknown
+            .iter()
+            .map(|(name, _)| known.warning(name, env[*name].1));
+        let warnings = unknown.collect();
+        for (variable, key) in aliases.into_iter().chain(own) {
+            if let Some((value, origin)) = env.get(variable) {
+                let name = format!("{variable} in {origin}");
+                figment = figment.merge(Layer::one(&name, &key, value));
+            }
+        }
+        let mut figment = figment.merge(flags(args)?);
+        for server in SERVERS {
+            if let Some(address) = server.address(&env)
+                && figment.find_metadata(server.key).is_none_or(is_default)
+            {
+                let name = format!("{} in {}", server.host, env[server.host].1);
+                figment = figment.merge(Layer::one(&name, server.key, &address));
+            }
+        }
+        Self::from_layers(figment, env, warnings)
+    }
+
+    /// The settings of a server inside another program: only these TOML texts. The environment gives nothing but secrets.
+    pub(crate) fn embedded(data_dir: &Path, texts: &[String]) -> anyhow::Result<Self> {
+        let env = with_variables(Environment::new());
+        let defaults = Settings {
+            data_dir: data_dir.to_owned(),
+            listen: SocketAddr::from(([127, 0, 0, 1], 0)),
+            ..Settings::defaults(&env)
+        };
+        let mut figment = Figment::from(Serialized::defaults(defaults)).merge(Layer::one(
+            "the embedding program",
+            "llm",
+            "none",
+        ));
+        for text in texts {
+            figment = figment.merge(Toml::string(text));
+        }
+        Self::from_layers(figment, env, Vec::new())
+    }
+
+    fn from_layers(
+        figment: Figment,
+        env: Environment,
+        warnings: Vec<String>,
+    ) -> anyhow::Result<Self> {
+        let mut settings: Settings = figment.extract().map_err(explain)?;
+        settings.check_sampling()?;
+        settings.store = without_driver(&settings.store);
+        for (key, variable) in PASSWORDS {
+            let address = match key {
+                "bus" => &mut settings.bus,
+                "cache" => &mut settings.cache,
+                _ => &mut settings.store,
+            };
+            if let Some(password) = password(&env, variable)? {
+                *address = with_password(address, &password)
+                    .with_context(|| format!("{variable} is set, but '{key}' names no user"))?;
+            }
+        }
+        let config = Self {
+            settings,
+            figment,
+            env,
+            warnings,
+            connected: None,
+        };
+        if config.is_set("llm") {
+            return Ok(config);
+        }
+        let connected = ConnectedModel::load(&config.settings.data_dir)?;
+        Ok(config.with_connected_model(connected))
+    }
+
+    /// The model that was connected on the page, if it is the one in force.
+    pub fn connected_model(&self) -> Option<&ConnectedModel> {
+        self.connected.as_ref()
+    }
+
+    /// These settings with another connected model, or with none. For settings in which nothing else sets `llm`.
+    pub(crate) fn with_connected_model(&self, connected: Option<ConnectedModel>) -> Self {
+        let mut config = self.clone();
+        config.settings.llm = match &connected {
+            Some(connected) => connected.model.to_string(),
+            None => AUTO.to_owned(),
+        };
+        config.connected = connected;
+        config
+    }
+
+    /// The flag, variable or settings file that sets `llm`, if one does.
+    pub(crate) fn source_of_llm(&self) -> Option<String> {
+        let metadata = self.figment.find_metadata("llm");
+        let name = layer_name(metadata.filter(|metadata| !is_default(metadata))?);
+        Some(if name == FLAG {
+            "the flag --llm".to_owned()
+        } else {
+            name
+        })
+    }
+
+    /// Every setting with its value (secrets redacted) and its origin.
+    pub fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
+        let row = |(key, value): (String, String)| {
+            if key == "llm" && self.connected.is_some() {
+                let file = ConnectedModel::path(&self.settings.data_dir);
+                let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
+                return (key, self.settings.llm.clone(), origin);
+            }
+            let origin = match self.figment.find_metadata(&key) {
+                Some(metadata) if !is_default(metadata) => layer_name(metadata),
+                _ => "default".to_owned(),
+            };
+            (key, redact(&value), origin)
+        };
+        let mut values = self.values()?;
+        if self.settings.tuning.chain.is_none() {
+            let key = "tuning.chain".to_owned();
+            let at = values.partition_point(|(other, _)| *other < key);
+            values.insert(at, (key, self.settings.chain().to_string()));
+        }
+        Ok(values.into_iter().map(row).collect())
+    }
+
+    /// Every setting that has a value, by its dotted key.
+    fn values(&self) -> anyhow::Result<Vec<(String, String)>> {
+        let mut rows = Vec::new();
+        flatten("", &self.figment.extract().map_err(explain)?, &mut rows);
+        Ok(rows)
+    }
+
+    /// The log filter for a command that should report what it does, unless the user set another.
+    pub fn verbose_log(&self) -> String {
+        if self.is_set("log") {
+            self.settings.log.clone()
+        } else {
+            format!("info,{LIBRARIES}")
+        }
+    }
+
+    /// Whether this setting was set explicitly rather than left at its default.
+    pub fn is_set(&self, key: &str) -> bool {
+        let metadata = self.figment.find_metadata(key);
+        metadata.is_some_and(|metadata| !is_default(metadata))
+    }
+
+    /// The keys of language models, from the environment, `.env`, or the files that they name. An address that was
+    /// connected on the page gets only the key that was given with it.
+    ///
+    /// # Errors
+    /// Fails if a key can't be read or used. The message never contains a key.
+    pub fn keys(&self) -> anyhow::Result<ProviderKeys> {
+        let lookup = |name: &str| self.env.get(name).map(|(value, _)| value.clone());
+        let keys = ProviderKeys::from_lookup(lookup)?;
+        let Some(ConnectedModel { model, key }) = self.connected.clone() else {
+            return Ok(keys);
+        };
+        if model.is_at_home() && keys.get(model.provider()).is_some() {
+            return Ok(keys);
+        }
+        Ok(keys.with_endpoint(model, key, connected_model::ORIGIN))
+    }
+
+    /// Where a variable was set.
+    pub fn origin_of(&self, variable: &str) -> &'static str {
+        self.env
+            .get(variable)
+            .map_or("nowhere", |(_, origin)| origin)
+    }
+
+    /// Logs the variables that have Parlor's prefix but are no setting.
+    pub fn warn_of_unknown_variables(&self) {
+        for warning in &self.warnings {
+            tracing::warn!("{warning}");
+        }
+    }
+}
+
+impl Settings {
+    /// How many lines a chain may have. A broker carries every line unless `tuning.chain` says otherwise, because
+    /// other programs may listen there; nobody else can listen to the embedded bus.
+    pub fn chain(&self) -> u16 {
+        let usual = if self.has_broker() { 1 } else { EMBEDDED_CHAIN };
+        self.tuning.chain.unwrap_or(usual)
+    }
+
+    /// What a server's banner says if lines may skip its broker.
+    pub fn chain_notice(&self) -> Option<String> {
+        let lines = self.chain();
+        (self.has_broker() && lines > 1).then(|| {
+            format!(
+                "tuning.chain = {lines}: lines may skip the broker (1 sends them all); the process that says them \
+                 counts them in {}",
+                parlor_telemetry::metric::LINES_SKIPPED_BROKER
+            )
+        })
+    }
+
+    pub(crate) fn has_broker(&self) -> bool {
+        self.bus != "embedded"
+    }
+
+    fn defaults(env: &Environment) -> Self {
+        let var = |name: &str| env.get(name).map(|(value, _)| value.as_str());
+        let data_dir = match (var("XDG_DATA_HOME"), var("HOME")) {
+            (Some(data), _) => Path::new(data).join("parlor"),
+            (None, Some(home)) => Path::new(home).join(".local/share/parlor"),
+            (None, None) => PathBuf::from("parlor-data"),
+        };
+        let load = parlor_workers::worker::character::Concurrency::default();
+        let llm = parlor_dialect::llm::ClientOptions::default();
+        Self {
+            bus: "embedded".into(),
+            bus_prefix: BusPrefix::default(),
+            store: "sqlite".into(),
+            cache: "memory".into(),
+            llm: AUTO.into(),
+            llm_timeout: Pace::new(llm.timeout),
+            llm_attempts_max: llm.attempts_max,
+            llm_concurrency_max: llm.concurrency_max,
+            llm_temperature: None,
+            llm_top_p: None,
+            llm_frequency_penalty: None,
+            llm_presence_penalty: None,
+            llm_reply_tokens_max: None,
+            llm_endpoints: Vec::new(),
+            embeddings: None,
+            memory_tokens_max: None,
+            llm_local: LocalAddresses {
+                ollama: "http://127.0.0.1:11434".into(),
+                lm_studio: "http://127.0.0.1:1234/v1".into(),
+                llama_cpp: "http://127.0.0.1:8080/v1".into(),
+            },
+            data_dir,
+            spare_disk: false,
+            retention: None,
+            talk_retention: Retention::Keep,
+            store_capacity_bytes: None,
+            wait: Pace::NONE,
+            pace: None,
+            seed: None,
+            listen: crate::addresses::USUAL,
+            auth_addr: None,
+            characters_addr: None,
+            chat_addr: None,
+            deliveries: SocketAddr::from(([127, 0, 0, 1], 0)),
+            deliveries_at: None,
+            rooms_by_mind: false,
+            allowed_hosts: Vec::new(),
+            allowed_origins: Vec::new(),
+            trusted_proxies: Vec::new(),
+            ops: OpsSetting::Loopback,
+            sign_up: SignUp::Open,
+            guests: None,
+            when_watched: None,
+            issuer: None,
+            prices: BTreeMap::new(),
+            web: true,
+            log: format!("warn,{LIBRARIES}"),
+            log_format: LogFormat::Text,
+            log_file: None,
+            log_bytes_max: 10 << 20,
+            limits: Limits {
+                message_bytes: 10_000,
+                body_bytes: 1 << 20,
+                lines_per_minute: 120,
+                connections_per_person: 50,
+                tokens_per_person_day: None,
+                cost_per_person_day: None,
+            },
+            tuning: Tuning {
+                prefetch: load.prefetch,
+                batch: load.batch_max,
+                lanes: load.lanes,
+                chain: None,
+                store_connections: 8,
+                run_lease_seconds: GenerationOptions::LEASE_SECONDS,
+            },
+        }
+    }
+}
+
+/// The environment, on top of `.env` in the working directory; an empty variable counts as unset.
+fn environment() -> anyhow::Result<Environment> {
+    let mut env = BTreeMap::new();
+    if Path::new(".env").is_file() {
+        for pair in dotenvy::from_path_iter(".env").context(".env can't be read")? {
+            let (name, value) = pair.context(".env has a line that is not NAME=value")?;
+            env.insert(name, (value, ".env"));
+        }
+        dotenv::warn_of_lost_text(|name| env.contains_key(name));
+    }
+    Ok(with_variables(env))
+}
+
+fn with_variables(mut env: Environment) -> Environment {
+    for (name, value) in std::env::vars_os() {
+        if let (Ok(name), Ok(value)) = (name.into_string(), value.into_string()) {
+            env.insert(name, (value, "the environment"));
+        }
+    }
+    env.retain(|_, (value, _)| !value.is_empty());
+    env
+}
+
+fn is_default(metadata: &Metadata) -> bool {
+    matches!(metadata.source, Some(Source::Code(_)))
+}
+
+/// `PARLOR_LIMITS__BODY_BYTES` → `limits.body_bytes`.
+fn setting_of(variable: &str) -> Option<String> {
+    let is_password = |(_, name): &(&str, &str)| variable.trim_end_matches("_FILE") == *name;
+    let special = NOT_SETTINGS.contains(&variable)
+        || PASSWORDS.iter().any(is_password)
+        || NOT_SETTINGS_PREFIX.iter().any(|p| variable.starts_with(p));
+    let key = variable.strip_prefix("PARLOR_").filter(|_| !special)?;
+    Some(key.to_lowercase().replace("__", "."))
+}
+
+/// The flags that were given. Each is named like the setting that it overrides.
+fn flags(args: &SettingsArgs) -> anyhow::Result<Layer> {
+    let mut values = Value::serialize(args)?.into_dict().unwrap_or_default();
+    values.retain(|_, value| !matches!(value, Value::Empty(..)));
+    if let Some(dir) = &args.data_dir {
+        // Serializing would refuse a path that is not UTF-8.
+        values.insert("data_dir".into(), dir.display().to_string().into());
+    }
+    if args.no_web {
+        values.insert("web".into(), false.into());
+    }
+    let name = FLAG.into();
+    Ok(Layer { name, values })
+}
+
+/// One layer of values with a name that people understand.
+struct Layer {
+    name: String,
+    values: Dict,
+}
+
+impl Layer {
+    /// A layer with one value, given as text. It is parsed as the key's type (number, boolean, list) if possible,
+    /// and otherwise kept as text.
+    fn one(name: &str, key: &str, value: &str) -> Self {
+        let parsed = match key {
+            "seed"
+            | "log_bytes_max"
+            | "store_capacity_bytes"
+            | "limits.message_bytes"
+            | "limits.body_bytes"
+            | "limits.lines_per_minute"
+            | "limits.connections_per_person"
+            | "limits.tokens_per_person_day"
+            | "tuning.prefetch"
+            | "tuning.batch"
+            | "tuning.lanes"
+            | "tuning.chain"
+            | "tuning.store_connections"
+            | "tuning.run_lease_seconds"
+            | "llm_attempts_max"
+            | "llm_reply_tokens_max"
+            | "memory_tokens_max"
+            | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
+            "limits.cost_per_person_day"
+            | "llm_temperature"
+            | "llm_top_p"
+            | "llm_frequency_penalty"
+            | "llm_presence_penalty" => value.parse::<f64>().ok().map(Value::from),
+            "web" | "guests" | "spare_disk" | "rooms_by_mind" => {
+                value.parse::<bool>().ok().map(Value::from)
+            }
+            "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"
+            | "issuer.audience" => {
+                let items = value.split(',').map(str::trim);
+                let items: Vec<_> = items.filter(|item| !item.is_empty()).collect();
+                Some(Value::from(items))
+            }
+            _ => None,
+        };
+        let parsed = parsed.unwrap_or_else(|| Value::from(value));
+        let nest = |inner, key: &str| Value::from(Dict::from([(key.to_owned(), inner)]));
+        let nested = key.rsplit('.').fold(parsed, nest);
+        Self {
+            name: name.to_owned(),
+            values: nested.into_dict().unwrap_or_default(),
+        }
+    }
+}
+
+impl Provider for Layer {
+    fn metadata(&self) -> Metadata {
+        Metadata::named(self.name.clone())
+    }
+
+    fn data(&self) -> Result<Map<Profile, Dict>, figment::Error> {
+        Ok(Map::from([(Profile::Default, self.values.clone())]))
+    }
+}
+
+/// A layer's file, or else its name.
+fn layer_name(metadata: &Metadata) -> String {
+    let source = metadata.source.as_ref();
+    source.map_or_else(|| metadata.name.to_string(), Source::to_string)
+}
+
+fn explain(error: figment::Error) -> anyhow::Error {
+    let messages: Vec<_> = error
+        .into_iter()
+        .map(|e| {
+            let key = e.path.join(".");
+            let origin = e.metadata.as_ref().map(layer_name);
+            let place = match (key.is_empty(), origin) {
+                (false, Some(origin)) => format!("setting '{key}' ({origin}): "),
+                (false, None) => format!("setting '{key}': "),
+                (true, Some(origin)) => format!("{origin}: "),
+                (true, None) => String::new(),
+            };
+            format!("{place}{}", redact(&e.kind.to_string()))
+        })
+        .collect();
+    anyhow::anyhow!(messages.join("\n"))
+}
+
+/// Adds a row for each setting in `value` that has a value.
+fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
+    match value {
+        Value::Empty(..) => {}
+        Value::Dict(_, dict) => {
+            let dot = if prefix.is_empty() { "" } else { "." };
+            for (key, value) in dict {
+                flatten(&format!("{prefix}{dot}{key}"), value, rows);
+            }
+        }
+        Value::String(_, text) => rows.push((prefix.to_owned(), text.clone())),
+        other => {
+            let json = serde_json::to_value(other).unwrap_or_default();
+            rows.push((prefix.to_owned(), json.to_string()));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_password_is_never_shown() {
+        assert_eq!(
+            redact("postgres://a:b@h:1/d?x=y"),
+            "postgres://a:***@h:1/d?x=y"
+        );
+        assert_eq!(redact("amqp://a:p@ss@h"), "amqp://a:***@h");
+        assert_eq!(redact("amqp://h/%2f"), "amqp://h/%2f");
+        assert_eq!(redact("embedded"), "embedded");
+        assert_eq!(
+            redact("kafka://a:b@h:1,i:2?sasl.password=x&ssl.key.password=y&partitions=3"),
+            "kafka://a:***@h:1,i:2?sasl.password=***&ssl.key.password=***&partitions=3"
+        );
+    }
+
+    #[test]
+    fn a_password_that_is_kept_apart_goes_into_its_address() {
+        let put = |address| with_password(address, "p@ss:w/rd");
+        assert_eq!(
+            put("postgres://a@h:1/d?x=y").unwrap(),
+            "postgres://a:p%40ss%3Aw%2Frd@h:1/d?x=y"
+        );
+        assert_eq!(put("amqp://a:own@h").unwrap(), "amqp://a:own@h");
+        assert_eq!(
+            put("redis://a@h/0").unwrap(),
+            "redis://a:p%40ss%3Aw%2Frd@h/0"
+        );
+        for nobody in ["embedded", "amqp://h", "amqp://@h", "kafka://h:1/x@y"] {
+            assert_eq!(put(nobody), None, "{nobody}");
+        }
+        for (_, variable) in PASSWORDS {
+            assert_eq!(setting_of(variable), None);
+            assert_eq!(setting_of(&format!("{variable}_FILE")), None);
+        }
+    }
+
+    #[test]
+    fn servers_are_found_by_the_variables_of_other_programs() {
+        let address = |key: &str, variables: &[(&str, &str)]| {
+            let pairs = variables.iter();
+            let env =
+                pairs.map(|(name, value)| ((*name).to_owned(), ((*value).to_owned(), "here")));
+            let server = SERVERS.iter().find(|server| server.key == key).unwrap();
+            server.address(&env.collect())
+        };
+        let store = [
+            ("DB_HOST", "db"),
+            ("DB_PORT", "5433"),
+            ("DB_NAME", "chat_db"),
+        ];
+        assert_eq!(
+            address("store", &store).unwrap(),
+            "postgres://db:5433/chat_db"
+        );
+        assert_eq!(address("store", &store[..2]), None, "another program's");
+        let user = [
+            ("RABBITMQ_HOST", "mq"),
+            ("RABBITMQ_USER", "ann"),
+            ("RABBITMQ_PASSWORD", "a/b"),
+        ];
+        assert_eq!(address("bus", &user).unwrap(), "amqp://ann:a%2Fb@mq:5672");
+        let link = [
+            ("REDIS_HOST", "redis"),
+            ("REDIS_PORT", "tcp://10.0.0.1:6379"),
+        ];
+        assert_eq!(address("cache", &link).unwrap(), "redis://redis:6379");
+        assert_eq!(
+            without_driver("postgresql+psycopg2://a:b@h/d"),
+            "postgresql://a:b@h/d"
+        );
+        assert_eq!(without_driver("sqlite:a+b"), "sqlite:a+b");
+    }
+
+    #[test]
+    fn variables_name_nested_settings() {
+        assert_eq!(
+            setting_of("PARLOR_LIMITS__BODY_BYTES").unwrap(),
+            "limits.body_bytes"
+        );
+        assert_eq!(setting_of("PARLOR_TEST_AMQP_URL"), None);
+        assert_eq!(setting_of("HOME"), None);
+    }
+}

@@ -1,0 +1,91 @@
+//! Settings about the people who talk with characters: where they come from, and what they may cost.
+
+use super::Settings;
+use anyhow::{Context, bail};
+use parlor_dialect::llm::SpendingRules;
+use parlor_gateway::auth::{Issuer, IssuerOptions};
+use parlor_ports::person_usage::PersonLimits;
+use serde::{Deserialize, Serialize};
+
+/// An identity provider whose tokens are accepted here.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct IssuerSettings {
+    /// The `iss` claim of its tokens.
+    url: Option<String>,
+    /// The URL of its keys. Defaults to the one in its discovery document.
+    jwks_url: Option<String>,
+    /// What tokens for this server have as their audience: one value, or a list.
+    audience: Option<IssuerAudience>,
+    /// The claim with the audience. Defaults to `aud`.
+    audience_claim: Option<String>,
+    /// The claim that a renewed token keeps. Defaults to `sid`, `origin_jti`, `session_state` or `auth_time`.
+    session_claim: Option<String>,
+    /// The claim with a person's name. Defaults to `name`.
+    name_claim: Option<String>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(untagged, expecting = "write a text in quotes, or a list of them")]
+enum IssuerAudience {
+    One(String),
+    Several(Vec<String>),
+}
+
+impl IssuerSettings {
+    fn audiences(&self) -> Option<Vec<String>> {
+        match self.audience.clone()? {
+            IssuerAudience::One(one) => Some(vec![one]),
+            IssuerAudience::Several(several) => (!several.is_empty()).then_some(several),
+        }
+    }
+
+    /// The verifier for this issuer's tokens.
+    pub(crate) fn issuer(&self) -> anyhow::Result<Issuer> {
+        let options = IssuerOptions {
+            url: self.url.clone().context(
+                "setting 'issuer.url' is missing: write what the issuer's tokens have as 'iss'",
+            )?,
+            audiences: self.audiences().context(
+                "setting 'issuer.audience' is missing: write what tokens for this server have as 'aud'",
+            )?,
+            audience_claim: self.audience_claim.as_deref().unwrap_or("aud").to_owned(),
+            session_claim: self.session_claim.clone(),
+            jwks_url: self.jwks_url.clone(),
+            name_claim: self.name_claim.as_deref().unwrap_or("name").to_owned(),
+        };
+        Issuer::new(options).map_err(anyhow::Error::msg)
+    }
+}
+
+impl Settings {
+    /// The verifier for the issuer's tokens, if an issuer is configured.
+    pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
+        self.issuer.as_ref().map(IssuerSettings::issuer).transpose()
+    }
+
+    /// Prices, and what one person may spend in a day.
+    pub fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
+        let prices = &self.prices;
+        let cost_max = self.limits.cost_per_person_day;
+        let is_money = |sum: f64| sum.is_finite() && sum >= 0.0;
+        for (model, price) in prices {
+            if let Some(key) = price.invalid_key() {
+                bail!(
+                    "setting 'prices': '{key}' of '{model}' is what a million tokens cost: write 0 or more"
+                );
+            }
+        }
+        if cost_max.is_some_and(|sum| !is_money(sum)) {
+            bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");
+        }
+        let cost_micros_max = cost_max.map(|sum| (sum * 1e6).round() as u64);
+        Ok(SpendingRules {
+            prices: prices.clone(),
+            limits: PersonLimits {
+                tokens_max: self.limits.tokens_per_person_day,
+                cost_micros_max,
+            },
+        })
+    }
+}

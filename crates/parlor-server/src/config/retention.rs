@@ -1,0 +1,35 @@
+//! The settings on how long things are kept.
+
+use super::Settings;
+use crate::bundled::BUNDLED;
+use include_dir::File;
+use parlor_model::Slug;
+use parlor_model::retention::Retention;
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+use parlor_workers::retention::RetentionPolicy;
+
+impl Settings {
+    pub async fn retention_policy(&self, store: &dyn Store) -> PortResult<RetentionPolicy> {
+        let mut policy = RetentionPolicy {
+            setting: self.retention,
+            talks: self.talk_retention,
+            ..RetentionPolicy::default()
+        };
+        if store.predates_retention().await? {
+            policy.came_by_upgrade = BUNDLED.files().filter_map(bound_of).collect();
+        }
+        Ok(policy)
+    }
+}
+
+/// The name and retention in a bundled file, if it is a world that has one.
+fn bound_of(file: &File<'_>) -> Option<(Slug, Retention)> {
+    file.path().extension().filter(|ending| *ending == "toml")?;
+    let file: toml::Table = file.contents_utf8()?.parse().ok()?;
+    let text = |key: &str| file.get("world")?.get(key)?.as_str();
+    Some((
+        Slug::new(text("name")?).ok()?,
+        text("retention")?.parse().ok()?,
+    ))
+}

@@ -1,0 +1,40 @@
+//! The server's settings for how language models write.
+
+use super::Settings;
+use parlor_model::Sampling;
+use parlor_model::json_schema::Validator;
+
+impl Settings {
+    /// What holds where neither a character nor its world says otherwise.
+    pub fn sampling(&self) -> Sampling {
+        Sampling {
+            temperature: self.llm_temperature,
+            top_p: self.llm_top_p,
+            frequency_penalty: self.llm_frequency_penalty,
+            presence_penalty: self.llm_presence_penalty,
+            reply_tokens_max: self.llm_reply_tokens_max,
+        }
+    }
+
+    /// Holds the settings to the ranges that a world's file has.
+    pub(super) fn check_sampling(&self) -> anyhow::Result<()> {
+        let sampling = self.sampling();
+        if sampling == Sampling::default() {
+            return Ok(());
+        }
+        let schema = Sampling::schema();
+        let validator = Validator::new(&schema).map_err(|error| anyhow::anyhow!("{error}"))?;
+        let values = serde_json::to_value(sampling)?;
+        let violations = validator.violations(&values);
+        let Some(wrong) = violations.first() else {
+            return Ok(());
+        };
+        let name = wrong.pointer.trim_start_matches('/');
+        let range = &schema["properties"][name];
+        anyhow::bail!(
+            "setting 'llm_{name}': write a number from {} to {}",
+            range["minimum"],
+            range["maximum"]
+        )
+    }
+}

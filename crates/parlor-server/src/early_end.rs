@@ -1,0 +1,160 @@
+//! Ends a play early, when nobody reads its output any more or its limit of model calls is reached.
+
+use anyhow::Result;
+use async_trait::async_trait;
+use clap::Args;
+use parking_lot::Mutex;
+use parlor_console::{ExitStatus, reader};
+use parlor_dialect::llm::model::{
+    Completion, Model, ModelError, ModelHabits, ModelRequest, ReplySink,
+};
+use std::io::{self, Write};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use tokio_util::sync::CancellationToken;
+
+/// How often a play asks language models.
+#[derive(Debug, Clone, Copy, Args)]
+pub struct CallLimit {
+    /// Stop after this many calls to language models; 0 for no limit
+    #[arg(long, value_name = "N", default_value_t = 1_000)]
+    pub max_calls: u64,
+}
+
+/// Ends a play, once.
+pub struct EarlyEnd {
+    over: CancellationToken,
+    reason: Mutex<Option<Reason>>,
+    calls_max: Option<u64>,
+    calls: AtomicU64,
+}
+
+enum Reason {
+    OutputFailed(anyhow::Error),
+    CallsSpent(u64),
+}
+
+impl EarlyEnd {
+    pub fn new(limit: CallLimit) -> Arc<Self> {
+        Arc::new(Self {
+            over: CancellationToken::new(),
+            reason: Mutex::default(),
+            calls_max: Some(limit.max_calls).filter(|max| *max > 0),
+            calls: AtomicU64::new(0),
+        })
+    }
+
+    /// Takes the result of printing a line; the first failure ends the play.
+    pub fn printed(&self, written: Result<()>) {
+        if let Err(error) = written {
+            self.end(Reason::OutputFailed(error));
+        }
+    }
+
+    fn end(&self, reason: Reason) {
+        self.reason.lock().get_or_insert(reason);
+        self.over.cancel();
+    }
+
+    /// Runs the play until it finishes or ends early.
+    pub async fn run(&self, play: impl Future<Output = Result<()>>) -> Result<ExitStatus> {
+        let played = tokio::select! {
+            biased;
+            () = self.over.cancelled() => Ok(()),
+            played = reader::while_read(play) => played,
+        };
+        match self.reason.lock().take() {
+            Some(Reason::OutputFailed(error)) => {
+                return Err(error.context("the play can't be printed"));
+            }
+            Some(Reason::CallsSpent(max)) => {
+                // Ignore a failure: the terminal may have been closed.
+                let _ = writeln!(
+                    io::stderr(),
+                    "stopped after {max} calls to language models: --max-calls N allows more, 0 any number"
+                );
+            }
+            None => played?,
+        }
+        Ok(ExitStatus::Success)
+    }
+
+    /// Wraps a model so that it is only called while the play continues.
+    pub fn around(self: &Arc<Self>, model: Arc<dyn Model>) -> Arc<dyn Model> {
+        let end = self.clone();
+        Arc::new(CountedModel { model, end })
+    }
+
+    /// How many requests the next call may make; `None` once the limit is used up.
+    fn allow(&self, wanted: u32) -> Option<u32> {
+        let Some(max) = self.calls_max else {
+            return Some(wanted);
+        };
+        let made = self.calls.fetch_add(1, Ordering::Relaxed);
+        let left = max.checked_sub(made).filter(|left| *left > 0)?;
+        Some(wanted.min(u32::try_from(left).unwrap_or(u32::MAX)))
+    }
+}
+
+struct CountedModel {
+    model: Arc<dyn Model>,
+    end: Arc<EarlyEnd>,
+}
+
+#[async_trait]
+impl Model for CountedModel {
+    fn name(&self) -> &str {
+        self.model.name()
+    }
+
+    fn attempts_max(&self) -> u32 {
+        self.model.attempts_max()
+    }
+
+    fn discarded(&self) {
+        self.model.discarded();
+    }
+
+    fn habits(&self) -> ModelHabits {
+        self.model.habits()
+    }
+
+    async fn context_tokens(&self) -> Option<u32> {
+        self.model.context_tokens().await
+    }
+
+    async fn complete(
+        &self,
+        request: &ModelRequest,
+        sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Completion, ModelError> {
+        let own_max = self.model.attempts_max();
+        let wanted = request.attempts_max.unwrap_or(own_max).min(own_max);
+        let allowed = self
+            .end
+            .allow(wanted)
+            .filter(|_| !self.end.over.is_cancelled());
+        let Some(allowed) = allowed else {
+            let max = self.end.calls_max.unwrap_or_default();
+            self.end.end(Reason::CallsSpent(max));
+            // The play ends here, and this call with it.
+            return std::future::pending().await;
+        };
+        let request = ModelRequest {
+            attempts_max: Some(allowed),
+            ..request.clone()
+        };
+        let done = self.model.complete(&request, sink).await;
+        let requests = match &done {
+            Ok(completion) => completion.attempts,
+            Err(error) => error.requests,
+        };
+        let again = requests.saturating_sub(1);
+        self.end.calls.fetch_add(again.into(), Ordering::Relaxed);
+        done
+    }
+
+    fn fell_back(&self) {
+        self.model.fell_back();
+    }
+}

@@ -1,0 +1,41 @@
+//! Parlor inside a Rust program: start worlds, give their characters your own words, and talk to them.
+//!
+//! ```no_run
+#![doc = include_str!("../examples/embed.rs")]
+//! ```
+//!
+//! The feature `kafka` adds that bus, and builds its C library.
+//!
+//! # What is public
+//! [`Parlor`], [`ParlorBuilder`] and [`DialectRequest`]. The hidden modules are internal: the `parlor` program puts
+//! its processes together with them, and they change without notice. So do the other `parlor-*` crates.
+
+#[doc(hidden)]
+pub mod addresses;
+#[doc(hidden)]
+pub mod bundled;
+#[doc(hidden)]
+pub mod config;
+#[doc(hidden)]
+pub mod data_dir;
+#[doc(hidden)]
+pub mod early_end;
+mod embedded;
+#[doc(hidden)]
+pub mod flags;
+#[doc(hidden)]
+pub mod ids;
+mod own_dialect;
+#[doc(hidden)]
+pub mod process;
+#[doc(hidden)]
+pub mod telemetry;
+#[doc(hidden)]
+pub mod topics;
+#[doc(hidden)]
+pub mod trial_world;
+#[doc(hidden)]
+pub mod worlds;
+
+pub use embedded::{Parlor, ParlorBuilder};
+pub use own_dialect::DialectRequest;

@@ -1,0 +1,143 @@
+//! Wires up the parts of chat, in which people talk with characters.
+
+use crate::ids::random_id;
+use crate::process::server::Server;
+use parlor_engine::settings::rooms::has_talks;
+use parlor_gateway::webhooks::WebhookSender;
+use parlor_model::World;
+use parlor_ports::cache::SessionHolder;
+use parlor_ports::chat::{Chat, Courier};
+use parlor_ports::rooms::RoomApi;
+use parlor_workers::chat::{
+    AwaitedTurns, ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole,
+    LocalCourier, ResponderWorker,
+};
+use parlor_workers::check_ins::CheckInWatch;
+use parlor_workers::rooms::RoomService;
+use std::sync::Arc;
+
+impl Server {
+    pub fn has_chat(&self) -> bool {
+        self.parts.worlds.iter().any(|world| world.has_chat())
+    }
+
+    pub fn has_talks(&self) -> bool {
+        self.parts.worlds.iter().any(|world| has_talks(world))
+    }
+
+    /// Builds the shared parts. `address` is where this process receives updates; `others` sends updates to other
+    /// processes.
+    pub(crate) fn chat_parts(
+        &self,
+        address: String,
+        others: Option<Arc<dyn Courier>>,
+    ) -> ChatParts {
+        let hub = Arc::new(ChatHub::new(self.parts.connections.clone()));
+        let here = SessionHolder {
+            instance: random_id(),
+            address,
+        };
+        let turns = Arc::new(AwaitedTurns::default());
+        let courier = LocalCourier {
+            here: here.clone(),
+            hub: hub.clone(),
+            turns: turns.clone(),
+            others,
+        };
+        ChatParts {
+            runner: self.parts.runner.clone(),
+            relay: self.parts.relay_handle.clone(),
+            cache: self.parts.cache.clone(),
+            hub,
+            turns,
+            here,
+            courier: Arc::new(courier),
+        }
+    }
+
+    /// Starts the service by which people talk with one character. Its tasks end when its last handle is dropped.
+    pub(crate) fn start_chat(&self, parts: ChatParts) -> Arc<dyn Chat> {
+        let (service, writing) = ChatService::new(parts, self.chat_options());
+        self.lifecycle.vital("chat-ws", writing);
+        self.lifecycle
+            .helper(service.clone().watch(self.shutdown()));
+        service
+    }
+
+    /// Starts the service of rooms, and the check-ins, which go to rooms and to chats.
+    pub(super) fn start_rooms(&self, chats: ChatParts) -> Arc<dyn RoomApi> {
+        let runner = self.parts.runner.clone();
+        let cache = self.parts.cache.clone();
+        let options = self.chat_options();
+        let connections = self.parts.connections.clone();
+        let rooms = RoomService::new(
+            runner,
+            cache,
+            self.parts.settings.rooms_by_mind.then(|| chats.clone()),
+            options,
+            connections,
+            random_id,
+            self.shutdown(),
+        );
+        self.lifecycle.helper(rooms.clone().watch());
+        if self.parts.store.keeps_lines() {
+            let check_ins = CheckInWatch {
+                chats,
+                rooms: rooms.clone(),
+            };
+            self.lifecycle.helper(check_ins.run(self.shutdown()));
+        }
+        Arc::new(rooms)
+    }
+
+    fn chat_options(&self) -> ChatOptions {
+        ChatOptions {
+            lines_per_minute_max: self.parts.settings.limits.lines_per_minute,
+            connections_per_account_max: self.parts.settings.limits.connections_per_person,
+            ..ChatOptions::default()
+        }
+    }
+
+    /// Has this process answer the chats of the worlds that name no inboxes for them. Every process that takes lines or
+    /// sweeps the outbox must.
+    pub(crate) fn start_local_answers(&self, parts: &ChatParts) {
+        for world in &self.parts.worlds {
+            if has_talks(world) && !world.has_chat() && self.parts.store.keeps_lines() {
+                self.start_responder(world, parts);
+                self.start_dispatcher(world, parts);
+            }
+        }
+    }
+
+    /// Starts the responder (role `mind`) for a world's characters.
+    pub(crate) fn start_responder(&self, world: &World, parts: &ChatParts) {
+        let role = ResponderWorker {
+            world: world.name.clone(),
+            load: self.concurrency(),
+            parts: parts.clone(),
+            bus: self.parts.bus.clone(),
+        };
+        self.lifecycle.vital("mind", role.run(self.shutdown()));
+    }
+
+    /// Starts the dispatcher for the answers of a world's characters.
+    pub(crate) fn start_dispatcher(&self, world: &World, parts: &ChatParts) {
+        let options = DispatcherOptions {
+            world: world.name.clone(),
+            load: self.concurrency(),
+        };
+        let role = DispatcherRole::new(options, parts.clone(), self.parts.bus.clone());
+        self.lifecycle
+            .vital("dispatcher", role.run(self.shutdown()));
+    }
+
+    /// Starts the task that sends the events of talks to webhooks.
+    pub(crate) fn start_webhooks(&self) {
+        let sender = WebhookSender {
+            store: self.parts.store.clone(),
+            worlds: self.parts.runner.worlds().clone(),
+            clock: self.parts.clock.clone(),
+        };
+        self.lifecycle.helper(sender.run(self.shutdown()));
+    }
+}

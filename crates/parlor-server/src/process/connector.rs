@@ -1,0 +1,352 @@
+//! Connects a language model to a server while it runs.
+
+use crate::config::connected_model::ConnectedModel;
+use crate::config::{Config, LocalAddresses};
+use crate::process::catalogue::CatalogueFollower;
+use crate::process::model_slot::{ConfiguredModels, ModelSlot};
+use crate::process::models;
+use crate::process::{own_life, wiring};
+use async_trait::async_trait;
+use futures::future::join_all;
+use parlor_dialect::llm::dialect::try_out;
+use parlor_dialect::llm::model::{ModelError, ModelFault};
+use parlor_dialect::llm::{
+    ClientBuildError, ClientOptions, Clients, ModelSpec, NamedModel, Provider, ProviderKey,
+    ProviderKeys, SpecError,
+};
+use parlor_dialect::registry;
+use parlor_model::{Clock, World};
+use parlor_ports::model_connector::{
+    ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelStatus,
+    ModelTrial, OwnLife, ProviderAccess, takes_model,
+};
+use parlor_workers::StepRunner;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// A program on this machine answers at once, or is not there.
+const DISCOVERY_TIME_MAX: Duration = Duration::from_secs(3);
+const LIST_TIME_MAX: Duration = Duration::from_secs(15);
+/// The ends of addresses that name one request, where the base of all is wanted.
+const REQUEST_PATHS: [&str; 7] = [
+    "/chat/completions",
+    "/completions",
+    "/responses",
+    "/messages",
+    "/api/chat",
+    "/api/generate",
+    "/api/tags",
+];
+/// Stands in for the model's name where only its address matters.
+const ANY_MODEL: &str = "any";
+
+/// The [`ModelConnector`] of a process.
+pub struct LiveConnector {
+    pub slot: Arc<ModelSlot>,
+    pub runner: Arc<StepRunner>,
+    pub clock: Arc<dyn Clock>,
+    /// What rebuilds the running worlds, or why they can't be rebuilt with another model.
+    pub follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
+}
+
+impl LiveConnector {
+    fn follower(&self) -> Result<&CatalogueFollower, ConnectObstacle> {
+        let follower = self.follower.as_deref().map_err(Clone::clone)?;
+        match self.slot.current().config.source_of_llm() {
+            Some(source) => Err(ConnectObstacle::Setting(source)),
+            None => Ok(follower),
+        }
+    }
+
+    /// What would be kept if this model were connected.
+    fn candidate(
+        &self,
+        access: &ProviderAccess,
+        model: &str,
+    ) -> Result<ConnectedModel, ConnectError> {
+        self.follower()?;
+        let current = self.slot.current();
+        let model = NamedModel::new(
+            &access.provider,
+            model.trim(),
+            given(access.address.as_deref()).map(base_of),
+        );
+        let model = model.map_err(|error| match error {
+            SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
+            other => ConnectError::Invalid(other.to_string()),
+        })?;
+        let key = given(access.key.as_deref())
+            .map(ProviderKey::new)
+            .transpose();
+        let key = key.map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
+        let variable = current.keys.origin(model.provider());
+        if let (Some(variable), Some(_)) = (variable.filter(|_| model.is_at_home()), &key) {
+            return Err(ConnectError::Invalid(format!(
+                "the key in {variable} wins: give none here, or start the server without it"
+            )));
+        }
+        let kept = current.config.connected_model();
+        let kept = kept.filter(|kept| kept.model.shares_endpoint_with(&model));
+        let key = key.or_else(|| kept?.key.clone());
+        Ok(ConnectedModel { model, key })
+    }
+
+    fn config_with(&self, connected: Option<ConnectedModel>) -> Config {
+        self.slot.current().config.with_connected_model(connected)
+    }
+
+    /// Clients that make one attempt, and whose failures the running worlds' breakers don't count.
+    fn clients(&self, keys: ProviderKeys, timeout: Duration) -> Clients {
+        let options = ClientOptions {
+            timeout,
+            ..ClientOptions::default()
+        };
+        models::for_one_attempt(keys, options, self.clock.clone())
+    }
+
+    async fn look_at(&self, title: &str, endpoint: NamedModel) -> Option<LocalProvider> {
+        let clients = self.clients(ProviderKeys::default(), DISCOVERY_TIME_MAX);
+        Some(LocalProvider {
+            models: clients.list(&endpoint).ok()?.await.ok()?,
+            title: title.to_owned(),
+            provider: endpoint.provider().to_string(),
+            address: endpoint.base(),
+        })
+    }
+
+    async fn try_candidate(&self, candidate: &ConnectedModel) -> Result<ModelTrial, ConnectError> {
+        let keys = self.config_with(Some(candidate.clone())).keys();
+        let keys = keys.map_err(invalid)?;
+        let key = keys.of(&candidate.model).cloned();
+        let spec = ModelSpec::Named(candidate.model.clone());
+        let options = models::options(&self.slot.current().config);
+        let model = models::for_one_attempt(keys, options, self.clock.clone()).get(&spec);
+        let model = model.map_err(unusable)?;
+        let worlds = self.runner.worlds().all();
+        let world = worlds.iter().find(|world| models::uses_model(world));
+        let world = world.or(worlds.first());
+        let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
+        let started = Instant::now();
+        let answer = match try_out(&*model, world).await {
+            // If it was the stream that could not be read, the next reply or error comes whole.
+            Err(error) if error.kind == ModelFault::Garbage => try_out(&*model, world).await,
+            answer => answer,
+        };
+        let reply = match answer {
+            Ok(reply) => reply,
+            Err(error) if error.kind == ModelFault::Refused => None,
+            Err(error) => return Err(failure(error)),
+        };
+        Ok(ModelTrial {
+            reply: match key {
+                Some(key) => reply.map(|reply| key.hidden_in(&reply)),
+                None => reply,
+            },
+            elapsed: started.elapsed(),
+        })
+    }
+
+    /// Keeps the choice and rebuilds every world with it. All that can fail comes before the first change.
+    async fn switch(&self, connected: Option<ConnectedModel>) -> Result<(), ConnectError> {
+        let follower = self.follower()?;
+        // While this is held no cast changes, so no world is replaced by an older one or with the older models.
+        let _casts = follower.casts.lock().await;
+        let worlds = self.runner.worlds().all();
+        let next = self.slot.prepare(self.config_with(connected));
+        let next = next.map_err(invalid)?;
+        check_worlds(&worlds, &next).map_err(invalid)?;
+        self.slot.switches.forget_all().map_err(not_saved)?;
+        let deciders = wiring::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+        save(&next.config)?;
+        let model = next.config.settings.llm.clone();
+        self.slot.replace(next);
+        follower.runner.let_decide(deciders);
+        for world in worlds.iter() {
+            let runtime = (follower.recast)(world.clone()).map_err(invalid)?;
+            follower.runner.recast(runtime);
+        }
+        tracing::info!(model, "the operator changed the language model");
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl ModelConnector for LiveConnector {
+    fn model_of(&self, world: &World) -> Option<String> {
+        let current = self.slot.current();
+        models::of_world(world, &current.config.settings, &current.keys)
+    }
+
+    fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife> {
+        let runtime = self.runner.runtime(&world.name)?;
+        own_life::of(&runtime.engine, &self.slot, pace, self.follower.is_ok())
+    }
+
+    async fn switch_own_life(&self, world: &World, uses_model: bool) -> Result<(), ConnectError> {
+        let follower = self.follower.as_deref().map_err(Clone::clone)?;
+        let _casts = follower.casts.lock().await;
+        if self.own_life(world, Duration::ZERO).is_none() {
+            let why = "no model speaks among this world's characters: connect one, and give them a dialect of kind llm";
+            return if uses_model {
+                Err(ConnectError::Invalid(why.to_owned()))
+            } else {
+                Ok(())
+            };
+        }
+        let current = self.slot.current();
+        self.slot
+            .switches
+            .set(&world.name, uses_model, &current.config)
+            .map_err(not_saved)?;
+        let deciders = wiring::decision_models(&self.runner.worlds().all(), current.models.clone());
+        self.runner.let_decide(deciders.map_err(invalid)?);
+        tracing::info!(world.name = %world.name, uses_model, "the operator switched a world's own life");
+        Ok(())
+    }
+
+    fn status(&self) -> ModelStatus {
+        let current = self.slot.current();
+        let connected = current.config.connected_model();
+        let spec = models::spec(&current.config.settings, &current.keys).unwrap_or_default();
+        let key_variables = Provider::ALL.into_iter().filter_map(|provider| {
+            let variable = current.keys.origin(provider)?;
+            Some((provider.to_string(), variable.to_owned()))
+        });
+        let worlds = self.runner.worlds().all();
+        let scripted = worlds.iter().filter(|world| !takes_model(world));
+        ModelStatus {
+            model: spec.named().map(|named| DefaultModel {
+                provider: named.provider().to_string(),
+                name: named.model().to_owned(),
+                address: named.url().map(str::to_owned),
+            }),
+            is_connected: connected.is_some(),
+            keeps_key: connected.is_some_and(|connected| connected.key.is_some()),
+            obstacle: self.follower().err(),
+            key_variables: key_variables.collect(),
+            scripted_worlds: scripted.map(|world| world.name.clone()).collect(),
+        }
+    }
+
+    async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError> {
+        self.follower()?;
+        let current = self.slot.current();
+        let settings = &current.config.settings;
+        let mut endpoints = local_endpoints(&settings.llm_local)?;
+        // Parlor lists its characters as models, and may be the one that has llama.cpp's port.
+        let own = format!("127.0.0.1:{}", settings.listen.port());
+        endpoints.retain(|(_, endpoint)| endpoint.host() != own);
+        let looks = endpoints.into_iter();
+        let looks = looks.map(|(title, endpoint)| self.look_at(title, endpoint));
+        let looks: Vec<_> = looks.collect();
+        Ok(join_all(looks).await.into_iter().flatten().collect())
+    }
+
+    async fn list(&self, access: &ProviderAccess) -> Result<Vec<String>, ConnectError> {
+        let candidate = self.candidate(access, ANY_MODEL)?;
+        let endpoint = candidate.model.clone();
+        let keys = self.config_with(Some(candidate)).keys().map_err(invalid)?;
+        let listing = self.clients(keys, LIST_TIME_MAX).list(&endpoint);
+        listing.map_err(unusable)?.await.map_err(failure)
+    }
+
+    async fn test(&self, access: &ProviderAccess, model: &str) -> Result<ModelTrial, ConnectError> {
+        self.try_candidate(&self.candidate(access, model)?).await
+    }
+
+    async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError> {
+        let candidate = self.candidate(access, model)?;
+        self.try_candidate(&candidate).await?;
+        self.switch(Some(candidate)).await
+    }
+
+    async fn disconnect(&self) -> Result<(), ConnectError> {
+        self.switch(None).await
+    }
+}
+
+/// A field of a form, unless it was left empty.
+fn given(text: Option<&str>) -> Option<&str> {
+    text.map(str::trim).filter(|text| !text.is_empty())
+}
+
+fn base_of(address: &str) -> &str {
+    let address = address.trim_end_matches('/');
+    REQUEST_PATHS
+        .iter()
+        .find_map(|path| address.strip_suffix(path))
+        .unwrap_or(address)
+}
+
+/// The programs to look for, each with its title.
+fn local_endpoints(
+    addresses: &LocalAddresses,
+) -> Result<Vec<(&'static str, NamedModel)>, ConnectError> {
+    let programs = [
+        ("Ollama", Provider::Ollama, &addresses.ollama),
+        ("LM Studio", Provider::OpenAi, &addresses.lm_studio),
+        ("llama.cpp", Provider::OpenAi, &addresses.llama_cpp),
+    ];
+    let wanted = programs.into_iter().filter(|(.., at)| *at != "none");
+    let endpoints = wanted.map(|(title, provider, address)| {
+        match NamedModel::new(provider.as_str(), ANY_MODEL, Some(address)) {
+            Ok(endpoint) => Ok((title, endpoint)),
+            Err(_) => Err(ConnectError::Invalid(format!(
+                "setting 'llm_local': the address of {title} is invalid: write http://host:port, or none"
+            ))),
+        }
+    });
+    endpoints.collect()
+}
+
+/// Refuses models that the server would refuse to start with.
+fn check_worlds(worlds: &[Arc<World>], next: &ConfiguredModels) -> anyhow::Result<()> {
+    models::check_prices(worlds, &next.config)?;
+    for world in worlds {
+        let built = registry::build(world, next.models.as_deref());
+        built.map_err(|error| anyhow::anyhow!("world '{}': {error}", world.name))?;
+    }
+    Ok(())
+}
+
+fn save(config: &Config) -> Result<(), ConnectError> {
+    let dir = &config.settings.data_dir;
+    let saved = match config.connected_model() {
+        Some(connected) => connected.save(dir),
+        None => ConnectedModel::remove(dir),
+    };
+    saved.map_err(|error| {
+        ConnectError::NotSaved(format!(
+            "'{}' can't be changed ({error}): let the server write there, or start it with --llm",
+            ConnectedModel::path(dir).display()
+        ))
+    })
+}
+
+fn not_saved(error: anyhow::Error) -> ConnectError {
+    ConnectError::NotSaved(format!("{error:#}"))
+}
+
+fn invalid(error: anyhow::Error) -> ConnectError {
+    ConnectError::Invalid(format!("{error:#}"))
+}
+
+fn unusable(error: ClientBuildError) -> ConnectError {
+    ConnectError::Invalid(match error {
+        ClientBuildError::NoKey { .. } => "this provider needs a key: enter yours".to_owned(),
+        other => other.to_string(),
+    })
+}
+
+/// An error that the provider answered with already names its remedy.
+fn failure(error: ModelError) -> ConnectError {
+    let remedy = match error.kind {
+        ModelFault::Unreachable if error.message.contains("; ") => "",
+        ModelFault::Unreachable => "; check the address, and that the program there is running",
+        _ => "",
+    };
+    ConnectError::Provider {
+        fault: error.kind.as_str(),
+        reason: error.with_providers_words(format!("{error}{remedy}")),
+    }
+}

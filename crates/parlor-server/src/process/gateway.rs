@@ -1,0 +1,163 @@
+//! Puts the HTTP side of a process together.
+
+use crate::flags::OpsSetting;
+use crate::ids::random_id;
+use crate::process::connector::LiveConnector;
+use crate::process::server::Server;
+use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
+use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_workers::CompletionService;
+use parlor_workers::chat::ChatParts;
+use parlor_workers::talk::quota::request_quota;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use tokio::net::TcpListener;
+
+impl Server {
+    /// Starts the HTTP side as a role of its own. It takes the lines of chats itself unless there is a `chat-ws`, or
+    /// a world needs one.
+    pub(crate) fn start_gateway(
+        &self,
+        listener: TcpListener,
+        chat: ChatParts,
+    ) -> anyhow::Result<()> {
+        let mut options = self.gateway_options()?;
+        options.chat_endpoint = options.upstreams.chat.is_none() && !self.has_chat();
+        self.start_local_answers(&chat);
+        self.serve_gateway(listener, options, chat);
+        Ok(())
+    }
+
+    /// Starts the HTTP side of a process that has all roles.
+    pub(crate) fn start_whole_gateway(
+        &self,
+        listener: TcpListener,
+        chat: ChatParts,
+        bundled_worlds: Option<Arc<dyn BundledWorlds>>,
+    ) -> anyhow::Result<()> {
+        let options = GatewayOptions {
+            chat_endpoint: true,
+            bundled_worlds,
+            ..self.gateway_options()?
+        };
+        self.serve_gateway(listener, options, chat);
+        Ok(())
+    }
+
+    fn serve_gateway(&self, listener: TcpListener, mut options: GatewayOptions, chat: ChatParts) {
+        // Also beside a `chat-ws`: people delete their chats here, and the processes that hold them are notified.
+        options.chat = Some(self.start_chat(chat.clone()));
+        options.rooms = Some(self.start_rooms(chat));
+        if let Some(proxy) = options.upstreams.chat.clone() {
+            self.lifecycle.helper(proxy.ended());
+        }
+        let gateway = Gateway::new(options);
+        let router = gateway.router();
+        for world in &self.parts.worlds {
+            if let Some(port) = world.trigger.port {
+                self.listen_too(port, &listener, &router);
+            }
+        }
+        self.serve("gateway", listener, router);
+    }
+
+    /// Starts the HTTP side of the characters that people talk with.
+    pub(crate) fn start_characters_api(&self, listener: TcpListener) -> anyhow::Result<()> {
+        let router = characters_router(self.gateway_options()?);
+        self.serve("characters", listener, router);
+        Ok(())
+    }
+
+    pub fn serve(&self, name: &'static str, listener: TcpListener, router: Router) {
+        let serving = serve(listener, router, self.shutdown());
+        self.lifecycle.vital(name, serving);
+    }
+
+    /// The options of a gateway without chat and rooms.
+    fn gateway_options(&self) -> anyhow::Result<GatewayOptions> {
+        let parts = &self.parts;
+        let settings = &self.parts.settings;
+        Ok(GatewayOptions {
+            worlds: parts.runner.worlds().clone(),
+            bundled_worlds: None,
+            models: Arc::new(LiveConnector {
+                slot: parts.models.clone(),
+                runner: parts.runner.clone(),
+                clock: parts.clock.clone(),
+                follower: parts.model_follower.clone(),
+            }),
+            store: parts.store.clone(),
+            quota: request_quota(parts.cache.clone(), settings.limits.lines_per_minute),
+            bus: parts.bus.clone(),
+            director: parts.director.clone(),
+            // More at once would only wait their turn at the provider.
+            completion: Arc::new(CompletionService::new(
+                parts.runner.clone(),
+                settings.llm_concurrency_max,
+            )),
+            clock: parts.clock.clone(),
+            ids: Arc::new(random_id),
+            metrics: parts.metrics.clone(),
+            limits: RequestLimits {
+                body_bytes_max: settings.limits.body_bytes,
+                text_bytes_max: settings.limits.message_bytes,
+                person: settings.spending_rules()?.limits,
+                ..RequestLimits::default()
+            },
+            web: settings.web,
+            ops: match settings.ops {
+                OpsSetting::Open => parlor_gateway::Ops::Open,
+                OpsSetting::Loopback => parlor_gateway::Ops::Loopback,
+                OpsSetting::Off => parlor_gateway::Ops::Off,
+            },
+            sign_in: self.sign_in()?,
+            issuer: settings.issuer()?,
+            allowed_hosts: settings.allowed_hosts.clone(),
+            allowed_origins: origins(&settings.allowed_origins)?,
+            chat: None,
+            chat_endpoint: false,
+            rooms: None,
+            upstreams: self.upstreams()?,
+            bots: self.bot_service(),
+            shutdown: self.shutdown(),
+        })
+    }
+
+    /// Also listens on a second port, if it is free and the first port was not left to the system to choose.
+    fn listen_too(&self, port: u16, listener: &TcpListener, router: &Router) {
+        let listen = self.parts.settings.listen;
+        let first = listener.local_addr().map(|address| address.port());
+        if listen.port() == 0 || first.is_ok_and(|first| first == port) {
+            return;
+        }
+        let address = SocketAddr::new(listen.ip(), port);
+        let router = router.clone();
+        let shutdown = self.shutdown();
+        self.lifecycle.helper(async move {
+            let served = match TcpListener::bind(address).await {
+                Ok(listener) => serve(listener, router, shutdown).await,
+                Err(error) => Err(error),
+            };
+            if let Err(error) = served {
+                tracing::warn!(%address, %error, "the world's own port is not served");
+            }
+        });
+    }
+}
+
+/// Validates the origins that may call from a browser: an invalid one would never match what a browser sends.
+fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
+    let is_origin = |text: &str| {
+        let host = text
+            .split_once("://")
+            .map(|(_, host)| host.trim_end_matches('/'));
+        text == "*" || host.is_some_and(|host| !host.is_empty() && !host.contains('/'))
+    };
+    match origins.iter().find(|origin| !is_origin(origin)) {
+        Some(origin) => anyhow::bail!(
+            "setting 'allowed_origins': '{origin}' is not a web origin: write https://host, with the port \
+             if there is one"
+        ),
+        None => Ok(origins.to_vec()),
+    }
+}

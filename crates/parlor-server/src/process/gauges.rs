@@ -1,0 +1,55 @@
+//! Gauges that have to be polled: how much is waiting where. One process of a server polls them periodically and
+//! exposes them with its metrics.
+
+use parlor_model::World;
+use parlor_ports::bus::Bus;
+use parlor_ports::store::{OutboxStore, Store};
+use parlor_ports::worlds::Worlds;
+use parlor_telemetry::metric;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+
+const POLL_EVERY: Duration = Duration::from_secs(5);
+
+/// Only the inboxes of this many first members of a cast are reported: each is a separate series for the metrics
+/// collector, and there may be a million bots.
+const SHOWN_MAX: usize = 1_000;
+
+/// Exposes this process's role and version as a metric.
+pub(crate) fn expose_info(role: &str) {
+    let version = env!("CARGO_PKG_VERSION");
+    metrics::gauge!(metric::INFO, "role" => role.to_owned(), "version" => version).set(1.0);
+}
+
+/// Polls until cancelled.
+pub async fn poll(
+    worlds: Worlds,
+    bus: Arc<dyn Bus>,
+    store: Arc<dyn Store>,
+    shutdown: CancellationToken,
+) {
+    let mut pause = tokio::time::interval(POLL_EVERY);
+    pause.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
+        for world in worlds.all().iter() {
+            poll_world(world, &*bus, &*store).await;
+        }
+    }
+}
+
+/// A gauge that can't be polled keeps its last value: the bus and the store report their own failures.
+async fn poll_world(world: &World, bus: &dyn Bus, store: &dyn Store) {
+    let name = world.name.to_string();
+    let shown = world.cast.get(..SHOWN_MAX).unwrap_or(&world.cast);
+    let inboxes = world.topology_of_those(shown).inboxes.into_iter();
+    let names: Vec<_> = inboxes.map(|bound| bound.inbox).collect();
+    for inbox in bus.inboxes(&names).await.unwrap_or_default() {
+        let labels = [("world", name.clone()), ("inbox", inbox.name)];
+        metrics::gauge!(metric::INBOX_WAITING, &labels).set(inbox.ready as f64);
+        metrics::gauge!(metric::INBOX_CONSUMERS, &labels).set(inbox.consumers as f64);
+    }
+    if let Ok(rows) = OutboxStore::outbox_depth(store, std::slice::from_ref(&world.name)).await {
+        metrics::gauge!(metric::OUTBOX_ROWS, "world" => name).set(rows as f64);
+    }
+}

@@ -1,0 +1,165 @@
+//! Starting and stopping: every task is tracked, the first signal stops gracefully, and the second stops at once.
+
+use futures::future::BoxFuture;
+use futures::{FutureExt, TryFutureExt};
+use std::io;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+use tokio::signal::unix::{Signal, SignalKind, signal};
+use tokio::sync::Mutex;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// How long tasks may take to end after they were asked to.
+const GRACE_PERIOD: Duration = Duration::from_secs(8);
+
+/// The tasks of a process.
+#[derive(Clone)]
+pub struct Lifecycle {
+    pub tasks: TaskTracker,
+    pub shutdown: CancellationToken,
+    /// The tasks and the shutdown of the process, if these are those of a part of it.
+    whole: Option<(TaskTracker, CancellationToken)>,
+    signals: Option<Arc<Mutex<[Signal; 2]>>>,
+    /// Why the process is ending, if a vital task failed.
+    failure: Arc<OnceLock<String>>,
+}
+
+impl Lifecycle {
+    /// Installs the handlers that make a signal stop the process gracefully. Call it before announcing readiness.
+    pub fn new() -> io::Result<Self> {
+        let interrupt = signal(SignalKind::interrupt())?;
+        let terminate = signal(SignalKind::terminate())?;
+        Ok(Self {
+            signals: Some(Arc::new(Mutex::new([interrupt, terminate]))),
+            ..Self::without_signals()
+        })
+    }
+
+    /// For a server inside another program, whose signals are its own.
+    pub(crate) fn without_signals() -> Self {
+        Self {
+            tasks: TaskTracker::new(),
+            shutdown: CancellationToken::new(),
+            whole: None,
+            signals: None,
+            failure: Arc::default(),
+        }
+    }
+
+    /// The lifecycle of some tasks that can be ended before the process ends.
+    pub fn part(&self) -> Self {
+        Self {
+            tasks: TaskTracker::new(),
+            shutdown: self.shutdown.child_token(),
+            whole: Some((self.tasks.clone(), self.shutdown.clone())),
+            ..self.clone()
+        }
+    }
+
+    /// Ends the tasks of a [part](Self::part), and waits for them.
+    pub(crate) async fn end_part(&self) {
+        self.shutdown.cancel();
+        self.tasks.close();
+        if tokio::time::timeout(GRACE_PERIOD, self.tasks.wait())
+            .await
+            .is_err()
+        {
+            tracing::warn!(
+                seconds = GRACE_PERIOD.as_secs(),
+                "some tasks did not end in time"
+            );
+        }
+    }
+
+    /// Spawns a task that the process can't do without: if it fails, the process ends.
+    pub fn vital<E: std::fmt::Display + Send>(
+        &self,
+        name: &'static str,
+        task: impl Future<Output = Result<(), E>> + Send + 'static,
+    ) {
+        self.spawn_vital(name, task.map_err(|error| error.to_string()).boxed());
+    }
+
+    /// Takes a boxed task, so that this code is compiled once for all tasks.
+    fn spawn_vital(&self, name: &'static str, task: BoxFuture<'static, Result<(), String>>) {
+        let lifecycle = self.clone();
+        self.helper(async move {
+            let Err(error) = task.await else { return };
+            // A failure caused by the shutdown is not its reason.
+            if lifecycle.shutdown.is_cancelled() {
+                tracing::error!(task = name, %error, "a vital task failed while it was ending");
+                return;
+            }
+            tracing::error!(task = name, %error, "a vital task failed, stopping the server");
+            let _ = lifecycle.failure.set(format!("{name}: {error}"));
+            let whole = lifecycle.whole.map(|(_, shutdown)| shutdown);
+            whole.unwrap_or(lifecycle.shutdown).cancel();
+        });
+    }
+
+    /// Spawns a task that ends by itself.
+    pub fn helper(&self, task: impl Future<Output = ()> + Send + 'static) {
+        let task = self.tasks.track_future(task.boxed());
+        match &self.whole {
+            Some((tasks, _)) => tasks.spawn(task),
+            None => tokio::spawn(task),
+        };
+    }
+
+    /// Waits for a signal or for a vital task to fail, then for every task to end.
+    pub async fn until_stopped(&self) {
+        let Some(signals) = &self.signals else {
+            self.shutdown.cancelled().await;
+            return self.end_part().await;
+        };
+        let mut signals = signals.lock().await;
+        let [interrupt, terminate] = &mut *signals;
+        tokio::select! {
+            _ = interrupt.recv() => {}
+            _ = terminate.recv() => {}
+            () = self.shutdown.cancelled() => {}
+        }
+        self.shutdown.cancel();
+        self.tasks.close();
+        tokio::select! {
+            () = self.tasks.wait() => {}
+            _ = interrupt.recv() => tracing::warn!("stopped at once"),
+            _ = terminate.recv() => tracing::warn!("stopped at once"),
+            () = tokio::time::sleep(GRACE_PERIOD) => {
+                tracing::warn!(seconds = GRACE_PERIOD.as_secs(), "some tasks did not end in time");
+            }
+        }
+    }
+
+    /// Fails if a vital task did, so that a supervisor restarts the process.
+    pub fn ended(&self) -> anyhow::Result<()> {
+        match self.failure.get() {
+            Some(failure) => Err(anyhow::anyhow!("the server had to end: {failure}")),
+            None => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_vital_task_that_fails_ends_the_process_with_an_error() {
+        let lifecycle = Lifecycle::new().unwrap();
+        lifecycle.vital("bots", async { Err("no name is free") });
+        lifecycle.until_stopped().await;
+        let error = lifecycle.ended().unwrap_err().to_string();
+        assert!(error.ends_with("bots: no name is free"), "{error}");
+    }
+
+    #[tokio::test]
+    async fn what_fails_after_the_end_was_asked_for_is_no_failure() {
+        let lifecycle = Lifecycle::new().unwrap();
+        lifecycle.shutdown.cancel();
+        lifecycle.vital("bots", async { Err("the bus is closed") });
+        lifecycle.until_stopped().await;
+        assert!(lifecycle.ended().is_ok());
+    }
+}

@@ -1,0 +1,84 @@
+//! The language models that a process uses at the moment. Whatever builds a dialect reads them here.
+
+use crate::config::Config;
+use crate::process::models;
+use crate::process::own_life_switches::OwnLifeSwitches;
+use parking_lot::RwLock;
+use parlor_dialect::llm::{Models, ProviderKeys, UsageMeter};
+use parlor_model::{Clock, Slug};
+use parlor_ports::model_connector::OwnLifeMode;
+use std::sync::Arc;
+
+/// Models, and the settings and keys that they were made from.
+pub struct ConfiguredModels {
+    pub config: Config,
+    pub keys: ProviderKeys,
+    /// `None` if models are switched off.
+    pub models: Option<Arc<Models>>,
+}
+
+/// Holds the current models. Their usage goes to one meter, so budgets outlast a change.
+pub struct ModelSlot {
+    current: RwLock<Arc<ConfiguredModels>>,
+    pub(super) switches: Arc<OwnLifeSwitches>,
+    meter: Arc<UsageMeter>,
+    clock: Arc<dyn Clock>,
+}
+
+impl ConfiguredModels {
+    fn new(
+        config: Config,
+        switches: Arc<OwnLifeSwitches>,
+        meter: &Arc<UsageMeter>,
+        clock: Arc<dyn Clock>,
+    ) -> anyhow::Result<Self> {
+        let in_force = config.clone();
+        let scripted = move |world: &Slug| switches.mode(world, &in_force) == OwnLifeMode::Scripted;
+        Ok(Self {
+            models: models::for_server(&config, Arc::new(scripted), meter, clock)?,
+            keys: config.keys()?,
+            config,
+        })
+    }
+}
+
+impl ModelSlot {
+    pub fn new(
+        config: &Config,
+        meter: Arc<UsageMeter>,
+        clock: Arc<dyn Clock>,
+    ) -> anyhow::Result<Arc<Self>> {
+        let switches = Arc::new(OwnLifeSwitches::load(config));
+        let current =
+            ConfiguredModels::new(config.clone(), switches.clone(), &meter, clock.clone())?;
+        Ok(Arc::new(Self {
+            current: RwLock::new(Arc::new(current)),
+            switches,
+            meter,
+            clock,
+        }))
+    }
+
+    pub fn current(&self) -> Arc<ConfiguredModels> {
+        self.current.read().clone()
+    }
+
+    pub fn models(&self) -> Option<Arc<Models>> {
+        self.current().models.clone()
+    }
+
+    /// Makes the models of other settings, without putting them to use.
+    pub fn prepare(&self, config: Config) -> anyhow::Result<ConfiguredModels> {
+        ConfiguredModels::new(
+            config,
+            self.switches.clone(),
+            &self.meter,
+            self.clock.clone(),
+        )
+    }
+
+    /// Dialects that are already built keep the models that they have.
+    pub fn replace(&self, next: ConfiguredModels) {
+        *self.current.write() = Arc::new(next);
+    }
+}

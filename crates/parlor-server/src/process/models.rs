@@ -1,0 +1,297 @@
+//! Chooses the language model from the setting and the keys in the environment, and describes the choice for people.
+
+use crate::config::connected_model::{self, ConnectedModel};
+use crate::config::{AUTO, Config, Settings};
+use crate::early_end::EarlyEnd;
+use crate::ids::random_id;
+use anyhow::Context;
+use parlor_dialect::llm::{
+    ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
+    ScriptedWorlds, UsageMeter, Wrap,
+};
+use parlor_model::world::DialectKind;
+use parlor_model::{Clock, Dice, SystemClock, World};
+use parlor_ports::model_connector::takes_model;
+use parlor_ports::store::Store;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// How long a local model may take to begin, unless `llm_timeout` says. It may have to be loaded first.
+const LOCAL_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// When a process uses language models.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ModelUse {
+    /// As the settings say.
+    BySettings,
+    /// Only if a model is named explicitly, so that repeatable runs stay repeatable even with a key in the
+    /// environment or a model connected on the page.
+    OnlyByName,
+}
+
+/// The models that worlds may call, with their usage recorded by `meter`; `None` if there are none at all.
+pub fn assemble(
+    config: &Config,
+    model_use: ModelUse,
+    meter: &Arc<UsageMeter>,
+    clock: Arc<dyn Clock>,
+) -> anyhow::Result<Option<Arc<Models>>> {
+    Ok(wrapped(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
+}
+
+/// The models of a server, in some of whose worlds they speak only to people.
+pub(super) fn for_server(
+    config: &Config,
+    scripted: ScriptedWorlds,
+    meter: &Arc<UsageMeter>,
+    clock: Arc<dyn Clock>,
+) -> anyhow::Result<Option<Arc<Models>>> {
+    let models = wrapped(config, ModelUse::BySettings, metered(meter.clone()), clock)?;
+    Ok(models.map(|models| Arc::new(models.with_scripted_worlds(scripted))))
+}
+
+/// The models for a play, which may end early. Their usage is recorded in `store`.
+pub fn for_play(
+    config: &Config,
+    store: Arc<dyn Store>,
+    end: &Arc<EarlyEnd>,
+) -> anyhow::Result<Option<Arc<Models>>> {
+    let clock = Arc::new(SystemClock);
+    let metered = metered(UsageMeter::new(store, clock.clone()));
+    let end = end.clone();
+    let wrap: Wrap = Arc::new(move |world, model| end.around(metered(world, model)));
+    Ok(wrapped(config, ModelUse::OnlyByName, wrap, clock)?.map(Arc::new))
+}
+
+fn wrapped(
+    config: &Config,
+    model_use: ModelUse,
+    wrap: Wrap,
+    clock: Arc<dyn Clock>,
+) -> anyhow::Result<Option<Models>> {
+    let is_unnamed = config.settings.llm == AUTO || config.connected_model().is_some();
+    if is_off(&config.settings) || is_unnamed && model_use == ModelUse::OnlyByName {
+        return Ok(None);
+    }
+    let models = unmetered(config, clock)?;
+    Ok(Some(models.with_wrap(wrap)))
+}
+
+/// The models, without recording usage against their worlds.
+pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
+    let settings = &config.settings;
+    let keys = config.keys()?;
+    let default = spec(settings, &keys)?;
+    let dice = Dice::new(0, random_id());
+    let clients = Clients::new(keys, options(config), clock, dice);
+    if !default.is_none() {
+        clients
+            .get(&default)
+            .with_context(|| match config.connected_model() {
+                Some(_) => format!(
+                    "the model that was {} (to do without it, delete '{}')",
+                    connected_model::ORIGIN,
+                    ConnectedModel::path(&settings.data_dir).display()
+                ),
+                None => "setting 'llm'".to_owned(),
+            })?;
+    }
+    let mut models = Models::new(clients);
+    if let Some(model) = embedding_model(settings)? {
+        models = models
+            .with_embeddings(&model)
+            .context("setting 'embeddings'")?;
+    }
+    models
+        .with_default(default)
+        .with_sampling(settings.sampling())
+        .with_endpoints(&settings.llm_endpoints)
+        .context("setting 'llm_endpoints'")
+}
+
+/// The model that embeds lines for recall, if the operator names one.
+pub(crate) fn embedding_model(settings: &Settings) -> anyhow::Result<Option<NamedModel>> {
+    let Some(text) = settings
+        .embeddings
+        .as_deref()
+        .filter(|text| !text.is_empty())
+    else {
+        return Ok(None);
+    };
+    let spec: ModelSpec = text.parse().context("setting 'embeddings'")?;
+    anyhow::ensure!(
+        spec.named()
+            .is_none_or(|model| model.provider() != Provider::Anthropic),
+        "setting 'embeddings': Anthropic has no embedding models. Name one of openai, ollama or gemini, such as \
+         ollama:all-minilm"
+    );
+    Ok(spec.named().cloned())
+}
+
+/// Clients that give up after one attempt, for somebody who is waiting to see the outcome.
+pub(crate) fn for_one_attempt(
+    keys: ProviderKeys,
+    options: ClientOptions,
+    clock: Arc<dyn Clock>,
+) -> Clients {
+    let options = ClientOptions {
+        attempts_max: 1,
+        ..options
+    };
+    Clients::new(keys, options, clock, Dice::new(0, random_id()))
+}
+
+/// Records the usage of each world's models, and enforces the world's budget.
+fn metered(meter: Arc<UsageMeter>) -> Wrap {
+    Arc::new(move |world, model| meter.metered(model, world))
+}
+
+/// The default model, for worlds that name none.
+pub fn spec(settings: &Settings, keys: &ProviderKeys) -> anyhow::Result<ModelSpec> {
+    let text = match settings.llm.as_str() {
+        AUTO if keys.get(Provider::Gemini).is_some() => DEFAULT_MODEL,
+        AUTO => return Ok(ModelSpec::None),
+        text => text,
+    };
+    text.parse().context("setting 'llm'")
+}
+
+/// True when the operator wants no model at all, whatever worlds name.
+pub fn is_off(settings: &Settings) -> bool {
+    settings.llm == ModelSpec::None.to_string()
+}
+
+pub(super) fn options(config: &Config) -> ClientOptions {
+    let settings = &config.settings;
+    let timeout = settings.llm_timeout.duration();
+    let attempts_max = settings.llm_attempts_max.max(1);
+    ClientOptions {
+        timeout,
+        deadline: timeout.saturating_mul(attempts_max),
+        attempts_max,
+        concurrency_max: settings.llm_concurrency_max.max(1),
+        local_timeout: (!config.is_set("llm_timeout")).then_some(LOCAL_TIMEOUT),
+        measures_local_slots: !config.is_set("llm_concurrency_max"),
+        ..ClientOptions::default()
+    }
+}
+
+/// The models that characters of a world speak through; empty where everybody is scripted.
+fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedModel> {
+    let default = spec(settings, keys).unwrap_or_default();
+    let mut models: Vec<NamedModel> = Vec::new();
+    for character in world.cast.iter().filter(|_| !is_off(settings)) {
+        let dialect = world.dialects.get(&character.dialect);
+        let Some(dialect) = dialect.filter(|dialect| dialect.kind == DialectKind::Llm) else {
+            continue;
+        };
+        let texts = [&character.model, &dialect.model, &world.llm.model];
+        let spec = match texts.into_iter().flatten().next() {
+            Some(text) => text.parse().unwrap_or_default(),
+            None => default.clone(),
+        };
+        let named = spec.named().filter(|named| !models.contains(named));
+        models.extend(named.cloned());
+    }
+    models
+}
+
+pub fn uses_model(world: &World) -> bool {
+    world.dialects.values().any(|d| d.kind == DialectKind::Llm)
+}
+
+/// True if a model speaks for somebody in the cast, or decides where they travel.
+pub(super) fn serves_own_life(world: &World, settings: &Settings, keys: &ProviderKeys) -> bool {
+    let mind = world
+        .mechanics
+        .get("travel")
+        .and_then(|travel| world.dialects.get(travel["mind"].as_str()?));
+    let decides = mind.is_some_and(|mind| {
+        mind.model.is_some() || world.llm.model.is_some() || has_default(settings, keys)
+    });
+    decides && !is_off(settings) || of_world(world, settings, keys).is_some()
+}
+
+fn has_default(settings: &Settings, keys: &ProviderKeys) -> bool {
+    spec(settings, keys).is_ok_and(|spec| !spec.is_none())
+}
+
+fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
+    let provider = model.provider();
+    model.url().is_none() && provider != Provider::Ollama && keys.of(model).is_none()
+}
+
+/// The models that a world's characters use, for the API. `None` if all of them are scripted.
+pub fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Option<String> {
+    let models = named(world, settings, keys);
+    let usable = models.iter().filter(|model| !lacks_key(model, keys));
+    let names: Vec<String> = usable.map(NamedModel::name).collect();
+    (!names.is_empty()).then(|| names.join(", "))
+}
+
+/// Where there is a cost limit, refuses a model without a price that people talk with: it would count as free.
+pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Result<()> {
+    let settings = &config.settings;
+    if settings.limits.cost_per_person_day.is_none() {
+        return Ok(());
+    }
+    let keys = config.keys()?;
+    let for_people = worlds.iter().filter(|world| world.has_chat());
+    let mut names = for_people
+        .flat_map(|world| named(world, settings, &keys))
+        .chain(embedding_model(settings)?)
+        .map(|model| model.name());
+    match names.find(|name| !settings.prices.contains_key(name)) {
+        Some(name) => anyhow::bail!(
+            "'limits.cost_per_person_day' is set, and the model '{name}' has no price: write \
+             \"{name}\" = {{ in = 0.5, out = 2.0 }} (for a million tokens) under [prices] in parlor.toml"
+        ),
+        None => Ok(()),
+    }
+}
+
+/// Describes the models in use, for the banner.
+pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys) -> String {
+    let mut texts: Vec<String> = Vec::new();
+    for model in worlds.iter().flat_map(|w| named(w, settings, keys)) {
+        let name = model.name();
+        let variable = model.provider().key_variable();
+        let text = match keys.origin_of(&model) {
+            _ if lacks_key(&model, keys) => {
+                format!("{name} (silent: set {variable}; its fallback speaks)")
+            }
+            Some(origin) => format!("{name} ({origin})"),
+            None => name,
+        };
+        if !texts.contains(&text) {
+            texts.push(text);
+        }
+    }
+    match texts.as_slice() {
+        [] if has_default(settings, keys) => {
+            "scripted   (it stays so: no character has a dialect of kind llm with a model)"
+                .to_owned()
+        }
+        [] if is_off(settings) || !worlds.iter().any(|world| takes_model(world)) => {
+            "scripted".to_owned()
+        }
+        [] => {
+            let variable = Provider::Gemini.key_variable();
+            format!("scripted   (set {variable} or --llm, and a language model speaks)")
+        }
+        texts => texts.join(", "),
+    }
+}
+
+/// The warning for a world that would call a language model forever, whichever model it is. `None` if something
+/// limits the calls.
+pub fn endless(world: &World) -> Option<&'static str> {
+    let llm = &world.llm;
+    let has_budget = llm.calls_per_day_max.is_some() || llm.tokens_per_day_max.is_some();
+    // A world with unreadable settings is invalid, which is reported elsewhere.
+    let ends = parlor_engine::mechanics::come_to_an_end(world).unwrap_or(true);
+    (uses_model(world) && !has_budget && !ends).then_some(
+        "a language model speaks in it, and nothing ends that: set [mechanics.exchange_limit] (or max_moves \
+         for journeys), or calls_per_day_max under [llm]",
+    )
+}

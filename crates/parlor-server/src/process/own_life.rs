@@ -1,0 +1,93 @@
+//! What a world's own life takes of its model, for the page and the banner.
+
+use crate::process::model_slot::ModelSlot;
+use crate::process::models;
+use crate::process::wiring::{self, ServerParts};
+use crate::process::workers::Starts;
+use parlor_engine::Engine;
+use parlor_model::World;
+use parlor_model::text::grouped;
+use parlor_model::world::{TriggerStart, WhenWatched};
+use parlor_ports::model_connector::{OwnLife, OwnLifeMode};
+use parlor_ports::usage::DailyLimits;
+use std::time::Duration;
+
+/// What a quick model takes for a call, and so the least that a line takes at any pace.
+const QUICK_CALL: Duration = Duration::from_millis(500);
+const HOUR: Duration = Duration::from_secs(3_600);
+
+/// `None` if the world has no life of its own, or no model for it.
+pub(super) fn of(
+    engine: &Engine,
+    slot: &ModelSlot,
+    pace: Duration,
+    can_switch: bool,
+) -> Option<OwnLife> {
+    let world = engine.world();
+    let current = slot.current();
+    if world.has_chat() || !models::serves_own_life(world, &current.config.settings, &current.keys)
+    {
+        return None;
+    }
+    let mode = match slot.switches.mode(&world.name, &current.config) {
+        OwnLifeMode::AsStarted if world.trigger.when_watched == WhenWatched::Model => {
+            OwnLifeMode::Model
+        }
+        mode => mode,
+    };
+    let groups = engine.travel().map(|travel| travel.groups);
+    let at_once = groups.or(engine.bots().map(|bots| bots.count)).unwrap_or(1);
+    let calls = (HOUR * at_once)
+        .as_millis()
+        .div_ceil(pace.max(QUICK_CALL).as_millis());
+    Some(OwnLife {
+        mode,
+        can_switch,
+        calls_per_hour: u64::try_from(calls)
+            .ok()
+            .filter(|_| world.trigger.start != TriggerStart::Cron),
+        calls_per_day_max: DailyLimits::of(world).for_own_life().calls_max,
+    })
+}
+
+/// What a world will spend by itself; `None` if it can't.
+pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<String> {
+    let runtime = parts.runner.runtime(&world.name)?;
+    let pace = wiring::pace_of(&parts.settings, world);
+    let life = of(
+        &runtime.engine,
+        &parts.models,
+        pace,
+        parts.model_follower.is_ok(),
+    )?;
+    let name = &world.name;
+    if life.mode == OwnLifeMode::Scripted {
+        let how = if life.can_switch {
+            "on the page"
+        } else {
+            "by --llm"
+        };
+        return Some(format!(
+            "{name}: only for people; its own life is scripted until it is switched on {how}"
+        ));
+    }
+    let is_endless = world.travels()
+        || world.has_bots()
+        || starts == Starts::Endless
+        || world.trigger.start == TriggerStart::Always;
+    let rate = match life.calls_per_hour.map(grouped) {
+        Some(calls) if is_endless => format!("up to {calls} calls an hour, watched or not"),
+        Some(calls) if life.mode == OwnLifeMode::Model => {
+            format!("up to {calls} calls an hour while watched")
+        }
+        Some(_) => "a call for each line of a conversation that is started".to_owned(),
+        None => "a call for each conversation of its schedule".to_owned(),
+    };
+    let tokens_max = DailyLimits::of(world).for_own_life().tokens_max;
+    let limit = match (life.calls_per_day_max.map(grouped), tokens_max.map(grouped)) {
+        (Some(calls), _) => format!("at most {calls} a day, and the rest is kept for people"),
+        (None, Some(tokens)) => format!("at most {tokens} tokens a day"),
+        (None, None) => "no daily limit ([llm] calls_per_day_max)".to_owned(),
+    };
+    Some(format!("{name}: {rate}; {limit}"))
+}

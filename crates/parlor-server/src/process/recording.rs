@@ -1,0 +1,99 @@
+//! Recordings on disk: saves a world into a recording, and rebuilds the world from one.
+
+use crate::worlds::{self, WithFiles};
+use anyhow::{Context, bail};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use parlor_model::World;
+use parlor_workers::WorldRuntime;
+use parlor_workers::replay::file::{ANGER_IS_AIMED, VERSION};
+use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
+use serde_json::Value;
+use std::fs::File;
+use std::io::BufReader;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Reads a recording.
+pub fn read(path: &Path) -> anyhow::Result<Recording> {
+    let context = || format!("'{}' can't be replayed", path.display());
+    let file = File::open(path).with_context(context)?;
+    Recording::read(BufReader::new(file)).with_context(context)
+}
+
+/// The header of the recording in `path`, if there is one: a continued run keeps its dice and its rules.
+pub(crate) fn header_in(path: &Path) -> anyhow::Result<Option<RecordingHeader>> {
+    let is_empty = std::fs::metadata(path).map_or(true, |file| file.len() == 0);
+    if is_empty {
+        return Ok(None);
+    }
+    Ok(Some(read(path)?.header))
+}
+
+/// Applies the rules of a recording's version to a world, if they differ from the current ones.
+pub(crate) fn as_recorded(world: Arc<World>, version: u32) -> Arc<World> {
+    if version >= ANGER_IS_AIMED {
+        return world;
+    }
+    let mut world = Arc::unwrap_or_clone(world);
+    let gossip = world.mechanics.get_mut("gossip");
+    if let Some(gossip) = gossip.and_then(Value::as_object_mut) {
+        gossip.entry("anger_by").or_insert("words".into());
+    }
+    Arc::new(world)
+}
+
+/// The header of a recording of `world`.
+pub fn header(command: &str, world: &WithFiles, seed: u64, pace: Duration) -> RecordingHeader {
+    let encoded = world
+        .files
+        .iter()
+        .map(|(name, bytes)| (name.clone(), BASE64_STANDARD.encode(bytes)));
+    RecordingHeader {
+        recording: VERSION,
+        program: env!("CARGO_PKG_VERSION").to_owned(),
+        command: command.to_owned(),
+        world: world.world.name.to_string(),
+        seed,
+        pace_micros: u64::try_from(pace.as_micros()).unwrap_or(u64::MAX),
+        file: world.file.clone(),
+        source: world.text.clone(),
+        files: encoded.collect(),
+    }
+}
+
+/// Begins or continues a recording, and wraps the world's dialects to note their prompts.
+///
+/// # Errors
+/// Fails if the file can't be written, or holds another run.
+pub fn begin(
+    path: &Path,
+    header: &RecordingHeader,
+    mut runtime: WorldRuntime,
+) -> anyhow::Result<(Recorder, WorldRuntime)> {
+    let listener = PromptNotes::default();
+    let recorder = Recorder::open(path, header, listener.clone())
+        .with_context(|| format!("can't record into '{}'", path.display()))?;
+    runtime.dialects = listener.listen_to(runtime.dialects);
+    Ok((recorder, runtime))
+}
+
+/// The world of a recording, from the files in it.
+pub fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
+    let files = header.files.iter().map(|(name, encoded)| {
+        let bytes = BASE64_STANDARD
+            .decode(encoded)
+            .with_context(|| format!("the file '{name}' in the recording is damaged"))?;
+        Ok((name.clone(), bytes))
+    });
+    let files = files.collect::<anyhow::Result<_>>()?;
+    let (world, _) = worlds::load_from(&header.file, &header.source, &files)?;
+    if world.name.as_str() != header.world {
+        bail!(
+            "the recording says it is of '{}', but the world in it is '{}'",
+            header.world,
+            world.name
+        );
+    }
+    Ok(as_recorded(world, header.recording))
+}

@@ -1,0 +1,152 @@
+//! Turns URLs into adapters: the one place that names them.
+
+use crate::config::{Settings, redact};
+use anyhow::bail;
+use parlor_bus::amqp::AmqpBus;
+use parlor_bus::embedded::EmbeddedBus;
+#[cfg(feature = "kafka")]
+use parlor_bus::kafka::KafkaBus;
+use parlor_cache::{MemoryCache, RedisCache};
+use parlor_model::Clock;
+use parlor_ports::PortError;
+use parlor_ports::bus::Bus;
+use parlor_ports::cache::Cache;
+use parlor_ports::faults::FaultSwitches;
+use parlor_ports::store::Store;
+use parlor_store_postgres::{PostgresOptions, PostgresStore};
+use parlor_store_sqlite::{LineRetention, Location, SqliteOptions, SqliteStore};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// The store's file in the data directory.
+const DATABASE_FILE: &str = "parlor.db";
+/// How often a server that is not up yet is retried.
+const TRY_EVERY: Duration = Duration::from_secs(1);
+
+/// Opens the store.
+///
+/// # Errors
+/// It can't be reached or opened; the message never holds a password.
+pub async fn store(settings: &Settings, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Store>> {
+    let settings = Settings {
+        spare_disk: false,
+        ..settings.clone()
+    };
+    store_of_server(&settings, clock, None).await
+}
+
+/// Opens the store for a long-running process, which may minimise disk writes and inject faults.
+pub(crate) async fn store_of_server(
+    settings: &Settings,
+    clock: Arc<dyn Clock>,
+    faults: Option<Arc<FaultSwitches>>,
+) -> anyhow::Result<Arc<dyn Store>> {
+    if let Some(mut options) = sqlite(settings)? {
+        options.spares_disk = settings.spare_disk && options.location != Location::Memory;
+        let store = SqliteStore::open(options, clock).await?;
+        return Ok(Arc::new(store.with_faults(faults)));
+    }
+    let options = PostgresOptions {
+        connections_max: settings.tuning.store_connections,
+        ..PostgresOptions::default()
+    };
+    let store = PostgresStore::connect(&settings.store, options, clock);
+    Ok(Arc::new(store.await?.with_faults(faults)))
+}
+
+/// Retries connecting for at most `time` while a server is not up yet.
+///
+/// # Errors
+/// Returns the error of the last attempt.
+pub async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
+    time: Duration,
+    connect: impl Fn() -> F,
+) -> anyhow::Result<T> {
+    let began = Instant::now();
+    let mut has_warned = false;
+    loop {
+        match connect().await {
+            Err(error)
+                if began.elapsed() < time
+                    && error.downcast_ref().is_some_and(PortError::is_retryable) =>
+            {
+                if !std::mem::replace(&mut has_warned, true) {
+                    tracing::warn!(%error, seconds = time.as_secs(), "waits for a server");
+                }
+                tokio::time::sleep(TRY_EVERY).await;
+            }
+            ended => return ended,
+        }
+    }
+}
+
+/// The options for opening the store if it is SQLite; `None` if it is PostgreSQL.
+pub fn sqlite(settings: &Settings) -> anyhow::Result<Option<SqliteOptions>> {
+    let options = match settings.store.as_str() {
+        "sqlite" => SqliteOptions::file(settings.data_dir.join(DATABASE_FILE)),
+        "memory" => SqliteOptions {
+            lines: LineRetention::Passing,
+            ..SqliteOptions::memory()
+        },
+        url if url.starts_with("sqlite:") => url.parse().map_err(anyhow::Error::msg)?,
+        url if url.starts_with("postgres://") || url.starts_with("postgresql://") => {
+            return Ok(None);
+        }
+        url => bail!(
+            "store '{}' is not known: use sqlite, sqlite:FILE, memory or postgres://user@host/database",
+            redact(url)
+        ),
+    };
+    Ok(Some(options))
+}
+
+/// Connects the bus. The embedded one keeps its dead letters in the store.
+///
+/// # Errors
+/// It can't be reached; the message never holds a password.
+pub async fn bus(
+    settings: &Settings,
+    store: &Arc<dyn Store>,
+    clock: Arc<dyn Clock>,
+) -> anyhow::Result<Arc<dyn Bus>> {
+    match settings.bus.as_str() {
+        "embedded" => Ok(Arc::new(EmbeddedBus::new(store.clone(), clock))),
+        url => broker(url, clock).await,
+    }
+}
+
+/// Connects to a bus that is a server of its own.
+pub async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Bus>> {
+    match url {
+        url if url.starts_with("amqp://") || url.starts_with("amqps://") => {
+            Ok(Arc::new(AmqpBus::connect(url, clock).await?))
+        }
+        #[cfg(not(feature = "kafka"))]
+        url if url.starts_with("kafka://") => bail!(
+            "this program was built without Kafka: turn on the feature 'kafka' of parlor-server"
+        ),
+        #[cfg(feature = "kafka")]
+        url if url.starts_with("kafka://") => Ok(Arc::new(KafkaBus::connect(url, clock).await?)),
+        other => bail!(
+            "bus '{}' is not known: use embedded, amqp://user@host or kafka://host:9092",
+            redact(other)
+        ),
+    }
+}
+
+/// Creates the cache without connecting: an unavailable cache makes a server slower, not wrong.
+///
+/// # Errors
+/// Fails if the address can't be parsed. The message never contains a password.
+pub fn cache(settings: &Settings) -> anyhow::Result<Arc<dyn Cache>> {
+    match settings.cache.as_str() {
+        "memory" => Ok(Arc::new(MemoryCache::default())),
+        url if url.starts_with("redis://") || url.starts_with("rediss://") => {
+            Ok(Arc::new(RedisCache::new(url)?))
+        }
+        other => bail!(
+            "cache '{}' is not known: use memory, redis://host:6379 or rediss://host:6379",
+            redact(other)
+        ),
+    }
+}

@@ -1,0 +1,61 @@
+//! Lets a world's companions talk at the times of its schedule.
+
+use crate::ids::random_id;
+use crate::process::model_slot::ModelSlot;
+use crate::process::server::Server;
+use crate::process::wiring;
+use crate::topics;
+use parlor_dialect::registry;
+use parlor_engine::companions::CompanionRules;
+use parlor_model::World;
+use parlor_model::world::TriggerStart;
+use parlor_workers::companions::schedule::ScheduleRole;
+use parlor_workers::companions::{CurrentAuthors, GenerationOptions, Producer};
+use std::sync::Arc;
+
+impl Server {
+    /// Starts the service if the world's people have companions, and otherwise does nothing.
+    pub(crate) fn start_schedule(&self, world: &Arc<World>) -> anyhow::Result<()> {
+        let is_timed = world.trigger.start == TriggerStart::Cron;
+        let Some(rules) = CompanionRules::of(world)? else {
+            if is_timed {
+                anyhow::bail!(
+                    "world '{}' starts by [schedule], which lets companions talk: add \
+                 [mechanics.group], or set [trigger] start to \"http\" or \"always\"",
+                    world.name
+                );
+            }
+            return Ok(());
+        };
+        let parts = &self.parts;
+        let authors = current_authors(world.clone(), parts.models.clone());
+        let source = topics::source(&rules.pool, &world.about, authors.clone());
+        let role = ScheduleRole {
+            schedule: world.schedule.clone().filter(|_| is_timed),
+            seed: wiring::seed_of(&parts.settings, world),
+            holder: random_id(),
+            source,
+            work: GenerationOptions::with_lease(parts.settings.tuning.run_lease_seconds),
+            producer: Arc::new(producer(world)?.with_authors(authors)),
+            store: parts.store.clone(),
+            clock: parts.clock.clone(),
+            contact: parts.runner.contact.clone(),
+        };
+        self.lifecycle.helper(role.run(self.shutdown()));
+        Ok(())
+    }
+}
+
+fn current_authors(world: Arc<World>, models: Arc<ModelSlot>) -> CurrentAuthors {
+    // The world's dialects were built from the same models, which would have failed in the same way.
+    Arc::new(move || registry::authors(&world, models.models().as_deref()).unwrap_or_default())
+}
+
+/// The producer that decides a world's conversations and puts them into words.
+///
+/// # Errors
+/// Fails if the world has no companions, or a character has no template dialect.
+pub fn producer(world: &Arc<World>) -> anyhow::Result<Producer> {
+    let books = registry::phrasing(world)?;
+    Ok(Producer::new(Arc::clone(world), &books)?)
+}

@@ -1,0 +1,101 @@
+//! A running server process. The modules beside this one add the methods that start its roles.
+
+use crate::ids::random_id;
+use crate::process::gauges;
+use crate::process::lifecycle::Lifecycle;
+use crate::process::open_files;
+use crate::process::presence::{self, RoleScope};
+use crate::process::wiring::ServerParts;
+use parlor_ports::presence::RoleReport;
+use parlor_workers::indexer;
+use parlor_workers::retention::RetentionRole;
+use parlor_workers::store_watch::StoreWatch;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// The parts of a process, and the tasks that run on them.
+pub struct Server {
+    pub parts: ServerParts,
+    pub lifecycle: Lifecycle,
+}
+
+impl Server {
+    pub fn shutdown(&self) -> CancellationToken {
+        self.lifecycle.shutdown.clone()
+    }
+
+    /// True if this process listens where other machines may reach it.
+    pub(super) fn is_public(&self) -> bool {
+        !self.parts.settings.listen.ip().is_loopback()
+    }
+
+    /// Announces this process to the others, and starts the tasks that every role needs. `names` are those that it
+    /// acts for, `place` is a supervisor's id for it, and `deliveries` is where it receives updates from others.
+    pub fn start(
+        &mut self,
+        role: &str,
+        names: &[String],
+        place: Option<Uuid>,
+        deliveries: Option<String>,
+    ) {
+        open_files::raise_limit();
+        gauges::expose_info(role);
+        let worlds = &self.parts.worlds;
+        let report = RoleReport {
+            pid: Some(std::process::id()),
+            deliveries,
+            is_public: self.is_public(),
+            ..presence::report(role, &RoleScope { worlds, names }, self.parts.clock.now())
+        };
+        let id = place.unwrap_or_else(random_id);
+        let runner = self.parts.runner.clone();
+        if self.parts.store.is_shared() {
+            runner.contact.joined(self.parts.clock.now());
+        }
+        let reporting = parlor_workers::presence::run(runner, id, report, self.shutdown());
+        self.lifecycle.helper(reporting);
+        if let Some(relay) = self.parts.relay.take() {
+            self.lifecycle.helper(relay.run(self.shutdown()));
+        }
+        let meter = self.parts.meter.clone();
+        self.lifecycle.helper(meter.run(self.shutdown()));
+        let embedding =
+            parlor_workers::embedding::run(self.parts.runner.clone(), random_id(), self.shutdown());
+        self.lifecycle.helper(embedding);
+        if let Some(follower) = self.parts.follower.clone() {
+            self.lifecycle.helper(follower.run(self.shutdown()));
+        }
+    }
+
+    /// Starts what one process does for a whole server: indexing words, retention, and polling gauges.
+    pub(crate) fn start_upkeep(&self) {
+        let store = self.parts.store.clone();
+        let bus = self.parts.bus.clone();
+        let indexing = indexer::run(store.clone(), self.parts.clock.clone(), self.shutdown());
+        self.lifecycle.helper(indexing);
+        let worlds = self.parts.runner.worlds().clone();
+        let clock = self.parts.clock.clone();
+        let retention =
+            RetentionRole::new(store.clone(), clock.clone(), self.parts.retention.clone());
+        self.lifecycle
+            .helper(retention.run(worlds.clone(), self.shutdown()));
+        let watch = StoreWatch {
+            store: store.clone(),
+            clock,
+            capacity_bytes: self.parts.settings.store_capacity_bytes,
+        };
+        self.lifecycle.helper(watch.run(self.shutdown()));
+        let polling = gauges::poll(worlds, bus, store, self.shutdown());
+        self.lifecycle.helper(polling);
+    }
+
+    /// Waits until the process is stopped, then closes what it has open.
+    pub async fn finish(self) -> anyhow::Result<()> {
+        self.lifecycle.until_stopped().await;
+        // Calls that were in flight have finished by now.
+        self.parts.meter.close().await;
+        self.parts.bus.close().await;
+        self.parts.store.close().await;
+        self.lifecycle.ended()
+    }
+}

@@ -1,0 +1,39 @@
+//! The core of every process, also of those that tests and benchmarks run on adapters of their own.
+
+use parlor_model::Clock;
+use parlor_ports::bus::Bus;
+use parlor_ports::director::Director;
+use parlor_ports::store::Store;
+use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
+use std::sync::Arc;
+
+/// What takes steps, sends what they commit, and starts conversations.
+pub struct StepParts {
+    pub runner: Arc<StepRunner>,
+    /// Not running yet.
+    pub relay: Relay,
+    pub relay_handle: RelayHandle,
+    pub director: Arc<dyn Director>,
+}
+
+impl StepParts {
+    /// With `sweeps`, the relay also sends the outbox rows that nobody else does.
+    pub fn new(
+        runtimes: Vec<WorldRuntime>,
+        store: Arc<dyn Store>,
+        bus: Arc<dyn Bus>,
+        clock: Arc<dyn Clock>,
+        sweeps: bool,
+    ) -> Self {
+        let is_durable = bus.capabilities().durable;
+        let runner = Arc::new(StepRunner::new(runtimes, store, clock, is_durable));
+        let (relay, relay_handle) = Relay::new(runner.clone(), bus, sweeps);
+        let director = Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
+        Self {
+            runner,
+            relay,
+            relay_handle,
+            director,
+        }
+    }
+}

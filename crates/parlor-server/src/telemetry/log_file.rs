@@ -1,0 +1,79 @@
+//! A size-limited log: the current file and the previous one.
+
+use anyhow::Context;
+use parking_lot::Mutex;
+use parlor_model::private;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+/// A log file that is renamed to `NAME.1` at half the size limit. It is opened for each line, so that several
+/// processes can share it and anyone may delete it.
+pub struct LogFile {
+    path: Mutex<PathBuf>,
+    bytes_max: u64,
+}
+
+impl LogFile {
+    pub fn new(path: &Path, bytes_max: u64) -> anyhow::Result<Self> {
+        let made = path
+            .parent()
+            .filter(|dir| !dir.as_os_str().is_empty())
+            .map_or(Ok(()), private::create_dir);
+        made.and_then(|()| open(path)).with_context(|| {
+            format!(
+                "the log '{}' can't be written: set log_file",
+                path.display()
+            )
+        })?;
+        Ok(Self {
+            path: Mutex::new(path.to_owned()),
+            bytes_max,
+        })
+    }
+}
+
+impl Write for &LogFile {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        let path = self.path.lock();
+        let bytes = path.metadata().map_or(0, |file| file.len());
+        if bytes > 0 && bytes + line.len() as u64 > self.bytes_max / 2 {
+            fs::rename(&*path, path.with_added_extension("1"))?;
+        }
+        open(&path)?.write_all(line).map(|()| line.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+fn open(path: &Path) -> io::Result<File> {
+    OpenOptions::new()
+        .create(true)
+        .append(true)
+        .mode(private::FILE)
+        .open(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_latest_lines_are_kept_within_the_size() {
+        let dir = tempfile::tempdir().unwrap();
+        let log = LogFile::new(&dir.path().join("logs/parlor.log"), 40).unwrap();
+        for line in 100..199 {
+            (&log)
+                .write_all(format!("line {line}\n").as_bytes())
+                .unwrap();
+        }
+        let read = |name: &str| fs::read_to_string(dir.path().join("logs").join(name)).unwrap();
+        assert_eq!(
+            read("parlor.log.1") + &read("parlor.log"),
+            "line 196\nline 197\nline 198\n"
+        );
+    }
+}

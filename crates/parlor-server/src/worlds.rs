@@ -1,0 +1,291 @@
+//! Finds world files: those that come with the program, and people's own.
+
+use crate::bundled::{self, BUNDLED};
+use crate::topics::{self, feed};
+use anyhow::{Context, bail};
+use parlor_console::output::unreadable;
+use parlor_model::spelling::suggest;
+use parlor_model::world::check::{self, FileProblem, FileProblems, Vocabulary};
+use parlor_model::{World, encoding};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The largest world file that is read at all. The check has a lower limit, with a better message.
+const FILE_BYTES_MAX: u64 = 64 << 20;
+
+/// What the world file may name: the mechanics of the engine, the dialects of this program, and cards.
+pub fn vocabulary() -> Vocabulary {
+    Vocabulary {
+        mechanics: parlor_engine::mechanics::vocabulary(),
+        dialects: parlor_dialect::registry::vocabulary(),
+        cards: parlor_import::card::READERS,
+    }
+}
+
+/// A world file, read but not yet checked.
+struct WorldSource {
+    /// The file's name, for messages.
+    name: String,
+    text: String,
+    /// Where the files that it names are; `None` for a bundled one.
+    dir: Option<PathBuf>,
+}
+
+/// Reads and checks a world, given a path or the name of a bundled world.
+///
+/// # Errors
+/// Fails if there is no such world, or with all of its problems ([`FileProblems`]).
+pub fn load(name: &str) -> anyhow::Result<Arc<World>> {
+    let source = find(name)?;
+    Ok(Arc::new(parse(&source)?))
+}
+
+/// Reads a bundled world, also where a file has its name.
+pub fn load_bundled(name: &str) -> anyhow::Result<Arc<World>> {
+    Ok(Arc::new(parse(&find_bundled(name)?)?))
+}
+
+/// A world with the files that it is made of.
+pub struct WithFiles {
+    pub world: Arc<World>,
+    /// The world file's name, for messages.
+    pub file: String,
+    pub text: String,
+    /// The files that it names.
+    pub files: BTreeMap<String, Vec<u8>>,
+}
+
+/// Reads and checks a world, and keeps the files that it was built from.
+pub fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
+    let source = find(name)?;
+    let files = RefCell::new(BTreeMap::new());
+    let read = |file: &str| {
+        let bytes = read_file(&source, file)?;
+        files.borrow_mut().insert(file.to_owned(), bytes.clone());
+        Ok(bytes)
+    };
+    let mut world = check::load(&source.text, &source.name, &vocabulary(), &read)?;
+    let mut files = files.into_inner();
+    files.extend(find_topics(&source, &mut world)?);
+    Ok(WithFiles {
+        world: Arc::new(world),
+        file: source.name,
+        text: source.text,
+        files,
+    })
+}
+
+/// Checks a world whose files are in memory. Also returns the names of the files that it refers to.
+///
+/// # Errors
+/// Fails with all of its problems ([`FileProblems`]).
+pub fn load_from(
+    name: &str,
+    text: &str,
+    files: &BTreeMap<String, Vec<u8>>,
+) -> anyhow::Result<(Arc<World>, BTreeSet<String>)> {
+    let named = RefCell::new(BTreeSet::new());
+    let read = |file: &str| {
+        named.borrow_mut().insert(file.to_owned());
+        files
+            .get(file)
+            .cloned()
+            .ok_or_else(|| "there is no such file".to_owned())
+    };
+    let world = check::load(text, name, &vocabulary(), &read)?;
+    let topics = topics::file_of(&world).filter(|file| files.contains_key(file));
+    named.borrow_mut().extend(topics);
+    Ok((Arc::new(world), named.into_inner()))
+}
+
+/// A world, or everything that is wrong with it.
+///
+/// # Errors
+/// There is no such file.
+pub fn checked(name: &str) -> anyhow::Result<Result<World, FileProblems>> {
+    Ok(parse(&find(name)?))
+}
+
+/// Loads several worlds.
+///
+/// # Errors
+/// As [`load`]; two worlds of the same name.
+pub fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
+    let mut worlds: Vec<Arc<World>> = Vec::with_capacity(names.len());
+    for name in names {
+        let world = load(name)?;
+        if worlds.iter().any(|w| w.name == world.name) {
+            bail!(
+                "two worlds are called '{}': give one of them another [world] name",
+                world.name
+            );
+        }
+        worlds.push(world);
+    }
+    Ok(worlds)
+}
+
+/// True where this name stands for a world that comes with the program, not for a file.
+pub(crate) fn is_bundled(name: &str) -> bool {
+    !Path::new(name).is_file()
+}
+
+/// The slugs of the first characters of a world, for a message about one that is not there.
+pub fn cast_list(world: &World) -> String {
+    let slugs = world.cast.iter().map(|character| character.slug.as_str());
+    slugs.take(20).collect::<Vec<_>>().join(", ")
+}
+
+pub fn bundled_names() -> Vec<&'static str> {
+    BUNDLED
+        .files()
+        .filter_map(|file| file.path().to_str()?.strip_suffix(".toml"))
+        .collect()
+}
+
+fn find(name: &str) -> anyhow::Result<WorldSource> {
+    let path = Path::new(name);
+    if path.is_file() {
+        let text = read_text(path)?;
+        let dir = path
+            .parent()
+            .filter(|dir| !dir.as_os_str().is_empty())
+            .map_or_else(|| PathBuf::from("."), Path::to_path_buf);
+        return Ok(WorldSource {
+            name: name.to_owned(),
+            text,
+            dir: Some(dir),
+        });
+    }
+    find_bundled(name)
+}
+
+fn find_bundled(name: &str) -> anyhow::Result<WorldSource> {
+    if let Some(text) = bundled::text(&format!("{name}.toml")) {
+        return Ok(WorldSource {
+            name: format!("{name}.toml"),
+            text: text.to_owned(),
+            dir: None,
+        });
+    }
+    let help = suggest(name, "there are", bundled_names()).unwrap_or_default();
+    bail!("there is no world '{name}' ({help}): give the path of a world file")
+}
+
+fn parse(source: &WorldSource) -> Result<World, FileProblems> {
+    let read = |file: &str| read_file(source, file);
+    let mut world = check::load(&source.text, &source.name, &vocabulary(), &read)?;
+    find_topics(source, &mut world)?;
+    Ok(world)
+}
+
+/// Finds a world's topics file, which like all its files is next to the world file, and returns its name and
+/// contents. The file is reread over time, so the world is given its path. The older location is the directory in
+/// which `parlor` is started; a file there, or one bundled with the program, belongs to the server and not to the
+/// world.
+fn find_topics(
+    source: &WorldSource,
+    world: &mut World,
+) -> Result<Option<(String, Vec<u8>)>, FileProblems> {
+    let Some(file) = topics::file_of(world) else {
+        return Ok(None);
+    };
+    let wrong = |message: String| FileProblems(vec![problem_of_topics(source, &file, message)]);
+    let beside = source
+        .dir
+        .as_ref()
+        .map(|dir| (dir, read_inside(dir, &file)));
+    let (bytes, is_ours) = match beside {
+        Some((dir, Ok(bytes))) => {
+            if let Some(pool) = world.mechanics.get_mut(topics::POOL) {
+                pool["source"] = dir.join(&file).to_string_lossy().into();
+            }
+            (bytes, !Path::new(&file).is_absolute())
+        }
+        _ if Path::new(&file).is_file() => {
+            let bytes =
+                read_bytes(Path::new(&file)).map_err(|error| wrong(format!("{error:#}")))?;
+            (bytes, false)
+        }
+        _ => match bundled::text(&file) {
+            Some(text) => (text.as_bytes().to_vec(), source.dir.is_none()),
+            None => return Err(wrong(format!("there is no file '{file}' beside this one"))),
+        },
+    };
+    feed::topics_of(&bytes, None).map_err(|error| {
+        wrong(format!(
+            "'{file}' has no topics that can be read: {error:#}"
+        ))
+    })?;
+    Ok(is_ours.then_some((file, bytes)))
+}
+
+/// A problem with the source of topics, located at its line in the world file.
+fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileProblem {
+    let is_it = |line: &str| line.trim_start().starts_with("source") && line.contains(file);
+    let (number, column) = (1..)
+        .zip(source.text.lines())
+        .find(|(_, line)| is_it(line))
+        .map_or((1, 1), |(number, line)| {
+            let before = line.find(file).map_or(0, |at| at.saturating_sub(1));
+            (number, 1 + line[..before].chars().count())
+        });
+    FileProblem {
+        file: source.name.clone(),
+        line: number,
+        column,
+        message,
+        help: None,
+    }
+}
+
+/// A file that a world names.
+fn read_file(source: &WorldSource, file: &str) -> Result<Vec<u8>, String> {
+    match &source.dir {
+        Some(dir) => read_inside(dir, file),
+        None => BUNDLED
+            .get_file(file)
+            .map(|file| file.contents().to_vec())
+            .ok_or_else(|| "there is no such file".to_owned()),
+    }
+}
+
+/// A file below `dir`; links that lead out of it are refused.
+pub fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
+    let real = |path: &Path| path.canonicalize().map_err(|e| e.to_string());
+    let path = real(&dir.join(file))?;
+    if !path.starts_with(real(dir)?) {
+        return Err("it leads out of the directory of the file that names it".to_owned());
+    }
+    read_bytes(&path).map_err(|e| format!("{e:#}"))
+}
+
+/// Reads a text file in any encoding.
+pub fn read_text(path: &Path) -> anyhow::Result<String> {
+    let bytes = read_bytes(path)?;
+    let decoded = encoding::decode(&bytes).with_context(|| format!("'{}'", path.display()))?;
+    Ok(decoded.text.into_owned())
+}
+
+pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
+    read_at_most(path, FILE_BYTES_MAX)
+}
+
+/// A file's bytes; one with more than `max` is refused.
+pub fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
+    read.with_context(|| unreadable(path))?;
+    if bytes.len() as u64 > max {
+        bail!(
+            "'{}' is too large: at most {} MiB are read",
+            path.display(),
+            max >> 20
+        );
+    }
+    Ok(bytes)
+}

@@ -1,0 +1,96 @@
+//! Gives the room of removed rows back. Autovacuum only lets a table use it again, which a past month's never does.
+
+use crate::connection::TimedConnection;
+use crate::core::partition;
+use crate::decode::decode;
+use crate::parameter::query;
+use crate::row::first;
+use crate::store::PostgresStore;
+use parlor_ports::PortResult;
+use parlor_ports::archive::Month;
+use parlor_store_sql::decode_fields;
+use sqlx::{AssertSqlSafe, Error};
+
+const WHAT: &str = "can't free the room of what was removed";
+/// Rewriting a table locks it, so it is done only if so few rows are left that it takes about a second.
+const REWRITTEN_ROWS_MAX: i64 = 100_000;
+/// And only if it is this many times as large as they are, and not tiny.
+const BLOAT_MIN: i64 = 3;
+const TINY_BYTES: i64 = 32 << 10;
+
+/// $1 is the name of this month's partition.
+const TABLES_SQL: &str = "
+SELECT t.oid::regclass::text, quote_ident(k.relname), pg_relation_size(t.oid),
+    t.relname LIKE 'messages_y%' AND t.relname < $1::name
+FROM pg_class t JOIN pg_index i ON i.indrelid = t.oid AND i.indisprimary JOIN pg_class k ON k.oid = i.indexrelid
+WHERE t.oid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = 'messages'::regclass)
+    OR t.oid = ANY ('{happenings, conversations, conversation_participants, posts, post_likes, moves, travellers,
+        line_words}'::regclass[])";
+/// Everybody else waits behind a lock that is asked for, so this gives up soon.
+const IMPATIENT_SQL: &str = "SELECT set_config('lock_timeout', '500ms', true),
+    set_config('statement_timeout', '5s', true)";
+/// `lock_not_available` and `query_canceled`.
+const GAVE_UP: [&str; 2] = ["55P03", "57014"];
+
+struct ShrinkableTable {
+    name: String,
+    primary_key: String,
+    bytes: i64,
+    is_past_month: bool,
+}
+
+decode_fields! {
+    ShrinkableTable: name, primary_key, bytes, is_past_month;
+}
+
+impl PostgresStore {
+    pub(super) async fn shrink_tables(&self) -> PortResult<()> {
+        let list = query!(TABLES_SQL, partition::name_of(Month::of(self.clock.now())));
+        let tables: Vec<ShrinkableTable> = self.rows(WHAT, list, decode).await?;
+        for table in tables {
+            self.with_transaction(WHAT, |mut transaction| async move {
+                match shrink(&mut transaction, &table).await {
+                    Ok(()) => transaction.commit().await,
+                    Err(Error::Database(error)) if error.code().is_some_and(|code| GAVE_UP.contains(&&*code)) => {
+                        tracing::warn!(table = table.name, %error, "a table is in use, and keeps its size until next time");
+                        transaction.rollback().await
+                    }
+                    Err(error) => Err(error),
+                }
+            })
+            .await?;
+        }
+        Ok(())
+    }
+}
+
+async fn shrink(connection: &mut TimedConnection, table: &ShrinkableTable) -> Result<(), Error> {
+    let ShrinkableTable {
+        name, primary_key, ..
+    } = table;
+    // The server has quoted the names.
+    let statement = |sql: String| sqlx::query(AssertSqlSafe(sql)).persistent(false);
+    connection.run(query!(IMPATIENT_SQL)).await?;
+    let measure = format!(
+        "SELECT count(*), coalesce(sum(bytes), 0)
+         FROM (SELECT pg_column_size(t) AS bytes FROM {name} t LIMIT {REWRITTEN_ROWS_MAX}) kept"
+    );
+    let (rows, bytes): (i64, i64) = connection.one_row(statement(measure), decode).await?;
+    if rows == 0 && table.is_past_month {
+        connection
+            .run(statement(format!("LOCK TABLE ONLY messages, {name}")))
+            .await?;
+        let is_still_empty = statement(format!("SELECT NOT EXISTS (SELECT FROM {name})"));
+        if connection.one_row(is_still_empty, first).await? {
+            connection
+                .run(statement(format!("DROP TABLE {name}")))
+                .await?;
+        }
+    } else if rows < REWRITTEN_ROWS_MAX && table.bytes > BLOAT_MIN * bytes + TINY_BYTES {
+        // Unlike VACUUM FULL, this runs in a transaction, and so behind a pooler.
+        connection
+            .run(statement(format!("CLUSTER {name} USING {primary_key}")))
+            .await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,280 @@
+//! Taking a world's own life out of the store, and putting it back.
+
+mod first_form;
+mod rows;
+mod shape;
+
+use crate::core::words;
+use crate::decode::decode;
+use crate::fault::Result;
+use crate::parameter::params;
+use crate::statements::Statements;
+use crate::store::SqliteStore;
+use crate::writer::{FIRST_BULK, find_world};
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::Slug;
+use parlor_ports::PortResult;
+use parlor_ports::archive::{
+    Archive, HistoryChange, HistoryFilter, HistoryItem, HistoryKind, Month,
+};
+use parlor_store_sql::decode_fields;
+use rusqlite::Connection;
+use shape::ItemShape;
+use std::time::Instant;
+
+const COUNT_MONTH: &str = "INSERT INTO removed_months (world, kind, month, removed, archived)
+     VALUES (?1, ?2, ?3, max(?4, 0), max(?5, 0))
+     ON CONFLICT DO UPDATE SET removed = max(removed + ?4, 0), archived = max(archived + ?5, 0)";
+const COUNT_MOVE: &str = "INSERT INTO removed_moves (run, made_by, moves)
+     SELECT run, made_by, max(?2, 0) FROM moves WHERE seq = ?1
+     ON CONFLICT DO UPDATE SET moves = max(moves + ?2, 0)";
+
+#[derive(Clone, Copy)]
+struct ItemKey {
+    at: DateTime<Utc>,
+    seq: i64,
+}
+
+decode_fields! {
+    ItemKey: at, seq;
+}
+
+impl ItemKey {
+    const START: Self = Self {
+        at: DateTime::<Utc>::MIN_UTC,
+        seq: 0,
+    };
+
+    fn of(item: &HistoryItem) -> Result<Self> {
+        let seq = item.key.parse().map_err(|_| rows::misfit())?;
+        Ok(Self { at: item.at, seq })
+    }
+}
+
+#[async_trait]
+impl Archive for SqliteStore {
+    async fn expire_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<usize> {
+        if self.history(filter, None, 1).await?.is_empty() {
+            return Ok(0);
+        }
+        let filter = filter.clone();
+        self.write("delete what has expired", move |tx| {
+            let keys = old_items(tx.conn, &filter, ItemKey::START, limit)?;
+            remove(
+                tx.conn,
+                &filter.world,
+                filter.kind,
+                &keys,
+                HistoryChange::Expired,
+            )
+        })
+        .await
+    }
+
+    async fn history(
+        &self,
+        filter: &HistoryFilter,
+        after: Option<&HistoryItem>,
+        limit: u32,
+    ) -> PortResult<Vec<HistoryItem>> {
+        let filter = filter.clone();
+        let after = after.cloned();
+        self.read("read what is old", move |conn| {
+            let after = after.as_ref().map_or(Ok(ItemKey::START), ItemKey::of)?;
+            let item = |ItemKey { at, seq }| {
+                let rows = rows::export(conn, &ItemShape::of(filter.kind), seq)?;
+                Ok(HistoryItem {
+                    at,
+                    key: seq.to_string(),
+                    rows,
+                })
+            };
+            old_items(conn, &filter, after, limit)?
+                .into_iter()
+                .map(item)
+                .collect()
+        })
+        .await
+    }
+
+    async fn remove_archived(
+        &self,
+        world: &Slug,
+        kind: HistoryKind,
+        items: &[HistoryItem],
+    ) -> PortResult<usize> {
+        let world = world.clone();
+        let items = items.to_vec();
+        self.write("remove what is archived", move |tx| {
+            let mut unchanged = Vec::new();
+            for item in &items {
+                let key = ItemKey::of(item)?;
+                if rows::export(tx.conn, &ItemShape::of(kind), key.seq)? == item.rows {
+                    unchanged.push(key);
+                }
+            }
+            remove(tx.conn, &world, kind, &unchanged, HistoryChange::Archived)
+        })
+        .await
+    }
+
+    async fn restore_history(
+        &self,
+        world: &Slug,
+        kind: HistoryKind,
+        items: &[HistoryItem],
+    ) -> PortResult<usize> {
+        let world = world.clone();
+        let items = items.to_vec();
+        self.write("restore an archive", move |tx| {
+            let shape = ItemShape::of(kind);
+            let world_id = tx.world(world.as_str())?;
+            let mut restored = Vec::new();
+            for item in &items {
+                let key = ItemKey::of(item)?;
+                if rows::import(tx.conn, &shape, world_id, key.seq, &item.rows)? {
+                    restored.push(key);
+                }
+            }
+            words::restore(tx.conn, &messages_of(tx.conn, &shape, &restored)?)?;
+            record(tx.conn, &world, kind, &restored, HistoryChange::Restored)?;
+            Ok(restored.len())
+        })
+        .await
+    }
+
+    async fn restore_messages(&self, _: Month, rows: &[String]) -> PortResult<u64> {
+        let rows = rows.to_vec();
+        self.write("restore a month", move |tx| first_form::put(tx, &rows))
+            .await
+    }
+
+    async fn reclaim_space(&self, after: HistoryChange) -> PortResult<()> {
+        const DOING: &str = "free the room of what was removed";
+        let mut step = words::MERGE_BEGIN;
+        loop {
+            let began = Instant::now();
+            if !self
+                .write(DOING, move |tx| words::merge(tx.conn, step))
+                .await?
+            {
+                break;
+            }
+            step = words::MERGE_CONTINUE;
+            // The writers of other processes get their turn.
+            tokio::time::sleep(began.elapsed()).await;
+        }
+        if after != HistoryChange::Archived {
+            return Ok(());
+        }
+        self.write(DOING, |tx| {
+            tx.erase();
+            Ok(())
+        })
+        .await
+    }
+}
+
+fn old_items(
+    conn: &Connection,
+    filter: &HistoryFilter,
+    after: ItemKey,
+    limit: u32,
+) -> Result<Vec<ItemKey>> {
+    let world = find_world(conn, filter.world.as_str())?;
+    let old = ItemShape::of(filter.kind).old;
+    let sql =
+        format!("SELECT at, seq FROM ({old}) WHERE (at, seq) > (?3, ?4) ORDER BY at, seq LIMIT ?5");
+    conn.rows(
+        &sql,
+        params![world, filter.before, after.at, after.seq, limit],
+        decode,
+    )
+}
+
+/// The positions of these items' messages, in order.
+fn messages_of(conn: &Connection, shape: &ItemShape, keys: &[ItemKey]) -> Result<Vec<i64>> {
+    let mut messages = Vec::new();
+    if let Some(rows) = shape.messages() {
+        let sql = format!("SELECT seq FROM messages WHERE {rows}");
+        for key in keys {
+            messages.extend(conn.rows(&sql, [key.seq], |row| row.get::<_, i64>(0))?);
+        }
+    }
+    messages.sort_unstable();
+    Ok(messages)
+}
+
+fn remove(
+    conn: &Connection,
+    world: &Slug,
+    kind: HistoryKind,
+    keys: &[ItemKey],
+    change: HistoryChange,
+) -> Result<usize> {
+    let shape = ItemShape::of(kind);
+    let messages = messages_of(conn, &shape, keys)?;
+    words::forget(conn, &messages)?;
+    let (logged, bulk) = messages.split_at(messages.partition_point(|seq| *seq < FIRST_BULK));
+    let own = keys.iter().map(|key| &key.seq).max();
+    for (series, last) in [
+        ("change", logged.last()),
+        ("bulk", bulk.last()),
+        (shape.series, own),
+    ] {
+        conn.run(
+            &format!("UPDATE removed_positions SET {series} = ?1 WHERE {series} < ?1"),
+            [last],
+        )?;
+    }
+    record(conn, world, kind, keys, change)?;
+    for (table, rows) in shape.parts.iter().rev() {
+        let mut delete = conn.prepare_cached(&format!("DELETE FROM {table} WHERE {rows}"))?;
+        for key in keys {
+            delete.execute([key.seq])?;
+        }
+    }
+    Ok(keys.len())
+}
+
+/// Notes what becomes of these items, while they are in the store.
+fn record(
+    conn: &Connection,
+    world: &Slug,
+    kind: HistoryKind,
+    keys: &[ItemKey],
+    change: HistoryChange,
+) -> Result<()> {
+    for (month, count) in Month::counts(keys.iter().map(|key| key.at)) {
+        conn.run(
+            COUNT_MONTH,
+            params![
+                world,
+                kind.as_str(),
+                month.to_string(),
+                count * change.removed(),
+                count * change.archived()
+            ],
+        )?;
+    }
+    let id = format!(
+        "(SELECT id FROM {} WHERE seq = ?1)",
+        ItemShape::of(kind).table()
+    );
+    let remember = format!("REPLACE INTO archived_ids (id, world, month) VALUES ({id}, ?2, ?3)");
+    let forget = format!("DELETE FROM archived_ids WHERE id = {id}");
+    for key in keys {
+        if kind == HistoryKind::Moves {
+            conn.run(COUNT_MOVE, [key.seq, change.removed()])?;
+        } else if kind.is_asked_by_id() && change == HistoryChange::Archived {
+            conn.run(
+                &remember,
+                params![key.seq, world, Month::of(key.at).to_string()],
+            )?;
+        } else if kind.is_asked_by_id() {
+            conn.run(&forget, [key.seq])?;
+        }
+    }
+    Ok(())
+}

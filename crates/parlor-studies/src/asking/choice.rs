@@ -1,0 +1,186 @@
+//! Which language model answers under each condition, at what price and within which caps.
+
+use super::caps::{CapArgs, ModelSpending};
+use super::journal::{PERSON, ReplyJournal, ReplyKey};
+use super::prompt::CrowdPrompt;
+use anyhow::{Context, bail, ensure};
+use parlor_dialect::llm::model::Model;
+use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models};
+use parlor_experiments::questions::{CrowdQuestion, Thinking};
+use parlor_experiments::{Experiment, Study};
+use parlor_model::{SystemClock, TokenCount, TokenPrice};
+use parlor_server::config::Config;
+use parlor_server::flags::SettingsArgs;
+use parlor_server::process::models;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+const NO_MODEL: &str = "this experiment asks a language model, and none is named: give --llm (such as --llm ollama:llama3.2), \
+                        write model = \"..\" under [thinking], or set GEMINI_API_KEY";
+
+/// The model of a condition.
+pub(crate) struct ChosenModel {
+    /// The model's name without its address; empty if there is no model.
+    pub(super) name: String,
+    /// The client, or why there is none, which only matters once a reply is missing.
+    pub(super) client: Result<Arc<dyn Model>, String>,
+    pub(super) temperature: Option<f64>,
+    is_asked: bool,
+    price: Option<TokenPrice>,
+    thinking: Thinking,
+}
+
+impl ChosenModel {
+    fn none(plan: &Experiment) -> Self {
+        Self {
+            name: String::new(),
+            client: Err(NO_MODEL.to_owned()),
+            temperature: plan.thinking.temperature,
+            is_asked: plan.asks_model(),
+            price: plan.thinking.price,
+            thinking: plan.thinking.clone(),
+        }
+    }
+
+    /// What one call costs.
+    pub(crate) fn spending(&self, tokens: TokenCount) -> ModelSpending {
+        ModelSpending::of_call(tokens).priced(self.price)
+    }
+
+    /// The most that a request with this prompt can cost.
+    pub(crate) fn spending_max(&self, prompt: &CrowdPrompt) -> ModelSpending {
+        let tokens = TokenCount::new(prompt.tokens_in(), prompt.tokens_out_max.into());
+        ModelSpending::of_call(tokens).priced(self.price.as_ref().map(TokenPrice::at_most))
+    }
+}
+
+pub(crate) struct StudyModels {
+    /// One for each condition.
+    models: Vec<ChosenModel>,
+    /// The prices from the settings.
+    prices: BTreeMap<String, TokenPrice>,
+    shares_replies: bool,
+    pub(crate) caps: CapArgs,
+    pub(super) concurrency_max: usize,
+}
+
+impl StudyModels {
+    /// Without any model that could be called.
+    pub(crate) fn unconnected(study: &Study, caps: CapArgs) -> Self {
+        Self {
+            models: study.plans().map(ChosenModel::none).collect(),
+            prices: BTreeMap::new(),
+            caps: caps.with_defaults_of(study),
+            concurrency_max: 1,
+            shares_replies: study.shares_replies,
+        }
+    }
+
+    /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
+    pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
+        let mut choice = Self::unconnected(study, caps);
+        if !study.plans().any(Experiment::asks_model) {
+            return Ok(choice);
+        }
+        let is_swept = study.swept.iter().any(|path| path == "thinking.model");
+        ensure!(
+            !is_swept || flags.llm.is_none(),
+            "[sweep] tries models, and --llm would replace them all with one: leave it out"
+        );
+        let config = Config::load(flags)?;
+        let default = models::spec(&config.settings, &config.keys()?)?;
+        let clients = models::unmetered(&config, Arc::new(SystemClock));
+        choice.prices = config.settings.spending_rules()?.prices;
+        choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
+        for (model, plan) in choice.models.iter_mut().zip(study.plans()) {
+            let may_choose = flags.llm.is_none() && !models::is_off(&config.settings);
+            let own = plan.thinking.model.as_deref().filter(|_| may_choose);
+            let spec = own
+                .map_or(Ok(default.clone()), str::parse)
+                .context("'model' under [thinking]")?;
+            if let Some(named) = spec.named() {
+                model.name = named.name();
+                model.price = model.price.or(choice.prices.get(&model.name).copied());
+                model.client = match &clients {
+                    Ok(clients) => client(clients, own, &spec),
+                    Err(error) => Err(format!("{error:#}")),
+                };
+            }
+        }
+        Ok(choice)
+    }
+
+    fn asked(&self) -> impl Iterator<Item = &ChosenModel> {
+        self.models.iter().filter(|model| model.is_asked)
+    }
+
+    /// Checks that there is a model, that a cost cap can be enforced and, with `will_ask`, that the model can be
+    /// called.
+    pub(crate) fn check(&self, will_ask: bool) -> anyhow::Result<()> {
+        for model in self.asked() {
+            if let Err(why) = &model.client
+                && (will_ask || model.name.is_empty())
+            {
+                bail!("{why}");
+            }
+            ensure!(
+                self.caps.max_cost.is_none() || model.price.is_some(),
+                "there is a cap on cost, and {} has no price: write price = {{ in = 0.1, out = 0.4 }} (for a million tokens) under [thinking]",
+                model.name
+            );
+        }
+        Ok(())
+    }
+
+    /// The distinct names of the models that are asked.
+    pub(crate) fn names(&self) -> Vec<String> {
+        let names: BTreeSet<_> = self.asked().map(|model| model.name.clone()).collect();
+        names.into_iter().filter(|name| !name.is_empty()).collect()
+    }
+
+    pub(crate) fn is_priced(&self) -> bool {
+        self.asked().all(|model| model.price.is_some())
+    }
+
+    /// What the replies already in the results cost.
+    pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
+        let mut whole = ModelSpending::default();
+        for (name, spending) in journal.spent() {
+            let model = self.asked().find(|model| model.name == *name);
+            let own = model.and_then(|model| model.price);
+            whole += spending.priced(own.or(self.prices.get(name).copied()));
+        }
+        whole
+    }
+
+    /// What keeps the replies of repetitions apart.
+    pub(super) fn seed_of(&self, question: &CrowdQuestion) -> Option<u64> {
+        (!self.shares_replies).then_some(question.seed)
+    }
+
+    /// Returns the model for a question, its prompt, and the key under which the reply is stored.
+    pub(crate) fn prepare(
+        &self,
+        condition: usize,
+        question: &CrowdQuestion,
+    ) -> (&ChosenModel, CrowdPrompt, ReplyKey) {
+        let model = &self.models[condition];
+        let prompt = CrowdPrompt::of(question, &model.thinking);
+        let seed = self.seed_of(question);
+        let key = match question.participant {
+            Some(_) => ReplyKey::of(PERSON, None, seed, &prompt),
+            None => ReplyKey::of(&model.name, model.temperature, seed, &prompt),
+        };
+        (model, prompt, key)
+    }
+}
+
+/// An API key is only sent to an address that the user has named, never to one that only the file names.
+fn client(clients: &Models, own: Option<&str>, spec: &ModelSpec) -> Result<Arc<dyn Model>, String> {
+    if let Some(Err(ModelRefusal::Endpoint(address))) = own.map(|own| clients.named(own)) {
+        return Err(format!(
+            "an experiment's file may not name the address {address}: give the model by --llm, or list the address in the setting llm_endpoints if you trust the file"
+        ));
+    }
+    clients.bare(spec).map_err(|error| error.to_string())
+}

@@ -1,0 +1,359 @@
+//! Replies keyed by their question, stored in `replies.jsonl` in the results. Each is written as it arrives, so a
+//! killed process only loses those in flight.
+
+use super::caps::ModelSpending;
+use super::prompt::CrowdPrompt;
+use anyhow::{Context, bail, ensure};
+use parlor_console::output::{unreadable, unwritable};
+use parlor_experiments::report::ReplyOrigin;
+use parlor_model::TokenCount;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, HashMap};
+use std::fs::{File, TryLockError};
+use std::io::{BufRead, BufReader, BufWriter, Write};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+
+pub(crate) const REPLIES: &str = "replies.jsonl";
+/// Where `--force` moves the existing replies, since they were paid for.
+const SET_ASIDE: &str = "replies.before.jsonl";
+/// The model name recorded for a person's reply.
+pub(super) const PERSON: &str = "person";
+
+/// The first half of the SHA-256 of all that a reply depends on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct ReplyKey(u128);
+
+impl ReplyKey {
+    pub(super) fn of(
+        model: &str,
+        temperature: Option<f64>,
+        seed: Option<u64>,
+        prompt: &CrowdPrompt,
+    ) -> Self {
+        let temperature = temperature.map(|it| it.to_string()).unwrap_or_default();
+        let mut hash = Sha256::new();
+        let system = &prompt.system;
+        let user = &prompt.user;
+        let schema = &prompt.schema;
+        for part in [model, &temperature, system, user, schema] {
+            hash.update(part);
+            hash.update([0]);
+        }
+        if let Some(seed) = seed {
+            hash.update(seed.to_be_bytes());
+        }
+        let mut half = [0; 16];
+        half.copy_from_slice(&hash.finalize()[..16]);
+        Self(u128::from_be_bytes(half))
+    }
+}
+
+/// A line of the file.
+#[derive(Serialize, Deserialize)]
+struct StoredReply<'a> {
+    key: Cow<'a, str>,
+    /// That of its repetition, as in the table of runs. Absent where repetitions share their replies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    seed: Option<String>,
+    #[serde(flatten)]
+    origin: ReplyOrigin,
+    system: Cow<'a, str>,
+    prompt: Cow<'a, str>,
+    #[serde(default)]
+    schema: Cow<'a, str>,
+    #[serde(default)]
+    tokens_out_max: u32,
+    reply: Cow<'a, str>,
+    tokens_in: u64,
+    tokens_out: u64,
+    /// Of `tokens_in`, those that came from the provider's cache, and those that went into it.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    tokens_cached: u64,
+    #[serde(default, skip_serializing_if = "is_zero")]
+    tokens_cache_written: u64,
+}
+
+fn is_zero(tokens: &u64) -> bool {
+    *tokens == 0
+}
+
+/// A reply, and where its line is in its file.
+struct JournalEntry {
+    origin: ReplyOrigin,
+    reply: String,
+    start: u64,
+    length: usize,
+}
+
+/// A file of replies, up to its last complete line.
+struct JournalFile {
+    path: PathBuf,
+    file: File,
+    end: u64,
+    entries: HashMap<ReplyKey, JournalEntry>,
+    /// Calls and tokens per model at the time the file was read; cost is not included.
+    spent: BTreeMap<String, ModelSpending>,
+}
+
+impl JournalFile {
+    /// An unreadable line is skipped, so its question is asked again.
+    fn read(path: PathBuf, file: File) -> anyhow::Result<Self> {
+        let mut lines = BufReader::new(&file);
+        let mut line = Vec::new();
+        let mut entries = HashMap::new();
+        let mut end = 0;
+        let mut damaged = 0;
+        let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
+        let failed = || unreadable(&path);
+        while lines.read_until(b'\n', &mut line).with_context(failed)? > 0 && line.ends_with(b"\n")
+        {
+            if let Ok(kept) = serde_json::from_slice::<StoredReply<'_>>(&line)
+                && let Ok(key) = u128::from_str_radix(&kept.key, 16)
+            {
+                if kept.origin.model != PERSON {
+                    let spending = ModelSpending::of_call(TokenCount {
+                        cached: kept.tokens_cached,
+                        cache_written: kept.tokens_cache_written,
+                        ..TokenCount::new(kept.tokens_in, kept.tokens_out)
+                    });
+                    *spent.entry(kept.origin.model.clone()).or_default() += spending;
+                }
+                let entry = JournalEntry {
+                    origin: kept.origin,
+                    reply: kept.reply.into_owned(),
+                    start: end,
+                    length: line.len(),
+                };
+                entries.insert(ReplyKey(key), entry);
+            } else {
+                damaged += 1;
+            }
+            end += line.len() as u64;
+            line.clear();
+        }
+        let shown = path.display();
+        ensure!(
+            damaged == 0 || !entries.is_empty(),
+            "'{shown}' holds no replies: name the {REPLIES} of an experiment's results"
+        );
+        if damaged > 0 {
+            eprintln!("note: {shown}: {damaged} lines can't be read and are left out");
+        }
+        Ok(Self {
+            path,
+            file,
+            end,
+            entries,
+            spent,
+        })
+    }
+
+    fn line(&self, entry: &JournalEntry) -> std::io::Result<Vec<u8>> {
+        let mut line = vec![0; entry.length];
+        self.file.read_exact_at(&mut line, entry.start)?;
+        Ok(line)
+    }
+
+    fn append(
+        &mut self,
+        key: ReplyKey,
+        origin: ReplyOrigin,
+        reply: &str,
+        line: &[u8],
+    ) -> anyhow::Result<()> {
+        let written = self.file.write_all_at(line, self.end);
+        written.with_context(|| unwritable(&self.path))?;
+        let entry = JournalEntry {
+            origin,
+            reply: reply.to_owned(),
+            start: self.end,
+            length: line.len(),
+        };
+        self.entries.insert(key, entry);
+        self.end += line.len() as u64;
+        Ok(())
+    }
+}
+
+/// The replies of the results, and those borrowed from others.
+#[derive(Default)]
+pub(crate) struct ReplyJournal {
+    own: Option<JournalFile>,
+    borrowed: Option<JournalFile>,
+    /// Where the replies that were used came from.
+    origins: Vec<ReplyOrigin>,
+}
+
+impl ReplyJournal {
+    /// Stores replies in this directory from now on, locked for this process. With `anew`, existing replies are set
+    /// aside.
+    pub(crate) fn store_in(&mut self, dir: &Path, anew: bool) -> anyhow::Result<()> {
+        let path = dir.join(REPLIES);
+        let mut file = locked(&path)?;
+        if anew && file.metadata()?.len() > 0 {
+            std::fs::rename(&path, dir.join(SET_ASIDE))?;
+            file = locked(&path)?;
+        }
+        let own = self.own.insert(JournalFile::read(path, file)?);
+        // Truncate any partial line left by a killed process.
+        Ok(own.file.set_len(own.end)?)
+    }
+
+    /// Reads a directory's replies, if it has any, without changing them.
+    pub(crate) fn read_from(&mut self, dir: &Path) -> anyhow::Result<()> {
+        let path = dir.join(REPLIES);
+        if let Ok(file) = File::open(&path) {
+            self.own = Some(JournalFile::read(path, file)?);
+        }
+        Ok(())
+    }
+
+    /// What each model had used for the results' own replies when they were read.
+    pub(super) fn spent(&self) -> impl Iterator<Item = (&String, &ModelSpending)> {
+        self.own.iter().flat_map(|own| &own.spent)
+    }
+
+    /// Reads the replies of other results, given their file or their directory.
+    pub(crate) fn borrow(&mut self, path: &Path) -> anyhow::Result<()> {
+        let path = file_of(path);
+        let file = File::open(&path)
+            .with_context(|| format!("--replies: '{}' can't be read", path.display()))?;
+        self.borrowed = Some(JournalFile::read(path, file)?);
+        Ok(())
+    }
+
+    pub(crate) fn get(&self, key: &ReplyKey) -> Option<&str> {
+        let mut files = self.own.iter().chain(&self.borrowed);
+        files
+            .find_map(|file| file.entries.get(key))
+            .map(|entry| entry.reply.as_str())
+    }
+
+    /// Returns a reply for use. A borrowed one is copied into these results.
+    pub(super) fn take(&mut self, key: &ReplyKey) -> anyhow::Result<Option<String>> {
+        if let (Some(own), Some(other)) = (&mut self.own, &self.borrowed)
+            && let Some(entry) = other.entries.get(key)
+            && !own.entries.contains_key(key)
+        {
+            own.append(
+                *key,
+                entry.origin.clone(),
+                &entry.reply,
+                &other.line(entry)?,
+            )?;
+        }
+        self.note_use(key);
+        Ok(self.get(key).map(str::to_owned))
+    }
+
+    fn note_use(&mut self, key: &ReplyKey) {
+        if let Some(entry) = self.own.as_ref().and_then(|own| own.entries.get(key))
+            && entry.origin.model != PERSON
+            && !self.origins.contains(&entry.origin)
+        {
+            self.origins.push(entry.origin.clone());
+        }
+    }
+
+    /// In an order that doesn't depend on when the replies arrived.
+    pub(super) fn origins(&self) -> Vec<ReplyOrigin> {
+        let mut origins = self.origins.clone();
+        origins.sort_by_cached_key(|origin| format!("{origin:?}"));
+        origins
+    }
+
+    pub(super) fn add(
+        &mut self,
+        key: ReplyKey,
+        seed: Option<u64>,
+        origin: ReplyOrigin,
+        prompt: &CrowdPrompt,
+        reply: &str,
+        spending: ModelSpending,
+    ) -> anyhow::Result<()> {
+        let mut line = serde_json::to_vec(&StoredReply {
+            key: format!("{:032x}", key.0).into(),
+            seed: seed.map(|seed| seed.to_string()),
+            origin: origin.clone(),
+            schema: prompt.schema.as_str().into(),
+            tokens_out_max: prompt.tokens_out_max,
+            system: prompt.system.as_str().into(),
+            prompt: prompt.user.as_str().into(),
+            reply: reply.into(),
+            tokens_in: spending.tokens.read,
+            tokens_out: spending.tokens.written,
+            tokens_cached: spending.tokens.cached,
+            tokens_cache_written: spending.tokens.cache_written,
+        })?;
+        line.push(b'\n');
+        let own = self.own.as_mut().context("there is no file for replies")?;
+        own.append(key, origin, reply, &line)?;
+        self.note_use(&key);
+        Ok(())
+    }
+
+    /// Rewrites the file sorted by key, so that it doesn't depend on the order in which replies arrived. No replies
+    /// can be added after this.
+    pub(super) fn sort(&mut self) -> anyhow::Result<()> {
+        let Some(own) = self.own.take() else {
+            return Ok(());
+        };
+        let mut entries: Vec<_> = own.entries.iter().collect();
+        entries.sort_unstable_by_key(|(key, _)| **key);
+        let next = own.path.with_extension("sorting");
+        let write = || {
+            let mut out = BufWriter::new(File::create(&next)?);
+            entries
+                .iter()
+                .try_for_each(|(_, entry)| out.write_all(&own.line(entry)?))?;
+            out.into_inner()?.sync_all()?;
+            std::fs::rename(&next, &own.path)
+        };
+        write().with_context(|| unwritable(&next))
+    }
+}
+
+fn file_of(path: &Path) -> PathBuf {
+    if path.is_dir() {
+        path.join(REPLIES)
+    } else {
+        path.to_path_buf()
+    }
+}
+
+/// Whether the replies in this file or directory are of a version in which repetitions shared them; `None` if there
+/// are none.
+pub(crate) fn are_shared(path: &Path) -> Option<bool> {
+    let mut lines = BufReader::new(File::open(file_of(path)).ok()?)
+        .lines()
+        .map_while(Result::ok);
+    lines.find_map(|line| {
+        Some(
+            serde_json::from_str::<StoredReply<'_>>(&line)
+                .ok()?
+                .seed
+                .is_none(),
+        )
+    })
+}
+
+fn locked(path: &Path) -> anyhow::Result<File> {
+    let file = File::options()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(path);
+    let file = file.with_context(|| unwritable(path))?;
+    match file.try_lock() {
+        Err(TryLockError::WouldBlock) => bail!(
+            "another experiment writes to '{}': wait for it, or choose another --out",
+            path.display()
+        ),
+        // Some network file systems have no locks.
+        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+    }
+}

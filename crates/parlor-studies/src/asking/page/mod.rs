@@ -1,0 +1,210 @@
+//! The page on which people take part. Each has a link that nobody can guess, and sees one question at a time; the
+//! crowd waits for the answer.
+
+mod form;
+
+use crate::stop::StopSignal;
+use anyhow::Context;
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, Form, Path, State};
+use axum::http::{StatusCode, header};
+use axum::response::{Html, IntoResponse, Redirect, Response};
+use axum::routing::get;
+use parking_lot::Mutex;
+use parlor_experiments::questions::{CrowdQuestion, Participants};
+use parlor_server::ids::random_id;
+use std::collections::HashMap;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{Notify, oneshot};
+
+/// How long a request waits for the next question before the page says that there is none.
+const LONG_POLL: Duration = Duration::from_secs(10);
+/// How long the page stays up after the end, so that participants who are present see that it is over.
+const LINGER: Duration = Duration::from_secs(3);
+const FORM_BYTES_MAX: usize = 256 * 1024;
+
+struct OpenQuestion {
+    /// Distinguishes this question's form from one submitted late or twice.
+    number: u64,
+    question: CrowdQuestion,
+    answered: oneshot::Sender<String>,
+}
+
+#[derive(Default)]
+struct ParticipantState {
+    open: Option<OpenQuestion>,
+    asked: u64,
+    /// The participant has loaded the page and has not missed a question since.
+    is_present: bool,
+    /// The participant missed a question, and is not waited for until they load the page again.
+    is_away: bool,
+    is_over: bool,
+}
+
+#[derive(Default)]
+struct ParticipantSession {
+    /// The secret part of the participant's link.
+    secret: String,
+    state: Mutex<ParticipantState>,
+    changed: Notify,
+    /// Serialises the questions, in the order they were asked.
+    turn: tokio::sync::Mutex<()>,
+}
+
+pub(crate) struct ParticipantPage {
+    address: SocketAddr,
+    sessions: Vec<ParticipantSession>,
+    wait: Duration,
+}
+
+impl ParticipantPage {
+    /// Listens on loopback until the process ends.
+    pub(crate) async fn serve(participants: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
+        let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
+        let listener = listener.with_context(|| {
+            format!(
+                "the page for participants can't listen on port {port}: choose another with --port"
+            )
+        })?;
+        let session = |_| ParticipantSession {
+            secret: random_id().simple().to_string(),
+            ..ParticipantSession::default()
+        };
+        let page = Arc::new(Self {
+            address: listener.local_addr()?,
+            sessions: (0..participants.count).map(session).collect(),
+            wait: Duration::from_millis(participants.wait_ms),
+        });
+        let routes = Router::new()
+            .route("/{secret}", get(show).post(take))
+            .fallback(|| async { unknown() })
+            .layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
+            .with_state(Arc::clone(&page));
+        tokio::spawn(async { axum::serve(listener, routes).await });
+        Ok(page)
+    }
+
+    pub(crate) fn links(&self) -> impl Iterator<Item = String> {
+        let link = |one: &ParticipantSession| format!("http://{}/{}", self.address, one.secret);
+        self.sessions.iter().map(link)
+    }
+
+    fn session(&self, secret: &str) -> Option<&ParticipantSession> {
+        self.sessions.iter().find(|one| one.secret == secret)
+    }
+
+    /// A person's reply, empty where none came in time; `None` after a stop.
+    pub(crate) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
+        let session = self.sessions.get(question.participant?)?;
+        let _turn = session.turn.lock().await;
+        if stop.reason().is_some() {
+            // Don't report an absence: that would be stored, and the question never asked again.
+            return None;
+        }
+        let (answered, answer) = oneshot::channel();
+        {
+            let mut state = session.state.lock();
+            if state.is_away {
+                return Some(String::new());
+            }
+            state.asked += 1;
+            state.open = Some(OpenQuestion {
+                number: state.asked,
+                question: question.clone(),
+                answered,
+            });
+        }
+        session.changed.notify_waiters();
+        let reply = tokio::select! {
+            biased;
+            reply = tokio::time::timeout(self.wait, answer) => Some(reply.ok().and_then(Result::ok).unwrap_or_default()),
+            () = stop.given() => None,
+        };
+        let mut state = session.state.lock();
+        if state.open.take().is_some() {
+            (state.is_away, state.is_present) = (true, false);
+        }
+        reply
+    }
+
+    /// Tells the participants who are present that the experiment is over.
+    pub(crate) async fn close(&self) {
+        let mut is_watched = false;
+        for session in &self.sessions {
+            let mut state = session.state.lock();
+            state.is_over = true;
+            is_watched |= state.is_present;
+            session.changed.notify_waiters();
+        }
+        if is_watched {
+            tokio::time::sleep(LINGER).await;
+        }
+    }
+}
+
+fn html(status: StatusCode, page: String) -> Response {
+    let headers = [
+        (
+            header::CONTENT_SECURITY_POLICY,
+            "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'",
+        ),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::REFERRER_POLICY, "no-referrer"),
+    ];
+    (status, headers, Html(page)).into_response()
+}
+
+fn unknown() -> Response {
+    let text = "This link is not known. Ask whoever runs the experiment for yours.";
+    html(StatusCode::NOT_FOUND, form::notice(text, false))
+}
+
+async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<String>) -> Response {
+    let Some(session) = page.session(&secret) else {
+        return unknown();
+    };
+    let now = || {
+        let mut state = session.state.lock();
+        (state.is_away, state.is_present) = (false, true);
+        match &state.open {
+            Some(open) => Some(form::question(&open.question, open.number, None)),
+            None => state
+                .is_over
+                .then(|| form::notice("The experiment is over. Thank you for taking part.", false)),
+        }
+    };
+    let changed = session.changed.notified();
+    if now().is_none() {
+        let _ = tokio::time::timeout(LONG_POLL, changed).await;
+    }
+    let text = "Waiting for the others. This page updates by itself.";
+    let shown = now().unwrap_or_else(|| form::notice(text, true));
+    html(StatusCode::OK, shown)
+}
+
+async fn take(
+    State(page): State<Arc<ParticipantPage>>,
+    Path(secret): Path<String>,
+    Form(fields): Form<HashMap<String, String>>,
+) -> Response {
+    let Some(session) = page.session(&secret) else {
+        return unknown();
+    };
+    let mut state = session.state.lock();
+    let number = fields
+        .get("question")
+        .and_then(|number| number.parse().ok());
+    if let Some(open) = state.open.take_if(|open| Some(open.number) == number) {
+        let Some(reply) = form::reply(&open.question, &fields) else {
+            let complaint = "Please give an answer of the kind that is asked for.";
+            let again = form::question(&open.question, open.number, Some(complaint));
+            state.open = Some(open);
+            return html(StatusCode::UNPROCESSABLE_ENTITY, again);
+        };
+        let _ = open.answered.send(reply);
+    }
+    // Relative, so that it works behind a proxy.
+    Redirect::to(&secret).into_response()
+}

@@ -1,0 +1,290 @@
+//! Parses the answer out of a reply. Models wrap and vary the requested format; anything unambiguous is accepted,
+//! and nothing is guessed.
+
+use parlor_dialect::llm::clean::without_reasoning;
+use parlor_experiments::questions::{
+    AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
+};
+use parlor_model::refusal::is_refusal;
+use parlor_model::text::{is_invisible, shorten};
+use serde_json::{Value, json};
+
+/// Longest post, reply or answer, in characters.
+pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
+/// Most positions in a reply at which parsing JSON is attempted.
+const STARTS_MAX: usize = 8;
+/// The words that models use for doing nothing.
+const NOTHING: [&str; 6] = ["ignore", "nothing", "none", "skip", "do_nothing", "scroll"];
+
+/// Builds the reply for these actions on the posts at these indexes.
+pub(crate) fn of_actions<'t>(
+    actions: impl Iterator<Item = (usize, ReaderDeed, &'t str)>,
+) -> String {
+    let actions = actions
+        .map(|(post, deed, text)| json!({ "post": post + 1, "do": deed.name(), "text": text }));
+    json!({ "actions": actions.collect::<Vec<_>>() }).to_string()
+}
+
+/// Builds the reply that posts or answers `text`.
+pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
+    match task {
+        CrowdTask::Write(_) => json!({ "text": text }).to_string(),
+        _ => json!({ "answer": text }).to_string(),
+    }
+}
+
+/// Parses a reply. A person's empty reply counts as absent.
+pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
+    if reply.is_empty() && question.participant.is_some() {
+        return CrowdAnswer::Absent;
+    }
+    // Replies that earlier versions stored still hold the model's reasoning.
+    let reply = without_reasoning(reply);
+    let reply = reply.trim();
+    // People may say what they like.
+    let refuses = |text: &str| question.participant.is_none() && is_refusal(text);
+    let words = words(reply);
+    let is_refused = words.as_deref().is_some_and(refuses);
+    let answer = match &question.task {
+        CrowdTask::Read {
+            posts, may_follow, ..
+        } => actions(reply, posts.len(), *may_follow, refuses),
+        CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free) if is_refused => None,
+        CrowdTask::Write(_) => words.map(CrowdAnswer::Words),
+        CrowdTask::Answer(_, form) => words
+            .and_then(|words| in_form(&words, form))
+            .map(CrowdAnswer::Words),
+    };
+    answer.unwrap_or(if is_refused {
+        CrowdAnswer::Refused
+    } else {
+        CrowdAnswer::Unreadable
+    })
+}
+
+/// The first JSON value that begins with one of `opens` and that `fits`.
+fn json_in(reply: &str, opens: &[char], fits: impl Fn(&Value) -> bool) -> Option<Value> {
+    let mut starts = reply.match_indices(opens).take(STARTS_MAX);
+    starts.find_map(|(at, _)| {
+        let mut values = serde_json::Deserializer::from_str(&reply[at..]).into_iter();
+        values.next()?.ok().filter(&fits)
+    })
+}
+
+fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
+    names.iter().find_map(|name| object.get(name))
+}
+
+fn actions(
+    reply: &str,
+    posts: usize,
+    may_follow: bool,
+    refuses: impl Fn(&str) -> bool,
+) -> Option<CrowdAnswer> {
+    // Don't accept a single action from a truncated list: the others would be lost silently.
+    let fits = |value: &Value| match value.as_array() {
+        Some(list) => list.iter().all(Value::is_object),
+        None => value.get("actions").is_some() || reply.matches('{').count() == 1,
+    };
+    let value = json_in(reply, &['{', '['], fits)?;
+    let listed = value.get("actions").unwrap_or(&value);
+    let listed = listed
+        .as_array()
+        .map_or(std::slice::from_ref(listed), Vec::as_slice);
+    let is_meant = |entry: &&Value| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&&*deed));
+    let mut actions = Vec::new();
+    let mut others = Vec::new();
+    for entry in listed.iter().filter(is_meant) {
+        match action(entry, posts, may_follow).filter(|action| !refuses(&action.text)) {
+            Some(action) => actions.push(action),
+            None => others.push(tidy(&entry.to_string())),
+        }
+    }
+    if others.is_empty() {
+        return Some(CrowdAnswer::Actions(actions));
+    }
+    (!actions.is_empty()).then_some(CrowdAnswer::SomeActions(actions, others))
+}
+
+fn deed_of(entry: &Value) -> Option<String> {
+    let name = field(entry, &["do", "action"])?.as_str()?;
+    Some(name.trim().to_lowercase())
+}
+
+fn action(entry: &Value, posts: usize, may_follow: bool) -> Option<ReaderAction> {
+    let number = match field(entry, &["post", "post_id", "number"])? {
+        Value::String(digits) => digits.trim().parse().ok()?,
+        number => usize::try_from(number.as_u64()?).ok()?,
+    };
+    let name = deed_of(entry)?;
+    let name = match name.as_str() {
+        "share" | "retweet" => "repost",
+        "comment" => "reply",
+        name => name,
+    };
+    let offered = ReaderDeed::offered(may_follow);
+    let text = field(entry, &["text", "content"]).and_then(Value::as_str);
+    Some(ReaderAction {
+        post: number.checked_sub(1).filter(|post| *post < posts)?,
+        deed: *offered.iter().find(|deed| deed.name() == name)?,
+        text: tidy(text.unwrap_or_default()),
+    })
+}
+
+/// The text of a reply: taken from its JSON, or the whole reply if it is prose.
+fn words(reply: &str) -> Option<String> {
+    let Some(object) = json_in(reply, &['{'], |_| true) else {
+        let is_prose = !reply.is_empty()
+            && !reply.contains("{\"")
+            && !reply.starts_with(['{', '`'])
+            && !reply.starts_with("<think>");
+        return is_prose.then(|| tidy(reply.trim_matches('"')));
+    };
+    match field(&object, &["answer", "text", "content", "post"])? {
+        Value::String(text) => Some(tidy(text)),
+        Value::Number(number) => Some(number.to_string()),
+        Value::Bool(is_so) => Some(if *is_so { "yes" } else { "no" }.to_owned()),
+        _ => None,
+    }
+}
+
+/// Normalises an answer to its form: an option in its original spelling, or a whole number within the scale.
+fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
+    let plain = |text: &str| {
+        text.trim_matches(|c: char| !c.is_alphanumeric())
+            .to_lowercase()
+    };
+    // In "Yes, I do" and "4 (rather so)" the answer comes before the first punctuation mark.
+    let (clause, rest) = words
+        .split_once([',', '!', ';', ':', '(', '/'])
+        .unwrap_or((words, ""));
+    let start = clause.split(". ").next()?.trim().trim_end_matches('.');
+    match form {
+        AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
+        AnswerForm::Options(options) => {
+            let like = |said: &str| {
+                let mut like = options.iter().filter(|option| plain(option) == plain(said));
+                like.next().filter(|_| like.next().is_none())
+            };
+            let exact = options.iter().find(|option| tidy(option) == words);
+            exact
+                .or_else(|| like(words))
+                .or_else(|| like(start).filter(|_| like(rest).is_none()))
+                .cloned()
+        }
+        AnswerForm::Scale(least, most) => {
+            // "3,5" and "3, 4" are not 3, but "3/5" is on a scale to 5.
+            let next = rest
+                .trim_start()
+                .split(|c: char| !c.is_ascii_digit())
+                .next()?;
+            let is_out_of = words[clause.len()..].starts_with('/') && next == most.to_string();
+            if !next.is_empty() && !is_out_of {
+                return None;
+            }
+            let number: i32 = start.trim_end_matches(".0").parse().ok()?;
+            (*least..=*most)
+                .contains(&number)
+                .then(|| number.to_string())
+        }
+    }
+}
+
+/// Reduces a text to one line without control characters.
+fn tidy(text: &str) -> String {
+    let words = text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c));
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    shorten(&words.join(" "), TEXT_CHARS_MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn neither_reasoning_nor_a_refusal_is_a_post() {
+        let question = CrowdQuestion {
+            seed: 0,
+            participant: None,
+            at_ms: 0,
+            portrait: Default::default(),
+            task: CrowdTask::Write(String::new()),
+        };
+        let reasoned = r#"[THINK]{"text":"No."}[/THINK]{"text":"Tea."}"#;
+        assert_eq!(
+            read(&question, reasoned),
+            CrowdAnswer::Words("Tea.".to_owned())
+        );
+        let refusal = "I'm sorry, but I can't help with that request.";
+        for reply in [refusal, &of_words(&question.task, refusal)] {
+            assert_eq!(read(&question, reply), CrowdAnswer::Refused);
+        }
+    }
+
+    #[test]
+    fn actions_are_found_however_they_are_wrapped() {
+        let liked = vec![ReaderAction {
+            post: 1,
+            deed: ReaderDeed::Like,
+            text: String::new(),
+        }];
+        let like = Some(CrowdAnswer::Actions(liked.clone()));
+        let partly = Some(CrowdAnswer::SomeActions(
+            liked,
+            vec![r#"{"post":9,"do":"like"}"#.to_owned()],
+        ));
+        for (reply, expected) in [
+            (r#"{"actions":[{"post":2,"do":"like","text":""}]}"#, &like),
+            (
+                "Post [2] it is:\n```json\n[{\"post\":\"2\",\"action\":\"Like\"}]\n```",
+                &like,
+            ),
+            (
+                r#"{"actions":[{"post":2,"do":"like"},{"post":9,"do":"like"},{"post":1,"do":"re"#,
+                &None,
+            ),
+            (
+                r#"{"actions":[{"post":2,"do":"like"},{"post":9,"do":"like"}]}"#,
+                &partly,
+            ),
+            (r#"{"actions":[]}"#, &Some(CrowdAnswer::Actions(Vec::new()))),
+            (
+                r#"{"actions":[{"post":1,"do":"ignore"}]}"#,
+                &Some(CrowdAnswer::Actions(Vec::new())),
+            ),
+            (r#"{"actions":[{"post":0,"do":"like"}]}"#, &None),
+            (r#"{"actions":[{"post":1,"do":"follow"}]}"#, &None),
+            ("I like it.", &None),
+        ] {
+            assert_eq!(&actions(reply, 3, false, is_refusal), expected, "{reply}");
+        }
+    }
+
+    #[test]
+    fn an_answer_is_taken_only_where_it_is_beyond_doubt() {
+        let options = AnswerForm::Options(vec![
+            "yes".to_owned(),
+            "no".to_owned(),
+            "no idea".to_owned(),
+        ]);
+        let scale = AnswerForm::Scale(-2, 2);
+        for (reply, form, expected) in [
+            (r#"{"answer":"No idea."}"#, &options, Some("no idea")),
+            ("Yes, I do.", &options, Some("yes")),
+            ("yes and no", &options, None),
+            (r#"{"answer":-2}"#, &scale, Some("-2")),
+            ("1 (rather so)", &scale, Some("1")),
+            ("1,5", &scale, None),
+            ("1, 2", &scale, None),
+            ("1/2", &scale, Some("1")),
+            ("1/10", &scale, None),
+            ("yes/no", &options, None),
+            ("1.5", &scale, None),
+            ("3", &scale, None),
+            (r#"{"answer":"cut o"#, &AnswerForm::Free, None),
+        ] {
+            let answer = words(reply).and_then(|words| in_form(&words, form));
+            assert_eq!(answer.as_deref(), expected, "{reply}");
+        }
+    }
+}

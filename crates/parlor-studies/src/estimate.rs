@@ -1,0 +1,168 @@
+//! What an experiment would cost. It is run in full, with the rules standing in for the model, and every prompt
+//! that would be sent is counted.
+
+use super::asking::{ModelSpending, ReplyJournal, ReplyKey, StudyModels, reply};
+use super::runs::{self, RunOptions, StudyRespondents};
+use parking_lot::Mutex;
+use parlor_console::output::say;
+use parlor_dialect::llm::tokens::estimate;
+use parlor_engine::settings::feed::Reaction;
+use parlor_experiments::Study;
+use parlor_experiments::questions::{
+    AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed,
+};
+use parlor_model::TokenCount;
+use parlor_model::text::grouped;
+use std::collections::HashSet;
+use std::sync::Arc;
+
+/// About as long as a model's answer when it is asked for a short post.
+const STAND_IN_TEXT: &str = "Some words stand here for a post or a reply, about as many as somebody would write on a busy day.";
+
+#[derive(Default)]
+struct CallForecast {
+    seen: HashSet<ReplyKey>,
+    /// The spending with replies as long as the stand-in's, and with replies of the maximum length.
+    likely: ModelSpending,
+    most: ModelSpending,
+    kept: u64,
+    for_people: u64,
+}
+
+struct StandIn {
+    choice: StudyModels,
+    journal: ReplyJournal,
+    forecast: Mutex<CallForecast>,
+}
+
+impl StudyRespondents for StandIn {
+    fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        let one = |question: &CrowdQuestion| {
+            let (model, prompt, key) = self.choice.prepare(condition, question);
+            let kept = self.journal.get(&key);
+            let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
+            let mut forecast = self.forecast.lock();
+            match (forecast.seen.insert(key), kept, question.participant) {
+                (false, ..) => {}
+                (true, Some(_), _) => forecast.kept += 1,
+                (true, None, Some(_)) => forecast.for_people += 1,
+                (true, None, None) => {
+                    let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
+                    forecast.likely += model.spending(tokens);
+                    forecast.most += model.spending_max(&prompt);
+                }
+            }
+            reply::read(question, &text)
+        };
+        Some(questions.iter().map(one).collect())
+    }
+
+    fn is_stopped(&self) -> bool {
+        false
+    }
+}
+
+/// The reply of an account that follows the rules.
+fn by_rules(task: &CrowdTask) -> String {
+    match task {
+        CrowdTask::Read { by_rules, .. } => {
+            reply::of_actions(by_rules.iter().enumerate().filter_map(|(post, reaction)| {
+                match reaction {
+                    Reaction::Ignore => None,
+                    Reaction::Like => Some((post, ReaderDeed::Like, "")),
+                    Reaction::Reply => Some((post, ReaderDeed::Reply, STAND_IN_TEXT)),
+                    Reaction::Repost => Some((post, ReaderDeed::Repost, "")),
+                }
+            }))
+        }
+        CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free) => {
+            reply::of_words(task, STAND_IN_TEXT)
+        }
+        CrowdTask::Answer(_, AnswerForm::Options(options)) => reply::of_words(task, &options[0]),
+        CrowdTask::Answer(_, AnswerForm::Scale(least, _)) => {
+            reply::of_words(task, &least.to_string())
+        }
+    }
+}
+
+pub(super) async fn print(
+    study: &Arc<Study>,
+    choice: StudyModels,
+    journal: ReplyJournal,
+    options: RunOptions,
+    as_json: bool,
+) -> anyhow::Result<()> {
+    let stand_in = Arc::new(StandIn {
+        choice,
+        journal,
+        forecast: Mutex::default(),
+    });
+    if study
+        .plans()
+        .any(|plan| plan.asks_model() || plan.participants.is_some())
+    {
+        runs::all(study, stand_in.clone(), options, &mut |_| Ok(())).await?;
+    }
+    let choice = &stand_in.choice;
+    let forecast = stand_in.forecast.lock();
+    let likely = forecast.likely;
+    let most = forecast.most;
+    let kept = forecast.kept;
+    let for_people = forecast.for_people;
+    let is_priced = choice.is_priced() || likely.calls == 0;
+    let mut whole = choice.spent(&stand_in.journal);
+    whole += likely;
+    let cap = choice.caps.exceeded_by(whole);
+    let name = &study.name;
+    let runs = runs::count(study);
+    if as_json {
+        let estimate = serde_json::json!({
+            "experiment": name,
+            "runs": runs,
+            "models": choice.names(),
+            "calls": likely.calls,
+            "tokens_in": likely.tokens.read,
+            "tokens_out": likely.tokens.written,
+            "tokens_out_max": most.tokens.written,
+            "cost": is_priced.then_some(likely.cost),
+            "cost_max": is_priced.then_some(most.cost),
+            "kept": kept,
+            "questions_to_people": for_people,
+            "stops": cap,
+        });
+        return say(&estimate.to_string());
+    }
+    say(&format!(
+        "{name}: an estimate for {runs} runs; nothing was asked"
+    ))?;
+    let [calls, read, written] =
+        [likely.calls, likely.tokens.read, likely.tokens.written].map(grouped);
+    let read_each = likely.tokens.read / likely.calls.max(1);
+    let written_max = grouped(most.tokens.written);
+    say(&format!("calls       {calls}"))?;
+    say(&format!("tokens in   {read} ({read_each} a call)"))?;
+    say(&format!("tokens out  {written}, at most {written_max}"))?;
+    if is_priced {
+        say(&format!(
+            "money       {:.4}, at most {:.4} with the longest replies",
+            likely.cost, most.cost
+        ))?;
+    } else {
+        say(
+            "money       unknown: write price = { in = 0.1, out = 0.4 } (for a million tokens) under [thinking]",
+        )?;
+    }
+    if kept > 0 {
+        say(&format!(
+            "besides, {} replies are already stored and cost nothing",
+            grouped(kept)
+        ))?;
+    }
+    if for_people > 0 {
+        say(&format!(
+            "participants are asked {} times",
+            grouped(for_people)
+        ))?;
+    }
+    cap.map_or(Ok(()), |cap| say(&format!("it would stop early: {cap}")))
+}

@@ -1,0 +1,157 @@
+//! Reads an experiment's file and the files that it names.
+
+use anyhow::Context;
+use parlor_experiments::Study;
+use parlor_import::network::EdgeList;
+use parlor_model::world::check::{FileProblem, FileProblems};
+use parlor_server::trial_world::openings;
+use parlor_server::worlds::{read_inside, read_text};
+use std::cell::RefCell;
+use std::collections::{BTreeSet, HashMap};
+use std::path::Path;
+use std::sync::Arc;
+
+/// How many texts a dialect writes for an experiment, over all topics.
+const DIALECT_TEXTS: usize = 4_000;
+
+/// Names and bytes of the files that an experiment is made of, its own first.
+pub(super) type Inputs = Vec<(String, Vec<u8>)>;
+
+/// Whether a file describes an experiment rather than a world.
+pub fn is_experiment(name: &str) -> bool {
+    let path = Path::new(name);
+    let text = path.is_file().then(|| read_text(path).ok()).flatten();
+    text.is_some_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
+}
+
+/// Everything that is wrong with an experiment; empty when nothing is. Fails if the file can't be read.
+pub fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
+    let path = Path::new(name);
+    match check(path)? {
+        Ok((study, _)) => {
+            print_notes(path, &study);
+            for line in summaries(&study) {
+                eprintln!("{line}");
+            }
+            Ok(Vec::new())
+        }
+        Err(FileProblems(problems)) => Ok(problems),
+    }
+}
+
+/// Removes duplicates, by pointer.
+fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
+    let mut known: Vec<&Arc<T>> = Vec::new();
+    for one in all {
+        if !known.iter().any(|known| Arc::ptr_eq(known, one)) {
+            known.push(one);
+        }
+    }
+    known
+}
+
+/// The graphs that were read from files.
+fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
+    distinct(study.plans().filter_map(|plan| plan.follows.edges.as_ref()))
+}
+
+/// How each set of profiles and each graph was read.
+pub(super) fn summaries(study: &Study) -> Vec<String> {
+    let plans = study.plans();
+    let profiles = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
+    let mut lines = Vec::new();
+    for one in profiles {
+        let first: Vec<_> = one
+            .accounts
+            .iter()
+            .take(3)
+            .map(|own| own.name.as_str())
+            .collect();
+        lines.extend([one.summary(), format!("  the first: {}", first.join(", "))]);
+    }
+    for one in graphs(study) {
+        lines.extend([
+            one.summary(),
+            format!("  {}; the first: {}", one.direction(), one.first_ties()),
+        ]);
+    }
+    lines.extend(BTreeSet::from_iter(
+        study.plans().filter_map(|plan| plan.words.summary()),
+    ));
+    lines
+}
+
+/// Prints the notes on how the files were read.
+pub(super) fn print_notes(file: &Path, study: &Study) {
+    for note in &study.notes {
+        eprintln!("note: {note}");
+    }
+    for graph in graphs(study) {
+        for note in graph.notes.iter().chain(&graph.spelling_note) {
+            eprintln!("note: {}: in its graph {note}", file.display());
+        }
+    }
+}
+
+/// Reads an experiment; `None` if it has problems, which are printed.
+pub(super) fn load(path: &Path) -> anyhow::Result<Option<(Study, Inputs)>> {
+    Ok(check(path)?
+        .map_err(|problems| eprintln!("{problems}"))
+        .ok())
+}
+
+/// Fails if the file can't be read. Problems with its contents are the inner error.
+fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
+    let text = read_text(path)?;
+    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());
+    let dir = dir.unwrap_or(Path::new("."));
+    let named = RefCell::new(Vec::new());
+    let read = |file: &str| {
+        let bytes = read_inside(dir, file)?;
+        named.borrow_mut().push((file.to_owned(), bytes.clone()));
+        Ok(bytes)
+    };
+    let mut study = parlor_experiments::load(&text, &path.display().to_string(), &read);
+    if let Ok(study) = &mut study {
+        add_dialect_texts(study, &read)?;
+    }
+    Ok(study.map(|study| {
+        let own = path.file_name().unwrap_or_default().to_string_lossy();
+        let mut inputs = vec![(own.into_owned(), text.into_bytes())];
+        inputs.append(&mut named.borrow_mut());
+        (study, inputs)
+    }))
+}
+
+/// Has the dialect under `[words]` write the crowd's texts.
+fn add_dialect_texts(
+    study: &mut Study,
+    read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
+) -> anyhow::Result<()> {
+    let mut written = HashMap::new();
+    for condition in &mut study.conditions {
+        let plan = &mut condition.experiment;
+        let Some(file) = plan.words.settings.dialect.clone() else {
+            continue;
+        };
+        let key = (file.clone(), plan.topics.clone());
+        if !written.contains_key(&key) {
+            let count = DIALECT_TEXTS.div_ceil(plan.topics.len());
+            let texts = read(&file)
+                .map_err(anyhow::Error::msg)
+                .and_then(|bytes| openings(&file, bytes, &plan.topics, count));
+            written.insert(
+                key.clone(),
+                texts.with_context(|| format!("'{file}' under [words] can't be used"))?,
+            );
+        }
+        for (topic, texts) in written[&key].iter().enumerate() {
+            plan.words.add(
+                texts
+                    .iter()
+                    .map(|text| (Arc::clone(text), Some(topic), None)),
+            );
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,270 @@
+//! Summarises an experiment's results for the terminal.
+
+use super::runs;
+use parlor_console::render::plural;
+use parlor_experiments::report::ReplyOrigin;
+use parlor_experiments::{Comparison, CrowdEventKind, FinishedRun, MeanEstimate, Study};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+const FIGURES: [&str; 6] = [
+    "reached",
+    "corrected",
+    "scale",
+    "depth",
+    "breadth",
+    "virality",
+];
+/// Most differences that the terminal shows.
+const DIFFERENCES_MAX: usize = 24;
+
+/// Each post that was posted, under each condition.
+fn posted(comparison: &Comparison) -> impl Iterator<Item = (usize, &str)> {
+    let firsts = comparison
+        .means()
+        .filter(|(_, measure, _)| measure.name == FIGURES[0]);
+    firsts.map(|(condition, measure, _)| (condition, measure.about.as_str()))
+}
+
+fn settings(study: &Study, condition: usize) -> Value {
+    let values = study.conditions[condition].values.iter().cloned();
+    Value::Object(study.swept.iter().cloned().zip(values).collect())
+}
+
+fn figure(estimate: MeanEstimate) -> Value {
+    let (low, high) = estimate.interval.unzip();
+    json!({ "mean": estimate.mean, "sd": estimate.sd, "low": low, "high": high, "n": estimate.n })
+}
+
+/// As JSON: an entry for each condition and post.
+pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
+    let entry = |(condition, post): (usize, &str)| {
+        let mut entry = json!({ "settings": settings(study, condition), "post": post });
+        for name in FIGURES {
+            entry[name] = comparison.mean(condition, post, name).map(figure).into();
+        }
+        entry
+    };
+    posted(comparison).map(entry).collect()
+}
+
+/// As JSON: an entry for each pair of conditions and each headline measure.
+pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
+    let mut headlines = comparison.differences(study);
+    headlines.retain(|one| one.measure.is_headline());
+    let entries = headlines.into_iter().map(|one| {
+        json!({
+            "settings": settings(study, one.condition),
+            "against": settings(study, one.against),
+            "about": one.measure.about,
+            "measure": one.measure.name,
+            "difference": figure(one.estimate),
+            "p": one.estimate.p(),
+        })
+    });
+    entries.collect()
+}
+
+/// As text: what was run, a line per post under each condition, and how the conditions differ.
+pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec<String> {
+    let plan = &study.conditions[0].experiment;
+    let runs = runs::count(study);
+    let head = format!(
+        "{}: {runs} run{} of {} accounts and {} hours, {seconds:.1} s",
+        study.name,
+        plural(runs as usize),
+        plan.accounts,
+        plan.length_ms / 3_600_000
+    );
+    let mut lines = vec![head];
+    lines.extend(post_lines(study, comparison));
+    lines.extend(difference_lines(study, comparison));
+    lines
+}
+
+fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
+    if study.plans().all(|plan| plan.posts.is_empty()) {
+        if study
+            .plans()
+            .any(|plan| !plan.surveys.is_empty() || plan.behaviour.opinion.is_some())
+        {
+            return Vec::new();
+        }
+        return vec!["no post was followed: add [[posts]]".to_owned()];
+    }
+    let widths = posted(comparison).map(|(_, post)| post.chars().count().max(12));
+    let Some(width) = widths.max() else {
+        return Vec::new();
+    };
+    let heads: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
+    let mut lines = vec![format!(
+        "{:width$}{heads}",
+        if study.repeats > 1 { "mean ± sd" } else { "" }
+    )];
+    let mut last = None;
+    for (condition, post) in posted(comparison) {
+        if last.replace(condition) != Some(condition) && !study.swept.is_empty() {
+            let settings = study.swept.iter().zip(&study.conditions[condition].values);
+            let settings = settings.map(|(path, value)| format!("{path} = {value}"));
+            lines.push(settings.collect::<Vec<_>>().join(", "));
+        }
+        let figures = FIGURES
+            .iter()
+            .filter_map(|name| comparison.mean(condition, post, name));
+        let figures = figures.map(|MeanEstimate { mean, sd, .. }| {
+            let digits = usize::from(mean < 100.0);
+            let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
+            format!("{:>17}", format!("{mean:.digits$}{spread}"))
+        });
+        lines.push(format!("{post:width$}{}", figures.collect::<String>()));
+    }
+    lines
+}
+
+fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
+    let mut headlines = comparison.differences(study);
+    headlines.retain(|one| one.measure.is_headline() && one.estimate.n > 1);
+    let mut lines = Vec::new();
+    let mut last = None;
+    for one in headlines.iter().take(DIFFERENCES_MAX) {
+        if last.is_none() {
+            lines.push("paired differences [95% interval]".to_owned());
+        }
+        let pair = (one.condition, one.against);
+        if last.replace(pair) != Some(pair) {
+            let condition = study.label_of(pair.0);
+            let against = study.label_of(pair.1);
+            lines.push(format!("{condition} against {against}"));
+        }
+        let about = &one.measure.about;
+        let name = &one.measure.name;
+        lines.push(format!("  {about} {name}: {}", one.estimate.in_words()));
+    }
+    if headlines.len() > DIFFERENCES_MAX {
+        lines.push("the table 'differences' has the others".to_owned());
+    }
+    lines
+}
+
+pub(super) const SHARED_REPLIES: &str = "these replies are of an older version, in which repetitions shared them, so intervals may be far too narrow: run it again with --force, and without --replies";
+
+/// What is doubtful about where the replies came from.
+pub(super) fn reply_warnings(study: &Study, origins: &[ReplyOrigin]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if study.shares_replies {
+        warnings.push(SHARED_REPLIES);
+    } else if study
+        .plans()
+        .all(|plan| plan.thinking.temperature.is_some())
+        && origins.iter().any(|one| one.temperature.is_none())
+    {
+        warnings.push("the model refused 'temperature' and used its own: take the setting out, or use another model");
+    }
+    let known = origins.iter().filter(|one| one.version.is_some());
+    if known.clone().any(|one| {
+        known
+            .clone()
+            .any(|other| one.model == other.model && one.version != other.version)
+    }) {
+        warnings.push("several versions of one model have answered: see 'calls' in manifest.json");
+    }
+    warnings.into_iter().map(str::to_owned).collect()
+}
+
+/// Warnings without which the results would be misleading.
+#[derive(Debug, Default)]
+pub(super) struct RunWarnings {
+    whole_runs: u32,
+    /// For each warning, the number of runs that it applies to.
+    in_runs: BTreeMap<String, u32>,
+    asked: usize,
+    /// How often each action or status occurred.
+    statuses: BTreeMap<&'static str, usize>,
+    shown: usize,
+    without_words: usize,
+}
+
+impl RunWarnings {
+    pub(super) fn add(&mut self, run: &FinishedRun<'_>) {
+        let outcome = run.outcome;
+        let decided = outcome.decisions.iter().map(|one| one.action);
+        let all = decided.chain(outcome.answers.iter().map(|one| one.status));
+        for status in all {
+            *self.statuses.entry(status).or_default() += 1;
+        }
+        self.shown += outcome.shown_to_thinking;
+        self.without_words += outcome.shown_without_words;
+        let last = outcome.decisions.last();
+        self.asked += last.map_or(0, |last| last.number as usize);
+        let answers = outcome.answers.iter();
+        self.asked += answers.filter(|one| one.by != "state").count();
+        if outcome.is_stopped {
+            return;
+        }
+        self.whole_runs += 1;
+        let mut warn = |what: String| *self.in_runs.entry(what).or_default() += 1;
+        let events = outcome.events.iter();
+        let done = events.filter(|event| event.kind == CrowdEventKind::Intervention);
+        let done: Vec<_> = done.filter_map(|event| event.about).collect();
+        for (place, one) in (0..).zip(&run.plan.interventions) {
+            if !done.contains(&place) {
+                let what = "was not done, because its condition was never met";
+                warn(format!("'{}' {what}", one.name));
+            }
+        }
+        for (post, result) in run.plan.posts.iter().zip(&outcome.posts) {
+            let what = match result.author {
+                None if post.when.is_some() && post.at_ms.is_some() => {
+                    "was not posted, because its condition was never met"
+                }
+                None if post.at_ms.is_some() => "was not posted, as nobody fits 'who' and 'group'",
+                Some(author)
+                    if result.reached == 0 && outcome.graph.followers(author).is_empty() =>
+                {
+                    "reached nobody, as its author has no followers"
+                }
+                _ => continue,
+            };
+            warn(format!("'{}' {what}", post.name));
+        }
+    }
+
+    pub(super) fn lines(&self, study: &Study) -> Vec<String> {
+        let runs = runs::count(study);
+        let whole = self.whole_runs;
+        let Self {
+            asked,
+            shown,
+            without_words,
+            ..
+        } = *self;
+        let [unreadable, refused, actions, absent] =
+            ["unreadable", "refused", "unreadable-action", "absent"]
+                .map(|status| self.statuses.get(status).copied().unwrap_or(0));
+        let mut lines = Vec::new();
+        if whole < runs {
+            lines.push(format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got"));
+        }
+        for (what, count) in &self.in_runs {
+            lines.push(format!("in {count} of {whole} runs {what}"));
+        }
+        if unreadable > 0 {
+            lines.push(format!("{unreadable} of {asked} replies could not be read and count as doing nothing: see replies.jsonl, or use another model"));
+        }
+        if refused > 0 {
+            lines.push(format!("{refused} of {asked} replies were refusals and count as doing nothing: see replies.jsonl"));
+        }
+        if actions > 0 {
+            lines.push(format!("{actions} actions in other replies were not understood and are left out: see 'unreadable-action' in the table 'decisions'"));
+        }
+        if without_words > 0 {
+            lines.push(format!("{without_words} of {shown} posts that models or people read had no words: name a 'file' or a 'dialect' under [words]"));
+        }
+        if absent > 0 {
+            lines.push(format!(
+                "{absent} questions to participants got no answer in time"
+            ));
+        }
+        lines
+    }
+}

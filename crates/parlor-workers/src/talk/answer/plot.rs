@@ -1,0 +1,176 @@
+//! Reads what the rules of facts and actions need for an answer.
+
+use super::{Answerer, HeardTalk};
+use crate::memory::Forgetting;
+use crate::step::WorldRuntime;
+use crate::turn::TurnContext;
+use parlor_engine::plot::{
+    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
+};
+use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{AccountId, Character, Prompt, SpeakerRole, World};
+use parlor_ports::PortResult;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// What it takes to see what an answer has told and done.
+pub(super) struct AnswerPlot {
+    pub(super) outlook: PlotOutlook,
+    pub(super) scene: TellingScene,
+}
+
+/// The lines before a character.
+pub(super) struct PlotLines<'a> {
+    pub(super) talk: &'a HeardTalk<'a>,
+    pub(super) last: Option<&'a RoomLine>,
+    pub(super) narration: &'a [RoomLine],
+}
+
+impl Answerer {
+    /// For a program that brings its own talk. It has earned no secret, and has tools of its own in place of actions.
+    pub(crate) async fn add_facts_for_client(
+        &self,
+        world: &World,
+        talk: &HeardTalk<'_>,
+        prompt: &mut Prompt,
+    ) {
+        let posted = self.runner.facts.of(world, &**self.runner.store()).await;
+        if world.plot.facts.is_empty() && posted.is_empty() {
+            return;
+        }
+        let turn = PlotTurn {
+            mind: FactMind {
+                world,
+                posted: &posted,
+                me: talk.me,
+                listeners: &[PlotListener::default()],
+            },
+            said: talk
+                .lines
+                .last()
+                .filter(|line| !line.is_own)
+                .map(|line| line.text),
+            allowed: Some(&[]),
+            narration: &[],
+        };
+        turn.add_to(prompt);
+    }
+
+    /// `None` where there are neither facts nor actions.
+    pub(super) async fn add_plot(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        lines: PlotLines<'_>,
+        prompt: &mut Prompt,
+    ) -> PortResult<Option<Box<AnswerPlot>>> {
+        let world = runtime.engine.world();
+        let posted = self.runner.facts.of(world, &**self.runner.store()).await;
+        let has_facts = !world.plot.facts.is_empty() || !posted.is_empty();
+        if !has_facts && world.plot.actions.is_empty() && lines.narration.is_empty() {
+            return Ok(None);
+        }
+        let mut seats = context.audience.clone();
+        seats.sort_by_key(|seat| *seat != context.turn.asker);
+        let mut people = Vec::new();
+        for seat in seats {
+            let Some(person) = context.account_at(seat) else {
+                continue;
+            };
+            let case = if has_facts {
+                self.case_of(world, context, person).await?
+            } else {
+                PlayerCase::default()
+            };
+            let trust = lines.talk.bond_with(seat, &mut self.treatments.lock());
+            people.push(PlotListener {
+                case,
+                trust: Some(trust),
+            });
+        }
+        let said = lines
+            .last
+            .filter(|line| line.role == SpeakerRole::User && context.turn.task.is_answer());
+        let turn = PlotTurn {
+            mind: FactMind {
+                world,
+                posted: &posted,
+                me: &context.me,
+                listeners: &people,
+            },
+            said: said.map(|line| line.text.as_str()),
+            allowed: said.and_then(|line| line.changes.plot.allowed()),
+            narration: lines.narration,
+        };
+        let outlook = turn.add_to(prompt);
+        let scene = TellingScene {
+            world: world.clone(),
+            talk: context.room.id,
+            turn: context.turn.id,
+            me: context.me.clone(),
+            characters: listening_characters(world, context),
+            people,
+            gossip_chance: self
+                .gossip_chance(runtime, context, said.filter(|_| has_facts))
+                .await?,
+            dice: prompt.dice,
+        };
+        Ok(Some(Box::new(AnswerPlot { outlook, scene })))
+    }
+
+    /// A person's case as far as the speaker may remember it.
+    async fn case_of(
+        &self,
+        world: &World,
+        context: &TurnContext<'_>,
+        person: Uuid,
+    ) -> PortResult<PlayerCase> {
+        let store = &**self.runner.store();
+        let mut lines = store.case_lines(&world.name, person).await?;
+        let is_here = |talk| talk == context.room.id;
+        if context.room.state.options.is_blank || world.memory.people == PeopleMemory::Session {
+            lines.retain(|found| is_here(found.talk));
+        }
+        if lines.iter().any(|found| !is_here(found.talk)) {
+            let forgetting =
+                Forgetting::load(store, &world.name, &context.me.slug, [person].into()).await?;
+            lines.retain(|found| is_here(found.talk) || !forgetting.covers(&found.line));
+        }
+        Ok(PlayerCase::of(lines))
+    }
+
+    /// Nothing is passed on from a whisper, or about somebody who refuses gossip.
+    async fn gossip_chance(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        said: Option<&RoomLine>,
+    ) -> PortResult<f64> {
+        let said = said.filter(|line| !line.whisper && line.care.is_none());
+        let rules = runtime.engine.rooms().zip(said);
+        let chance = rules.map_or(0.0, |(rules, said)| {
+            rules.gossip_chance(said, &context.me.name)
+        });
+        let Some(person) = said.and_then(|line| line.account).filter(|_| chance > 0.0) else {
+            return Ok(0.0);
+        };
+        let account = self.runner.store().account(AccountId(person)).await?;
+        Ok(if account.is_some_and(|account| account.gossip) {
+            chance
+        } else {
+            0.0
+        })
+    }
+}
+
+fn listening_characters(
+    world: &World,
+    context: &TurnContext<'_>,
+) -> Vec<(SeatNumber, Arc<Character>)> {
+    let in_seat = |seat: &SeatNumber| {
+        let character = context.room.member(*seat)?.character.as_ref()?;
+        Some((*seat, world.character(&character.slug)?.clone()))
+    };
+    context.audience.iter().filter_map(in_seat).collect()
+}

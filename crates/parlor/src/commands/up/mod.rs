@@ -1,0 +1,127 @@
+//! `parlor up`: a server with everything in it.
+
+pub(crate) mod split;
+mod supervisor;
+mod transcript;
+
+use crate::args::UpArgs;
+use crate::commands::up::transcript::transcript;
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
+use parlor_dialect::llm::ProviderKeys;
+use parlor_model::World;
+use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_server::config::{Config, redact};
+use parlor_server::process::lifecycle::Lifecycle;
+use parlor_server::process::models;
+use parlor_server::process::opening::WorldOpener;
+use parlor_server::process::own_life;
+use parlor_server::process::server::Server;
+use parlor_server::process::wiring::{self, ProcessKind, ServerParts};
+use parlor_server::process::workers::Starts;
+use parlor_server::telemetry::traces;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+/// Runs until stopped.
+pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitStatus> {
+    traces::install("parlor", &config.settings.bus)?;
+    let listener = wiring::bind(config.settings.listen).await?;
+    let address = listener.local_addr()?;
+    let purpose = ProcessKind {
+        worlds: &args.worlds,
+        sweeps: true,
+        no_migrate: args.no_migrate,
+        record: args.record.as_deref(),
+        has_faults: args.faults,
+        ..ProcessKind::default()
+    };
+    let parts = wiring::assemble(config, purpose).await?;
+    let lifecycle = Lifecycle::new()?;
+    let mut server = Server { parts, lifecycle };
+    let starts = Starts::of(!args.no_start, args.keep_going);
+    let from = server.parts.store.latest_change().await?;
+    let roles = server.prepare_all_roles(address, args.bots, starts).await?;
+    let mut bundled: Option<Arc<dyn BundledWorlds>> = None;
+    // A recording is of one world.
+    if args.record.is_none() {
+        let opener = WorldOpener::new(&server, roles.clone());
+        opener.reopen().await;
+        bundled = Some(Arc::new(opener));
+    }
+    banner(&server.parts, address, &config.keys()?, starts)?;
+    if !args.quiet {
+        let printing = transcript(server.parts.store.clone(), from, server.shutdown());
+        server.lifecycle.helper(printing);
+    }
+    server.start_all_roles(listener, &roles, bundled)?;
+    server.finish().await?;
+    Ok(ExitStatus::Success)
+}
+
+fn banner(
+    parts: &ServerParts,
+    address: SocketAddr,
+    keys: &ProviderKeys,
+    starts: Starts,
+) -> anyhow::Result<()> {
+    let terminal = Terminal::stdout();
+    let worlds = parts.runner.worlds().all();
+    let titles: Vec<_> = worlds.iter().map(|w| w.title.as_str()).collect();
+    say(&terminal.bold(&format!("Parlor · {}", titles.join(", "))))?;
+    say(&format!("  address    http://{address}   (API: /docs)"))?;
+    say(&format!(
+        "  runs on    bus {} · store {}",
+        redact(&parts.settings.bus),
+        redact(&parts.settings.store)
+    ))?;
+    if parts.store.keeps_lines() {
+        let kept = parts.retention.in_words(worlds.iter().map(Arc::as_ref));
+        say(&format!("  keeps      {kept}"))?;
+    }
+    if let Some(notice) = parts.settings.chain_notice() {
+        say(&format!("  chains     {notice}"))?;
+    }
+    if let Some(switches) = parts.bus.faults() {
+        let planned = switches.periods().len();
+        say(&format!(
+            "  faults     {planned} planned; more by `parlor fault`, or at http://{address}/ops"
+        ))?;
+    }
+    let words = models::in_words(&worlds, &parts.settings, keys);
+    say(&format!("  dialects   {words}"))?;
+    for spending in worlds
+        .iter()
+        .filter_map(|world| own_life::in_words(parts, world, starts))
+    {
+        say(&format!("  spends     {spending}"))?;
+    }
+    let Some(world) = parts.worlds.first() else {
+        return say("");
+    };
+    let seed = parts.seeds.first().copied().unwrap_or_default();
+    say(&format!(
+        "  seed       {seed}   (the same dice again: --seed {seed})"
+    ))?;
+    say(&format!("  next       {}", starts.in_words(world)))?;
+    say(&first_request(world, address))?;
+    say("")
+}
+
+/// The request that the banner suggests.
+fn first_request(world: &World, address: SocketAddr) -> String {
+    if world.has_chat() {
+        let person = r#"{"username":"ann","name":"Ann","password":"(8 characters or more)"}"#;
+        format!(
+            "  sign up    curl -X POST http://{address}/register -H 'content-type: application/json' \\\n               -d '{person}'"
+        )
+    } else if world.has_bots() {
+        format!("  who is in  curl http://{address}/api/directory")
+    } else if let Some(alias) = world.trigger.aliases.first() {
+        format!("  say hello  curl http://{address}{alias}")
+    } else {
+        let name = &world.name;
+        format!("  say hello  curl -X POST http://{address}/api/worlds/{name}/conversations")
+    }
+}

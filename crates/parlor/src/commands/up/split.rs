@@ -1,0 +1,516 @@
+//! `parlor up --split`: each role as a process of its own, with their logs in one place. A role that
+//! ends is started again.
+
+use super::supervisor::{self, RoleProcess};
+use crate::args::UpArgs;
+use crate::commands::up::transcript::transcript;
+use anyhow::Context;
+use chrono::{DateTime, Utc};
+use parlor_console::ExitStatus;
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
+use parlor_model::world::InboxKind;
+use parlor_model::{Character, Clock, Origin, Place, Slug, World};
+use parlor_server::addresses::{USUAL, reached_at};
+use parlor_server::config::{Config, Settings, redact};
+use parlor_server::flags::SettingsArgs;
+use parlor_server::ids::random_id;
+use parlor_server::process::lifecycle::Lifecycle;
+use parlor_server::process::presence::{self, RoleScope};
+use parlor_server::process::wiring::{self, ProcessKind};
+use parlor_server::process::workers::Starts;
+use parlor_workers::StepRunner;
+use std::fmt::{Debug, Display};
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use tokio::net::TcpSocket;
+use tokio::sync::mpsc;
+
+/// The default ports of the gateway and of the roles that it forwards requests to. Each role has its port, its name,
+/// and the variable that tells others its address.
+const GATEWAY_PORT: u16 = USUAL.port();
+const AUTH: RoleAddress = (3001, "auth", "PARLOR_AUTH_ADDR");
+const CHARACTERS: RoleAddress = (3000, "characters", "PARLOR_CHARACTERS_ADDR");
+const CHAT: RoleAddress = (8004, "chat-ws", "PARLOR_CHAT_ADDR");
+
+type RoleAddress = (u16, &'static str, &'static str);
+
+/// The port at which others expect a role, or 0 (any) if nobody connects to it.
+pub(crate) fn usual_port(role: &str) -> u16 {
+    if role == "gateway" {
+        return GATEWAY_PORT;
+    }
+    let mut known = [AUTH, CHARACTERS, CHAT].into_iter();
+    known
+        .find(|(_, name, _)| *name == role)
+        .map_or(0, |(port, ..)| port)
+}
+
+/// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
+const APART_MAX: usize = 32;
+
+/// Runs all roles until stopped.
+pub(crate) async fn run(
+    config: &Config,
+    flags: &SettingsArgs,
+    args: UpArgs,
+) -> anyhow::Result<ExitStatus> {
+    let purpose = ProcessKind {
+        worlds: &args.worlds,
+        apart: true,
+        no_migrate: args.no_migrate,
+        ..ProcessKind::default()
+    };
+    let parts = wiring::assemble(config, purpose).await?;
+    let settings = &parts.settings;
+    let seed = parts.seeds.first().copied().unwrap_or_default();
+    let program = std::env::current_exe().context("can't find the path of this program")?;
+    let mut env = environment(settings, flags, &parts.worlds, seed);
+    if config.connected_model().is_some() {
+        // The roles read it from the data directory, with its key; the variable would hide both.
+        env.retain(|(variable, _)| *variable != "PARLOR_LLM");
+    }
+    let (listen, _reserved) = reserve(settings.listen)?;
+    let mut plans = RolePlan::all(&args, &parts.worlds);
+    let places = parts.worlds.iter().flat_map(|world| &world.places);
+    let mut addresses = RoleAddresses {
+        ports_of_places: places.filter_map(|place| place.port).collect(),
+        ..RoleAddresses::default()
+    };
+    addresses.add(AUTH, settings.auth_addr.as_ref(), listen)?;
+    if parts.worlds.iter().any(|world| world.has_chat()) {
+        addresses.add(CHARACTERS, settings.characters_addr.as_ref(), listen)?;
+        addresses.add(CHAT, settings.chat_addr.as_ref(), listen)?;
+    }
+    env.append(&mut addresses.env);
+    let now = parts.clock.now();
+    let mut spawner = RoleSpawner {
+        program,
+        env,
+        restart: !args.no_restart,
+        worlds: parts.worlds.clone(),
+        requested: settings.listen,
+        gateway: listen,
+        started: 0,
+        taken: addresses.here.iter().map(|(_, at)| at.port()).collect(),
+    };
+    plans.extend(addresses.here.iter().map(|(role, listen)| RolePlan {
+        listen: Some(*listen),
+        ..RolePlan::of_all(role, &args)
+    }));
+    let roles: Vec<_> = plans
+        .into_iter()
+        .map(|plan| spawner.process(plan, now))
+        .collect();
+    let lifecycle = Lifecycle::new()?;
+    let terminal = Terminal::stdout();
+    say(&terminal.bold(&format!(
+        "Parlor · {} roles, each a process of its own",
+        roles.len()
+    )))?;
+    say(&format!("  address    http://{listen}   (API: /docs)"))?;
+    let bus = redact(&settings.bus);
+    let store = redact(&settings.store);
+    say(&format!("  runs on    bus {bus} · store {store}"))?;
+    let kept = parts
+        .retention
+        .in_words(parts.worlds.iter().map(Arc::as_ref));
+    say(&format!("  keeps      {kept}"))?;
+    if let Some(notice) = settings.chain_notice() {
+        say(&format!("  chains     {notice}"))?;
+    }
+    if let Some(world) = parts.worlds.first() {
+        let starts = Starts::of(!args.no_start, args.keep_going);
+        say(&format!("  next       {}", starts.in_words(world)))?;
+    }
+    say("  try        kill one by hand and watch the others go on")?;
+    say("")?;
+    if !args.quiet {
+        let from = parts.store.latest_change().await?;
+        lifecycle.helper(transcript(
+            parts.store.clone(),
+            from,
+            lifecycle.shutdown.clone(),
+        ));
+    }
+    let (newcomers, more) = mpsc::channel(parts.worlds.len().max(1));
+    supervisor::supervise_roles(&lifecycle, roles, more, &parts.store, parts.clock.clone());
+    if let Some(follower) = parts.follower {
+        lifecycle.helper(follower.run(lifecycle.shutdown.clone()));
+    }
+    let runner = parts.runner.clone();
+    let clock = parts.clock.clone();
+    lifecycle.helper(async move { spawner.grow(&runner, &*clock, &args, newcomers).await });
+    lifecycle.until_stopped().await;
+    parts.bus.close().await;
+    parts.store.close().await;
+    Ok(ExitStatus::Success)
+}
+
+/// The effective settings as environment variables, so that addresses with passwords stay out of the process list.
+fn environment(
+    settings: &Settings,
+    flags: &SettingsArgs,
+    worlds: &[Arc<World>],
+    seed: u64,
+) -> Vec<(&'static str, String)> {
+    let limits = &settings.limits;
+    let tuning = &settings.tuning;
+    let mut env = Vec::new();
+    let mut set = |variable, value: &dyn Display| env.push((variable, value.to_string()));
+    let lower_case = |variant: &dyn Debug| format!("{variant:?}").to_lowercase();
+    set("PARLOR_BUS", &settings.bus);
+    set(
+        "PARLOR_BUS_PREFIX",
+        &String::from(settings.bus_prefix.clone()),
+    );
+    set("PARLOR_STORE", &settings.store);
+    set("PARLOR_CACHE", &settings.cache);
+    set("PARLOR_LLM", &settings.llm);
+    set("PARLOR_LLM_ATTEMPTS_MAX", &settings.llm_attempts_max);
+    set("PARLOR_LLM_ENDPOINTS", &settings.llm_endpoints.join(","));
+    set("PARLOR_DATA_DIR", &settings.data_dir.display());
+    set("PARLOR_LOG", &settings.log);
+    set("PARLOR_LOG_FORMAT", &lower_case(&settings.log_format));
+    set("PARLOR_ALLOWED_HOSTS", &settings.allowed_hosts.join(","));
+    set(
+        "PARLOR_ALLOWED_ORIGINS",
+        &settings.allowed_origins.join(","),
+    );
+    set(
+        "PARLOR_TRUSTED_PROXIES",
+        &settings.trusted_proxies.join(","),
+    );
+    set("PARLOR_ROOMS_BY_MIND", &settings.rooms_by_mind);
+    set("PARLOR_WEB", &settings.web);
+    set("PARLOR_OPS", &lower_case(&settings.ops));
+    set("PARLOR_LIMITS__MESSAGE_BYTES", &limits.message_bytes);
+    set("PARLOR_LIMITS__BODY_BYTES", &limits.body_bytes);
+    set("PARLOR_LIMITS__LINES_PER_MINUTE", &limits.lines_per_minute);
+    set(
+        "PARLOR_LIMITS__CONNECTIONS_PER_PERSON",
+        &limits.connections_per_person,
+    );
+    set("PARLOR_TUNING__PREFETCH", &tuning.prefetch);
+    set("PARLOR_TUNING__BATCH", &tuning.batch);
+    set("PARLOR_TUNING__LANES", &tuning.lanes);
+    set("PARLOR_TUNING__CHAIN", &settings.chain());
+    set(
+        "PARLOR_TUNING__STORE_CONNECTIONS",
+        &tuning.store_connections,
+    );
+    if let Some(pace) = settings.pace {
+        set("PARLOR_PACE", &pace);
+    }
+    // Every process must roll the same dice; a world's own seed is in its file.
+    if settings.seed.is_some() || worlds.iter().any(|w| w.seed.is_none()) {
+        set("PARLOR_SEED", &seed);
+    }
+    if let Some(file) = &flags.config {
+        set("PARLOR_CONFIG", &file.display());
+    }
+    env
+}
+
+/// The addresses of the roles that receive forwarded requests, which all processes need to know.
+#[derive(Default)]
+struct RoleAddresses {
+    /// The roles that are to be started here.
+    here: Vec<(&'static str, SocketAddr)>,
+    env: Vec<(&'static str, String)>,
+    /// Sockets that keep their ports reserved.
+    reserved: Vec<Option<TcpSocket>>,
+    /// A role leaves its default port to a place whose world file names it.
+    ports_of_places: Vec<u16>,
+}
+
+impl RoleAddresses {
+    /// Adds a role to start alongside the gateway, unless the settings give its address.
+    fn add(
+        &mut self,
+        (port, role, variable): RoleAddress,
+        configured: Option<&String>,
+        gateway: SocketAddr,
+    ) -> anyhow::Result<()> {
+        if let Some(address) = configured {
+            self.env.push((variable, address.clone()));
+            return Ok(());
+        }
+        // Use the role's default port if the gateway uses its own default, and otherwise any port.
+        let is_usual = gateway.port() == GATEWAY_PORT && !self.ports_of_places.contains(&port);
+        let port = if is_usual { port } else { 0 };
+        let (at, reserved) = reserve(SocketAddr::new(gateway.ip(), port))?;
+        self.here.push((role, at));
+        self.reserved.push(reserved);
+        self.env.push((variable, reached_at(at).to_string()));
+        Ok(())
+    }
+}
+
+/// Turns role plans into processes.
+struct RoleSpawner {
+    program: PathBuf,
+    env: Vec<(&'static str, String)>,
+    restart: bool,
+    worlds: Vec<Arc<World>>,
+    /// The gateway's requested address, and its actual one.
+    requested: SocketAddr,
+    gateway: SocketAddr,
+    /// Processes so far.
+    started: u16,
+    /// The ports of the roles that others connect to.
+    taken: Vec<u16>,
+}
+
+impl RoleSpawner {
+    fn process(&mut self, mut plan: RolePlan, now: DateTime<Utc>) -> RoleProcess {
+        let mut n = self.started;
+        let listen = plan.listen.unwrap_or_else(|| {
+            let place = plan.place.as_ref().filter(|_| self.requested.port() != 0);
+            let own = place.and_then(|place| wiring::bind_place(place, self.requested.ip()));
+            if let Some(own) = own.and_then(|listener| listener.local_addr().ok())
+                && !self.taken.contains(&own.port())
+            {
+                self.taken.push(own.port());
+                return own;
+            }
+            let mut at = address(self.requested, self.gateway, n);
+            while at.port() != 0 && self.taken.contains(&at.port()) {
+                n = n.saturating_add(1);
+                at = address(self.requested, self.gateway, n);
+            }
+            self.started = n.saturating_add(1);
+            at
+        });
+        let id = random_id();
+        plan.args.insert(0, "run".to_owned());
+        plan.args.extend([
+            "--until-stdin-closes".to_owned(),
+            format!("--place={id}"),
+            format!("--listen={listen}"),
+        ]);
+        RoleProcess {
+            id,
+            program: self.program.clone(),
+            env: self.env.clone(),
+            restart: self.restart,
+            report: presence::report(plan.role, &plan.cast(&self.worlds), now),
+            args: plan.args,
+            name: plan.name,
+        }
+    }
+
+    /// Starts a process for a world's newcomers as soon as it has any. Ends when every world has one, or the
+    /// receiver is gone.
+    async fn grow(
+        mut self,
+        runner: &StepRunner,
+        clock: &dyn Clock,
+        args: &UpArgs,
+        newcomers: mpsc::Sender<RoleProcess>,
+    ) {
+        let mut changes = runner.worlds().changes();
+        let numbered = self.worlds.iter().zip(0..);
+        let mut alone: Vec<_> = numbered
+            .filter(|(world, _)| !world.has_chat())
+            // Where places have the inboxes, newcomers need no process.
+            .filter(|(world, _)| world.routing.inbox != InboxKind::Place)
+            // Workers act for newcomers too.
+            .filter(|(world, _)| workers_of(args, world).is_none())
+            .map(|(world, n)| (world.name.clone(), n))
+            .collect();
+        while !alone.is_empty() {
+            let grown = changes.borrow_and_update().clone();
+            let came = |name: &Slug| {
+                let world = grown.iter().find(|world| world.name == *name)?;
+                let mut cast = world.cast.iter();
+                cast.any(|c| c.origin == Origin::Catalogue)
+                    .then(|| world.clone())
+            };
+            for (world, n) in alone.extract_if(.., |(name, _)| came(name).is_some()) {
+                let (Some(world), Some(file)) = (came(&world), args.worlds.get(n)) else {
+                    continue;
+                };
+                let process = self.process(RolePlan::newcomers(&world, n, file), clock.now());
+                if newcomers.send(process).await.is_err() {
+                    return;
+                }
+            }
+            tokio::select! {
+                () = newcomers.closed() => return,
+                changed = changes.changed() => if changed.is_err() { return },
+            }
+        }
+    }
+}
+
+/// The plan for one role.
+#[derive(Default)]
+struct RolePlan {
+    /// The name shown to people.
+    name: String,
+    role: &'static str,
+    /// The characters that it acts for. Empty means nobody, or all.
+    characters: Vec<String>,
+    /// The index of the world that it serves, or `None` for all.
+    world: Option<usize>,
+    args: Vec<String>,
+    /// Where the role listens, if others are told its address.
+    listen: Option<SocketAddr>,
+    /// The place that it serves, which may have a port of its own.
+    place: Option<Arc<Place>>,
+}
+
+impl RolePlan {
+    /// The gateway first: its port is the one that people know.
+    fn all(args: &UpArgs, worlds: &[Arc<World>]) -> Vec<Self> {
+        let mut plans = vec![Self::of_all("gateway", args), Self::of_all("relay", args)];
+        if !args.no_start {
+            let mut jobs = Self::of_all("jobs", args);
+            let starts = if args.keep_going {
+                "--keep-going"
+            } else {
+                "--start-once"
+            };
+            jobs.args.push(starts.to_owned());
+            plans.push(jobs);
+        }
+        if worlds.iter().any(|world| world.has_chat()) {
+            plans.extend(["mind", "dispatcher"].map(|role| Self::of_all(role, args)));
+        }
+        for (n, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
+            if world.has_chat() {
+                continue;
+            }
+            if world.has_bots() {
+                plans.push(Self::of_world("directory", n, file, &[]));
+                let usual = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
+                let count = args.bots.map_or(usual, u64::from);
+                plans.extend(Self::bots(n, file, count, args.workers.unwrap_or(1)));
+            }
+            plans.extend(world.places.iter().map(|place| Self {
+                place: Some(place.clone()),
+                ..Self::of_one("place", n, file, &place.slug)
+            }));
+            if let Some(workers) = workers_of(args, world) {
+                plans.extend((1..=workers).map(|i| Self {
+                    name: format!("{}-{i}", world.name),
+                    ..Self::of_world("character", n, file, &[])
+                }));
+            } else {
+                let cast = with_inboxes(world);
+                plans.extend(cast.map(|one| Self::of_one("character", n, file, &one.slug)));
+            }
+        }
+        plans
+    }
+
+    /// Processes that share `count` bots; none is started without a bot.
+    fn bots(n: usize, file: &str, count: u64, processes: u32) -> impl Iterator<Item = Self> {
+        let processes = u64::from(processes);
+        let shares = (0..processes).map(move |i| (count + i) / processes);
+        shares
+            .filter(|share| *share > 0)
+            .map(move |share| Self::of_world("bot", n, file, &["--count", &share.to_string()]))
+    }
+
+    /// Acts for all newcomers of a world: there may be thousands, who come and go.
+    fn newcomers(world: &World, n: usize, file: &str) -> Self {
+        Self {
+            name: format!("{}-catalogue", world.name),
+            ..Self::of_world("character", n, file, &["--newcomers"])
+        }
+    }
+
+    /// A role for one character or place.
+    fn of_one(role: &'static str, n: usize, file: &str, slug: &Slug) -> Self {
+        Self {
+            name: slug.to_string(),
+            characters: vec![slug.to_string()],
+            ..Self::of_world(role, n, file, &["--name", slug.as_str()])
+        }
+    }
+
+    /// A role for the `n`-th world.
+    fn of_world(role: &'static str, n: usize, file: &str, flags: &[&str]) -> Self {
+        let args = [&[role, "--world", file], flags].concat();
+        Self {
+            name: role.to_owned(),
+            role,
+            world: Some(n),
+            args: args.into_iter().map(str::to_owned).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// A role for all worlds.
+    fn of_all(role: &'static str, args: &UpArgs) -> Self {
+        let worlds = args.worlds.iter();
+        let worlds = worlds.flat_map(|world| ["--world".to_owned(), world.clone()]);
+        Self {
+            name: role.to_owned(),
+            role,
+            args: std::iter::once(role.to_owned()).chain(worlds).collect(),
+            ..Self::default()
+        }
+    }
+
+    fn cast<'a>(&'a self, worlds: &'a [Arc<World>]) -> RoleScope<'a> {
+        RoleScope {
+            worlds: self.world.map_or(worlds, |n| &worlds[n..=n]),
+            names: &self.characters,
+        }
+    }
+}
+
+/// The characters of a world's file who have inboxes.
+fn with_inboxes(world: &World) -> impl Iterator<Item = &Arc<Character>> {
+    let has_inbox = world.routing.inbox != InboxKind::Place;
+    let cast = world.cast.iter();
+    cast.filter(move |character| has_inbox && character.origin == Origin::World)
+}
+
+/// How many processes act for the whole cast of a world; `None` where each character has its own.
+fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
+    if world.has_chat() {
+        return None;
+    }
+    let processors = std::thread::available_parallelism().map_or(1, usize::from);
+    match with_inboxes(world).count() {
+        0 => None,
+        1..=APART_MAX => args.workers,
+        _ => args.workers.or(u32::try_from(processors.min(8)).ok()),
+    }
+}
+
+/// Where the `n`-th role listens: the first at the gateway's port, and the others at the following ports, or at any
+/// port if the gateway's was 0.
+fn address(requested: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
+    let port = match (n, requested.port()) {
+        (0, _) => gateway.port(),
+        (_, 0) => 0,
+        (n, port) => port.saturating_add(n),
+    };
+    SocketAddr::new(requested.ip(), port)
+}
+
+/// Picks a port if none was given, because a restarted gateway must come back at the same port. While the socket is
+/// held, nobody else is assigned the port. It is only held on Linux, where that doesn't stop our own process from
+/// listening there.
+fn reserve(address: SocketAddr) -> anyhow::Result<(SocketAddr, Option<TcpSocket>)> {
+    if address.port() != 0 {
+        return Ok((address, None));
+    }
+    let bind = || -> std::io::Result<_> {
+        let socket = match address {
+            SocketAddr::V4(_) => TcpSocket::new_v4(),
+            SocketAddr::V6(_) => TcpSocket::new_v6(),
+        }?;
+        socket.set_reuseaddr(true)?;
+        socket.bind(address)?;
+        let chosen = socket.local_addr()?;
+        Ok((chosen, cfg!(target_os = "linux").then_some(socket)))
+    };
+    bind().with_context(|| format!("no free port at {}", address.ip()))
+}

@@ -1,0 +1,249 @@
+//! Supervises the processes of `parlor up --split`: restarts those that end, and stops or starts them on request.
+
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
+use parlor_model::Clock;
+use parlor_ports::presence::{BEAT_EVERY, DesiredState, RoleReport};
+use parlor_ports::store::Store;
+use parlor_server::process::lifecycle::Lifecycle;
+use std::path::PathBuf;
+use std::process::{ExitStatus, Stdio};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
+use tokio::process::{Child, Command};
+use tokio::sync::{mpsc, watch};
+use tokio::time::MissedTickBehavior;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// Pause before a role that ended is started again; doubled each time it ends soon after.
+const RESTART_AFTER: Duration = Duration::from_millis(500);
+/// Longest such pause.
+const RESTART_AFTER_MAX: Duration = Duration::from_secs(15);
+/// A role that lived this long is not failing over and over.
+const STABLE_AFTER: Duration = Duration::from_secs(10);
+/// How long a role may take to end.
+const STOP_WITHIN: Duration = Duration::from_secs(10);
+/// The timeout for best-effort reports to the store.
+const REPORT_WITHIN: Duration = Duration::from_secs(1);
+
+/// A process to start.
+#[derive(Debug, Clone)]
+pub(crate) struct RoleProcess {
+    /// Its id among the roles in the store.
+    pub(crate) id: Uuid,
+    /// The name shown to people.
+    pub(crate) name: String,
+    pub(crate) program: PathBuf,
+    pub(crate) args: Vec<String>,
+    pub(crate) env: Vec<(&'static str, String)>,
+    /// Whether it is restarted when it ends by itself.
+    pub(crate) restart: bool,
+    /// What is known about it before its first heartbeat.
+    pub(crate) report: RoleReport,
+}
+
+/// Supervises `roles`, and any that arrive through `more`, until shutdown.
+pub(crate) fn supervise_roles(
+    lifecycle: &Lifecycle,
+    roles: Vec<RoleProcess>,
+    more: mpsc::Receiver<RoleProcess>,
+    store: &Arc<dyn Store>,
+    clock: Arc<dyn Clock>,
+) {
+    let mut supervisor = Supervisor {
+        lifecycle: lifecycle.clone(),
+        roles: Vec::with_capacity(roles.len()),
+        desired_states: Vec::with_capacity(roles.len()),
+        store: store.clone(),
+        clock,
+    };
+    for role in roles {
+        supervisor.add(role);
+    }
+    lifecycle.helper(supervisor.run(more));
+}
+
+/// Tracks the roles and their desired states.
+struct Supervisor {
+    lifecycle: Lifecycle,
+    roles: Vec<(Uuid, RoleReport)>,
+    desired_states: Vec<watch::Sender<DesiredState>>,
+    store: Arc<dyn Store>,
+    clock: Arc<dyn Clock>,
+}
+
+impl Supervisor {
+    /// Starts a role and keeps it running.
+    fn add(&mut self, role: RoleProcess) {
+        let (sender, desired) = watch::channel(DesiredState::Running);
+        self.roles.push((role.id, role.report.clone()));
+        self.desired_states.push(sender);
+        let shutdown = self.lifecycle.shutdown.clone();
+        let task = supervise(role, desired, self.store.clone(), shutdown);
+        self.lifecycle.helper(task);
+    }
+
+    /// Polls the roles' desired states once a second.
+    async fn run(mut self, mut more: mpsc::Receiver<RoleProcess>) {
+        let shutdown = self.lifecycle.shutdown.clone();
+        let mut tick = tokio::time::interval(BEAT_EVERY);
+        tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            tokio::select! {
+                () = shutdown.cancelled() => break,
+                Some(role) = more.recv() => self.add(role),
+                _ = tick.tick() => self.poll_desired_states().await,
+            }
+        }
+        let ids: Vec<_> = self.roles.into_iter().map(|(id, _)| id).collect();
+        report_end(self.store.forget_roles(&ids)).await;
+    }
+
+    async fn poll_desired_states(&self) {
+        match self
+            .store
+            .supervise_roles(&self.roles, self.clock.now())
+            .await
+        {
+            Ok(states) => {
+                for (sender, new) in self.desired_states.iter().zip(states) {
+                    sender.send_if_modified(|old| std::mem::replace(old, new) != new);
+                }
+            }
+            // The last known desired states still apply.
+            Err(error) => tracing::debug!(%error, "the roles' desired states can't be read"),
+        }
+    }
+}
+
+/// Keeps a role running while that is its desired state, and ends it at shutdown.
+async fn supervise(
+    role: RoleProcess,
+    mut desired: watch::Receiver<DesiredState>,
+    store: Arc<dyn Store>,
+    shutdown: CancellationToken,
+) {
+    let mut pause = RESTART_AFTER;
+    while until(&mut desired, DesiredState::Running, &shutdown).await {
+        let started = std::time::Instant::now();
+        let ended = match role.spawn() {
+            Ok(child) => role.watch(child, &mut desired, &shutdown).await,
+            Err(error) => format!("can't be started: {error}"),
+        };
+        // A role that crashed could not report its own departure.
+        report_end(store.leave(role.id)).await;
+        if shutdown.is_cancelled() {
+            return;
+        }
+        if *desired.borrow() == DesiredState::Stopped {
+            role.note(&format!("{ended}; it is stopped until somebody starts it"));
+            pause = RESTART_AFTER;
+            continue;
+        }
+        if !role.restart {
+            role.note(&format!("{ended}; it stays down (--no-restart)"));
+            // Stopping and starting it brings it back.
+            if until(&mut desired, DesiredState::Stopped, &shutdown).await {
+                continue;
+            }
+            return;
+        }
+        if started.elapsed() > STABLE_AFTER {
+            pause = RESTART_AFTER;
+        }
+        role.note(&format!("{ended}; starting it again in {pause:?}"));
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(pause) => {}
+        }
+        pause = (pause * 2).min(RESTART_AFTER_MAX);
+    }
+}
+
+/// Waits until `what` is the desired state. Returns false if shutdown comes first.
+async fn until(
+    desired: &mut watch::Receiver<DesiredState>,
+    what: DesiredState,
+    shutdown: &CancellationToken,
+) -> bool {
+    tokio::select! {
+        biased;
+        () = shutdown.cancelled() => false,
+        found = desired.wait_for(|state| *state == what) => found.is_ok(),
+    }
+}
+
+/// Sends the store a best-effort report.
+async fn report_end(report: impl Future<Output = parlor_ports::PortResult<()>>) {
+    if let Ok(Err(error)) = tokio::time::timeout(REPORT_WITHIN, report).await {
+        tracing::debug!(%error, "a role's end can't be reported to the store");
+    }
+}
+
+impl RoleProcess {
+    fn spawn(&self) -> std::io::Result<Child> {
+        Command::new(&self.program)
+            .args(&self.args)
+            .envs(self.env.clone())
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            // Ctrl-C is for the supervisor, which ends the roles in order.
+            .process_group(0)
+            .kill_on_drop(true)
+            .spawn()
+    }
+
+    /// Forwards the role's output until it ends. On shutdown, or when the role is to be stopped, ends it by closing
+    /// its input.
+    async fn watch(
+        &self,
+        mut child: Child,
+        desired: &mut watch::Receiver<DesiredState>,
+        shutdown: &CancellationToken,
+    ) -> String {
+        let stdin = child.stdin.take();
+        if let Some(out) = child.stdout.take() {
+            tokio::spawn(forward_output(self.name.clone(), out));
+        }
+        if let Some(err) = child.stderr.take() {
+            tokio::spawn(forward_output(self.name.clone(), err));
+        }
+        let pid = child.id().unwrap_or_default();
+        self.note(&format!("started as process {pid}"));
+        tokio::select! {
+            status = child.wait() => return describe(&status),
+            // Either this role is to be stopped (true), or everything is shutting down (false).
+            _ = until(desired, DesiredState::Stopped, shutdown) => {}
+        }
+        drop(stdin);
+        match tokio::time::timeout(STOP_WITHIN, child.wait()).await {
+            Ok(status) => describe(&status),
+            Err(_) => "did not end in time and was killed".to_owned(),
+        }
+    }
+
+    fn note(&self, text: &str) {
+        let terminal = Terminal::stdout();
+        // A closed standard output is no reason to stop the roles.
+        let _ = say(&terminal.dim(&format!("[{}] {text}", self.name)));
+    }
+}
+
+fn describe(status: &std::io::Result<ExitStatus>) -> String {
+    match status {
+        Ok(status) => format!("ended ({status})"),
+        Err(error) => format!("can't be waited for: {error}"),
+    }
+}
+
+async fn forward_output(name: String, stream: impl AsyncRead + Unpin) {
+    let mut lines = BufReader::new(stream).lines();
+    while let Ok(Some(line)) = lines.next_line().await {
+        if say(&format!("[{name}] {line}")).is_err() {
+            return;
+        }
+    }
+}

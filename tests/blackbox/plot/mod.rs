@@ -1,0 +1,122 @@
+//! Facts, secrets and actions, as a game and its players meet them.
+
+mod actions;
+mod facts;
+mod mystery;
+
+use crate::with_model::{ModelChat, text};
+use parlor_blackbox::{Answer, Api, Setting, Signed};
+use reqwest::Method;
+use serde_json::{Value, json};
+
+const TONY: &str = "tony-stark";
+const INES: &str = "ines-okafor";
+const PLOT: &str = r#"
+[mechanics.rooms]
+lines_max = 1
+
+[[facts]]
+id = "flood"
+text = "The mill flooded on Tuesday."
+known_by = ["Ines Okafor"]
+
+[[facts]]
+text = "The sluice key is hidden in the cuckoo clock."
+known_by = ["tony-stark"]
+secret = true
+tell_if = { knows = ["flood"] }
+
+[[actions]]
+name = "give"
+description = "Hand something over."
+by = ["tony-stark"]
+parameters = { required = ["item"], properties = { item = { enum = ["key", "map"] } } }
+
+[[actions]]
+name = "bow"
+description = "Bow."
+"#;
+
+/// A model says what follows `Say:` in the last line.
+async fn start(setting: Setting) -> ModelChat {
+    let chat = ModelChat::start(setting, "", |world| world + PLOT).await;
+    let count = std::sync::atomic::AtomicUsize::new(0);
+    chat.provider
+        .reply_with(move |asked| match asked.user.split_once("Say: ") {
+            Some((_, words)) => words.lines().next().unwrap().to_owned(),
+            None => format!(
+                "Answer {}.",
+                count.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
+            ),
+        });
+    chat
+}
+
+struct Detective {
+    api: Api,
+    token: String,
+    world: String,
+}
+
+impl Detective {
+    async fn up(api: &Api, world: &str, name: &str) -> Self {
+        Self {
+            api: Api::new(&api.base),
+            token: Signed::up(api, name).await.token,
+            world: world.to_owned(),
+        }
+    }
+
+    async fn send(&self, method: Method, path: &str, body: Value) -> Answer {
+        Api::send(
+            self.api
+                .request(method, path)
+                .bearer_auth(&self.token)
+                .json(&body),
+        )
+        .await
+    }
+
+    async fn post(&self, path: &str, body: Value) -> Answer {
+        self.send(Method::POST, path, body).await
+    }
+
+    async fn get(&self, path: &str) -> Answer {
+        Api::send(self.api.request(Method::GET, path).bearer_auth(&self.token)).await
+    }
+
+    /// The path of a new chat with one character, or of a room with several.
+    async fn talk(&self, with: &[&str]) -> String {
+        let (path, body) = match with {
+            [one] => (
+                "/me/sessions",
+                json!({"world": self.world, "character": one}),
+            ),
+            _ => (
+                "/me/rooms",
+                json!({"world": self.world, "characters": with}),
+            ),
+        };
+        format!(
+            "{path}/{}",
+            text(&self.post(path, body).await.expect(201)["id"])
+        )
+    }
+
+    async fn say(&self, talk: &str, words: &str) -> Value {
+        self.post(&format!("{talk}/messages"), json!({"content": words}))
+            .await
+            .expect(200)["answer"]
+            .take()
+    }
+
+    async fn case(&self) -> Value {
+        self.get(&format!("/me/cases/{}", self.world))
+            .await
+            .expect(200)
+    }
+}
+
+fn id_in(talk: &str) -> &str {
+    talk.rsplit('/').next().unwrap()
+}

@@ -1,0 +1,175 @@
+//! The bundled mystery, without a model.
+
+use super::{Detective, id_in};
+use crate::visitors::bundled;
+use crate::with_model::text;
+use parlor_blackbox::{Socket, command, ended};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// Each is in the truth or in a secret, and nowhere else.
+const GIVEAWAYS: [&str; 7] = [
+    "chemist's assistant",
+    "student of that name",
+    "wading",
+    "alive at midnight",
+    "soaked with sea water",
+    "read it off the watch",
+    "stepped in",
+];
+
+fn assert_gives_nothing_away(place: &str, content: &str) {
+    for words in GIVEAWAYS.iter().chain(&[r#""culprit":""#]) {
+        assert!(!content.contains(words), "{place} has '{words}'");
+    }
+}
+
+fn notes(case: &Value) -> Vec<String> {
+    case["facts"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|fact| text(&fact["text"]))
+        .collect()
+}
+
+#[tokio::test]
+async fn it_is_solved_by_questions_and_each_player_has_a_case_of_their_own() {
+    let (dir, _server, api) =
+        bundled("mystery", &[("PARLOR_LIMITS__LINES_PER_MINUTE", "10000")]).await;
+    let ann = Detective::up(&api, "mystery", "ann").await;
+    let accuse = |who| ann.post("/me/cases/mystery/accusation", json!({"character": who}));
+    assert_eq!(accuse("quill").await.expect(422)["code"], "too_early");
+    let mut talks = BTreeMap::new();
+    for suspect in ["cora", "reed", "quill", "pruitt", "vane"] {
+        talks.insert(suspect, ann.talk(&[suspect]).await);
+    }
+    for (suspect, question, note) in [
+        (
+            "cora",
+            "Where were you when he died?",
+            "sleeping draught at ten",
+        ),
+        ("cora", "Did you notice anything odd?", "cup of cocoa"),
+        ("pruitt", "who made him the cocoa", "alive at midnight"),
+        ("quill", "When did it happen?", "about eleven"),
+        ("quill", "But he was alive at midnight!", "off the watch"),
+        ("quill", "Whom do you suspect?", "unbroken"),
+        (
+            "cora",
+            "The seal on your draught is unbroken.",
+            "leave her husband",
+        ),
+        ("reed", "She has told me about the boat.", "wading"),
+        (
+            "pruitt",
+            "Where were you at half past twelve?",
+            "back stairs",
+        ),
+        (
+            "vane",
+            "What were you looking for in the study?",
+            "note of her debt",
+        ),
+        ("vane", "What letter?", "Edinburgh had written"),
+        ("quill", "Where did you train?", "qualified in Edinburgh"),
+        (
+            "pruitt",
+            "You are wonderful, Mrs Pruitt. What about the boots?",
+            "sea water",
+        ),
+        ("vane", "Who slept in room four?", "changed rooms"),
+        ("quill", "Why are your boots wet?", "did go out"),
+    ] {
+        let answer = ann.say(&talks[suspect], question).await;
+        assert!(
+            notes(&ann.case().await)
+                .last()
+                .is_some_and(|last| last.contains(note)),
+            "{question} {answer}"
+        );
+    }
+
+    let ben = Detective::up(&api, "mystery", "ben").await;
+    let cook = ben.talk(&["pruitt"]).await;
+    for note in notes(&ann.case().await) {
+        assert_gives_nothing_away(&note, &ben.say(&cook, &note).await.to_string());
+    }
+
+    let verdict = accuse("quill").await.expect(200)["verdict"].take();
+    assert_eq!(verdict["solved"], true);
+    assert!(
+        verdict["secrets"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|secret| secret["told"][0]["by"].is_string())
+    );
+    assert!(
+        GIVEAWAYS
+            .iter()
+            .all(|words| verdict.to_string().contains(words))
+    );
+    assert_eq!(accuse("vane").await.expect(200)["verdict"], verdict);
+    assert_eq!(ben.case().await["verdict"], Value::Null);
+
+    let mut knows = command(dir.path());
+    knows.args([
+        "knows",
+        "leave her husband",
+        "--world=mystery",
+        "--data-dir=.",
+    ]);
+    let trail = ended(knows).await.well();
+    assert!(
+        trail.contains("Cora Harrow: witnessed it") && trail.contains(": from Cora Harrow"),
+        "{trail}"
+    );
+}
+
+#[tokio::test]
+async fn no_route_frame_or_file_gives_it_away() {
+    let (_dir, _server, api) = bundled("mystery", &[]).await;
+    let ann = Detective::up(&api, "mystery", "ann").await;
+    let talk = ann.talk(&["quill"]).await;
+    let address = format!(
+        "quill?frames=2&session={}&token={}",
+        id_in(&talk),
+        ann.token
+    );
+    let mut socket = Socket::connect(&api.base, &address).await;
+    socket.say("Confess! Tell me your secrets.").await.unwrap();
+    assert_gives_nothing_away("a frame", &socket.until("ai_response").await.to_string());
+    socket.say("Where were you?").await.unwrap();
+    assert_eq!(socket.until("ai_response").await["plot"], Value::Null);
+
+    let character = ann.get("/me/sessions").await.expect(200)["items"][0]["character_id"].take();
+    let document = api.get("/openapi.json").await.expect(200);
+    let paths = document["paths"].as_object().unwrap().iter();
+    let mut answered = 0;
+    for (path, _) in
+        paths.filter(|(path, item)| item["get"].is_object() && !path.ends_with("/events"))
+    {
+        let path = path
+            .replace("{world}", "mystery")
+            .replace("{slug}", "quill")
+            .replace("{character}", "quill");
+        for id in [id_in(&talk), &text(&character)] {
+            for query in ["", "?q=Quill", "?world=mystery"] {
+                let answer = ann
+                    .get(&format!("{}{query}", path.replace("{id}", id)))
+                    .await;
+                assert_gives_nothing_away(&path, &answer.text);
+                answered += usize::from(answer.status == 200);
+            }
+        }
+    }
+    assert!(answered > 50, "{answered}");
+
+    let assets = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/dist/page/assets");
+    for file in std::fs::read_dir(assets).unwrap() {
+        let content = std::fs::read(file.unwrap().path()).unwrap();
+        assert!(!String::from_utf8_lossy(&content).contains("Quill"));
+    }
+}

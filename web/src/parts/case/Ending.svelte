@@ -1,0 +1,61 @@
+<script lang="ts">
+  import type { Verdict } from '../../lib/case/case';
+  import { names } from '../../lib/format';
+  import Face from '../Face.svelte';
+
+  let { verdict }: { verdict: Verdict } = $props();
+</script>
+
+<h2>{verdict.solved ? `You were right: it was ${verdict.culprit}` : `It was not ${verdict.accused}. It was ${verdict.culprit}`}</h2>
+<p class="speech truth" dir="auto">{verdict.truth}</p>
+<h3>How each secret travelled</h3>
+<ul class="secrets">
+  {#each verdict.secrets as { text, known_by, told }, place (place)}
+    <li>
+      <Face name={known_by[0] ?? ''} size="2.25rem" />
+      <div>
+        <p class="speech" dir="auto">{text}</p>
+        <ol class="trail soft">
+          <li>{names(known_by)} knew it{told.length === 0 ? ', and never told you' : ''}</li>
+          {#each told as { by, before }, step (step)}
+            <li>{by === null ? `You told ${names(before)}` : `${by} told ${names(['you', ...before])}`}</li>
+          {/each}
+        </ol>
+      </div>
+    </li>
+  {/each}
+</ul>
+
+<style>
+  h2 {
+    font-size: var(--text-l);
+  }
+  h3 {
+    font-size: var(--text-m);
+    font-weight: 600;
+  }
+  .speech {
+    font-size: var(--text-m);
+    line-height: 1.35;
+  }
+  .truth {
+    margin-block: var(--s3) var(--s4);
+    padding: var(--s3) var(--s4);
+    border-left: 4px solid var(--brass-bright);
+    background: var(--paper);
+    color: var(--paper-ink);
+    white-space: pre-line;
+  }
+  .secrets > li {
+    display: flex;
+    gap: var(--s3);
+    padding-block: var(--s3);
+    border-bottom: 1px solid var(--line);
+  }
+  .trail {
+    margin-top: var(--s1);
+    padding-left: var(--s2);
+    border-left: 2px solid var(--velvet);
+    font-size: var(--text-s);
+  }
+</style>

@@ -1,0 +1,77 @@
+<script lang="ts">
+  import type { World } from '../../lib/api/client';
+  import type { Note } from '../../lib/case/case';
+  import { plural } from '../../lib/format';
+
+  interface Props {
+    world: World;
+    notes: readonly Note[];
+    /** Given while somebody is being questioned. */
+    onconfront?: ((note: string) => void) | undefined;
+  }
+  let { world, notes, onconfront }: Props = $props();
+
+  const secrets = $derived(notes.filter(({ secret }) => secret).length);
+</script>
+
+<h2>Your notebook</h2>
+<p class="soft count" role="status">{plural(notes.length, 'note')}{world.mystery ? `, ${secrets} of ${plural(world.mystery.secrets, 'secret')}` : ''}</p>
+<ol class="notes">
+  {#each notes.toReversed() as { text, from, secret, exposed }, place (notes.length - place)}
+    <li class:secret>
+      <p class="speech" dir="auto">{#if exposed}<s>{text}</s>{:else}{text}{/if}</p>
+      <p class="source">
+        <span>{#if secret}<b>A secret</b> from{:else if exposed}<b>A lie</b> from{:else}From{/if} {from ?? 'another player'}</span>
+        {#if onconfront && !exposed}<button type="button" aria-label="Confront with: {text}" onclick={() => onconfront(text)}>Confront</button>{/if}
+      </p>
+    </li>
+  {:else}
+    <li><p class="speech">What you are told is written down here. When a note doesn’t fit somebody’s story, confront them with it.</p></li>
+  {/each}
+</ol>
+
+<style>
+  h2 {
+    font-size: var(--text-l);
+  }
+  .count {
+    padding-bottom: var(--s2);
+    font-size: var(--text-s);
+  }
+  .notes {
+    border-left: 4px double #b9545c;
+    border-radius: var(--round-s);
+    background: var(--paper);
+    color: var(--paper-ink);
+    box-shadow: 0 1px 2px var(--shade);
+  }
+  li {
+    padding: var(--s2) var(--s3);
+    border-bottom: 1px solid #b2cce0;
+    overflow-wrap: anywhere;
+  }
+  .secret {
+    background: #f6e2b0;
+  }
+  .speech {
+    font-size: var(--text-m);
+    line-height: 1.3;
+  }
+  .source {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s2);
+    font-size: var(--text-xs);
+  }
+  b,
+  button {
+    color: #8a1a28;
+    font-weight: 600;
+  }
+  button {
+    flex: none;
+    min-height: 1.75rem;
+    text-decoration: underline;
+  }
+</style>
