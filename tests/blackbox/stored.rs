@@ -10,6 +10,7 @@
 //! From format 8 on her chat and her latest room have an author's note.
 //! From format 9 on nils has a time zone and an entry in a notebook, and has spoken of a crisis in two halves.
 //! From format 10 on olga has shared the story of a chat with a character, and has a branch with two versions of a line.
+//! From format 11 on Ross has told petra a posted fact, she has chosen a name, and Harry has travelled.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -63,10 +64,24 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    for number in 1..=10 {
+    for number in 1..=11 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
+}
+
+#[tokio::test]
+async fn the_facts_and_moves_of_a_stored_world_are_there() {
+    let dir = unpacked("format-11");
+    let up = "up friends hogwarts --quiet --no-start --listen=127.0.0.1:0";
+    let mut server = Server::start("format-11", parlor(&dir, up));
+    let api = server.ready().await.api().await;
+    let petra = signed_in(&api, "petra").await;
+    assert_eq!(petra.get(&api, "/me").await.expect(200)["name"], "Pet");
+    let facts = api.get("/api/worlds/friends/facts").await.expect(200);
+    assert!(facts.to_string().contains("under the mat"), "{facts}");
+    let journey = api.get("/api/characters/harry/journey").await.expect(200);
+    assert!(text(&journey["items"][0]["sentAt"]).starts_with("2026-12-29T11:48"));
 }
 
 /// Format 8 copies the pending deliveries of webhooks. With this many, that takes long enough to be killed in it.

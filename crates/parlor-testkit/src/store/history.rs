@@ -285,6 +285,8 @@ pub async fn a_notebook_expires_only_after_the_last_talk(store: Arc<dyn Store>) 
 }
 
 pub async fn idle_rooms_and_their_hosts_are_found(store: Arc<dyn Store>) {
+    sessions::begun(&store, 1, ann()).await;
+    sessions::begun(&store, 2, sessions::ben()).await;
     let room = room_of_both(&store).await;
     let idle = async |before, after| {
         store

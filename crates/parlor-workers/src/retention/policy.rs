@@ -70,7 +70,7 @@ impl RetentionPolicy {
         let kept = if bounds.is_empty() {
             "everything".to_owned()
         } else {
-            format!("{}, and all else", bounds.join(", "))
+            format!("{}; the rest for ever", bounds.join(", "))
         };
         match self.setting {
             Some(_) => format!("{kept} (the setting 'retention')"),
