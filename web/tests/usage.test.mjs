@@ -48,6 +48,7 @@ test('the operator sees what a world for people costs, and others are told that 
   assert.deepEqual(await faultsOf(near, 'ops-usage'), []);
 
   const far = await visit(browser, `${server.url}/ops`, { extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.9' } });
+  await far.getByText('Only operators see its size').waitFor();
   await usage(far).getByText('hidden from you').waitFor();
   assert.doesNotMatch(await usage(far).innerText(), /No model was called|wren/);
 });

@@ -22,7 +22,6 @@
   $effect(() => desk.narrow(router.query.get('world') ?? '', router.query.get('inbox') ?? ''));
 
   const stats = $derived(desk.stats);
-  const mayOperate = $derived(desk.worlds.some((world) => world.mayOperate));
   const figures = $derived(
     stats === null
       ? []
@@ -49,11 +48,11 @@
       <div><dd class="figure">{value}</dd><dt class="soft">{name}</dt></div>
     {/each}
   </dl>
-  <Faults {mayOperate} />
+  <Faults mayOperate={desk.worlds.some(({ mayOperate }) => mayOperate)} />
   <Inboxes list={desk.inboxes} more={desk.more} history={desk.history} error={desk.errors.inboxes} />
   <Roles list={desk.roles} error={desk.errors.roles} onset={(id, wish) => desk.setRole(id, wish).catch((e) => Promise.reject(new Error(describe(e))))} />
   <DeadLetters worlds={desk.worlds} />
-  {#if mayOperate}<Storage />{/if}
+  <Storage />
   <Usage />
 </div>
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { describe } from '../../lib/api/client';
+  import { describe, Refusal } from '../../lib/api/client';
   import { questions, type StorageReport } from '../../lib/api/questions';
   import { plural } from '../../lib/format';
 
@@ -12,7 +12,8 @@
       report = await questions.storage();
     } catch (error) {
       report = null;
-      failure = describe(error);
+      const isHidden = error instanceof Refusal && ['not_operator', 'ops_off'].includes(error.code);
+      failure = isHidden ? 'Only operators see its size.' : `Can’t be loaded: ${describe(error)}`;
     }
   }
   $effect(() => {
@@ -27,7 +28,7 @@
 <section aria-labelledby="storage">
   <h2 id="storage">Store</h2>
   {#if report === null}
-    <p class="soft">{failure ? `Can’t be loaded: ${failure}` : 'Asking …'}</p>
+    <p class="soft">{failure ?? 'Asking …'}</p>
   {:else}
     <p>
       It takes {size(report.bytes)}.
