@@ -81,7 +81,8 @@ async fn the_facts_and_moves_of_a_stored_world_are_there() {
     let facts = api.get("/api/worlds/friends/facts").await.expect(200);
     assert!(facts.to_string().contains("under the mat"), "{facts}");
     let journey = api.get("/api/characters/harry/journey").await.expect(200);
-    assert!(text(&journey["items"][0]["sentAt"]).starts_with("2026-12-29T11:48"));
+    let first = &journey["items"][0];
+    assert_eq!(first["id"], "4cd84b5e-ca4e-5af3-99c8-ca65fd93acbb");
 }
 
 /// Format 8 copies the pending deliveries of webhooks. With this many, that takes long enough to be killed in it.
