@@ -170,7 +170,8 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
                 shared.records_ready.notify_one();
             }
             Some(Err(error)) if error.rdkafka_error_code().is_some_and(fault::is_unreadable) => {
-                if reported.is_none_or(|at| at.elapsed() >= REPORT_EVERY) {
+                let is_due = reported.is_none_or(|at| at.elapsed() >= REPORT_EVERY);
+                if is_due {
                     report_unreadable(shared, consumer, &error);
                     reported = Some(Instant::now());
                 }
